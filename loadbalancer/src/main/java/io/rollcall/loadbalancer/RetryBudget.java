@@ -2,6 +2,8 @@ package io.rollcall.loadbalancer;
 
 import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.time.TimeSource;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
@@ -70,6 +72,14 @@ public final class RetryBudget {
             now.retries++;
         }
         return granted;
+    }
+
+    /** Returns one acquired retry or hedged request to the budget, because that request was not sent. */
+    public synchronized void release() {
+        Arrays.stream(ring)
+                .filter(second -> second.retries > 0)
+                .max(Comparator.comparingLong(second -> second.number))
+                .ifPresent(second -> second.retries--);
     }
 
     /** Returns the average number of calls per second over the last 10 seconds. */

@@ -23,8 +23,9 @@ public record Bulkhead(
 
     /**
      * Returns the default bulkhead, which limits only asynchronous calls that occupy one of Rollcall's threads. Each
-     * service may have 1,024 such calls, or 16,384 with virtual threads (JDK 24 and later). A call is rejected only if
-     * 10,000 calls are waiting and the queue has not advanced for a minute.
+     * service may have 1,024 such calls. On JDK 24 and later, {@code sendAsync} has a separate limit of 16,384 calls if
+     * the service has no attempt timeout. A call is rejected only if 10,000 calls are waiting and the queue has not
+     * advanced for a minute.
      */
     public static Bulkhead defaults() {
         return DEFAULTS;
@@ -32,7 +33,7 @@ public record Bulkhead(
 
     /**
      * Returns a copy that limits the number of running calls. The limit is shared by all HTTP clients and includes
-     * blocking calls.
+     * blocking calls. A blocking call that is nested in another call to the same service uses the outer call's permit.
      *
      * @throws IllegalArgumentException if {@code calls} is less than 1
      */

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -25,6 +26,10 @@ public final class CallHistory {
 
     synchronized void add(OutcomeReporter attempt) {
         attempts.add(attempt);
+    }
+
+    synchronized void remove(Selection unsent) {
+        attempts.removeIf(attempt -> attempt.selection() == unsent);
     }
 
     synchronized List<OutcomeReporter> attempts() {

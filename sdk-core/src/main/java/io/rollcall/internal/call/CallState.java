@@ -246,6 +246,14 @@ public final class CallState {
         ATTEMPTS.decrementAndGet(this);
     }
 
+    /** Makes the attempt, the instance and the retry budget of a hedge that was not sent available for a retry. */
+    public void withdrawHedge(Selection hedge, Selection first) {
+        last = first;
+        uncount();
+        history.remove(hedge);
+        balancer.retryBudget().release();
+    }
+
     /** Notifies the observer that the headers of the final response have arrived. */
     public void responded(int status) {
         if (observed != null) {

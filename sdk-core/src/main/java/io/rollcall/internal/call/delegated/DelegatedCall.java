@@ -57,7 +57,11 @@ public final class DelegatedCall {
      * @throws IOException as {@link io.rollcall.DiscoveredService#call} describes
      */
     public <R extends @Nullable Object> R execute(AttemptSender<R> sender) throws IOException {
-        try (Bulkheads.Ticket ticket = enterBulkhead()) {
+        Bulkheads bulkheads = call.calls().bulkheads();
+        String service = call.balancer().service();
+        try (Bulkheads.Ticket ticket =
+                        bulkheads.enterBlocking(service, call.policy().bulkhead());
+                Bulkheads.Scope nested = bulkheads.share(service, call.policy().bulkhead())) {
             if (!ticket.isAdmitted()) {
                 await(ticket.admitted());
                 dequeued();

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * only a few running calls may exceed this second limit. Slow services therefore cannot block the calls to a healthy
  * service.
  *
+ * <p>A blocking call that is nested in another call to the same service, for example in an authenticator, uses the
+ * outer call's permit. Otherwise, the outer calls could hold all permits while they wait for their nested calls.
+ *
  * <p><em>Concurrency:</em> thread-safe. All state is guarded by this object's monitor. Waiting tickets are admitted
  * outside the monitor. If a call needs no thread and its service has no limit, the call acquires no lock.
  */
@@ -29,8 +34,8 @@ public final class Bulkheads {
     public static final String FULL = "too many calls to the service are running and waiting."
             + " Next: find out why the service is slow, or raise the limits of its bulkhead";
 
-    static final int CALLS_ON_PLATFORM_THREADS = 1_024;
-    static final int CALLS_ON_VIRTUAL_THREADS = 16_384;
+    static final int MAX_ASYNC_CALLS = 1_024;
+    static final int MAX_UNTIMED_CALLS = 16_384;
     static final int MAX_PLATFORM_THREADS = 4_096;
     static final int GUARANTEED_CALLS = 8;
     static final int LONG_QUEUE = 10_000;
@@ -39,13 +44,40 @@ public final class Bulkheads {
     private final TimeSource time;
     private final Ticket unlimited = new Ticket(null, 0, false);
 
-    /** The state of each service, by name. A service has an entry only while it has running or waiting calls. */
-    private final Map<String, Compartment> compartments = new HashMap<>();
+    /** The services whose permits the current thread uses, innermost first. */
+    private final ThreadLocal<@Nullable Held> held = new ThreadLocal<>();
+
+    /** A compartment has an entry only while it has running or waiting calls. */
+    private final Map<Key, Compartment> compartments = new HashMap<>();
 
     /** The services whose next call is waiting for a platform thread, in first-come, first-served order. */
     private final Set<Compartment> waitingForThread = new LinkedHashSet<>();
 
     private int platformThreads;
+
+    /** The kinds of asynchronous calls, which have different default limits. */
+    public enum Async {
+        PLATFORM_THREAD,
+
+        /** A call on a virtual thread whose attempts can time out while they wait at an instance. */
+        VIRTUAL_THREAD,
+
+        /** A call on a virtual thread whose attempts have no time limit, such as a long poll. */
+        UNTIMED_VIRTUAL_THREAD
+    }
+
+    /** The time during which a thread uses a permit. The thread that opened the scope must also close it. */
+    public interface Scope extends AutoCloseable {
+        Scope NONE = () -> {};
+
+        @Override
+        void close();
+    }
+
+    /** With the default limits, untimed calls are counted separately, so that they cannot starve the other calls. */
+    private record Key(String service, boolean untimed) {}
+
+    private record Held(String service, @Nullable Held outer) {}
 
     Bulkheads(TimeSource time) {
         this.time = time;
@@ -57,21 +89,45 @@ public final class Bulkheads {
         return unlimited;
     }
 
-    /** Returns a ticket for a call that does not run on one of Rollcall's threads. */
+    /** Returns the ticket of a blocking call, which needs no permit if the current thread already uses one. */
+    public Ticket enterBlocking(String service, Bulkhead bulkhead) {
+        return bulkhead.maxConcurrentCalls() == null || isHeld(service) ? unlimited : enter(service, bulkhead);
+    }
+
+    /** Returns the ticket of an asynchronous call that occupies no thread. */
     public Ticket enter(String service, Bulkhead bulkhead) {
         Integer limit = bulkhead.maxConcurrentCalls();
-        return limit == null ? unlimited : enter(service, limit, bulkhead.maxQueuedCalls(), false);
+        return limit == null ? unlimited : enter(new Key(service, false), limit, bulkhead.maxQueuedCalls(), false);
     }
 
-    /** Returns the ticket of an asynchronous call, which occupies a thread while it runs. */
-    public Ticket enterWithThread(String service, Bulkhead bulkhead, boolean virtual) {
-        int limit = Objects.requireNonNullElse(
-                bulkhead.maxConcurrentCalls(), virtual ? CALLS_ON_VIRTUAL_THREADS : CALLS_ON_PLATFORM_THREADS);
-        return enter(service, limit, bulkhead.maxQueuedCalls(), !virtual);
+    /** Returns the ticket of an asynchronous call that occupies a thread while it runs. */
+    public Ticket enterWithThread(String service, Bulkhead bulkhead, Async kind) {
+        Integer configured = bulkhead.maxConcurrentCalls();
+        boolean untimed = configured == null && kind == Async.UNTIMED_VIRTUAL_THREAD;
+        int limit = Objects.requireNonNullElse(configured, untimed ? MAX_UNTIMED_CALLS : MAX_ASYNC_CALLS);
+        return enter(new Key(service, untimed), limit, bulkhead.maxQueuedCalls(), kind == Async.PLATFORM_THREAD);
     }
 
-    private synchronized Ticket enter(String service, int limit, @Nullable Integer maxQueued, boolean platformThread) {
-        Compartment compartment = compartments.computeIfAbsent(service, Compartment::new);
+    /** Lets the current thread's blocking calls to {@code service} use the permit of the call that the thread runs. */
+    public Scope share(String service, Bulkhead bulkhead) {
+        if (bulkhead.maxConcurrentCalls() == null) {
+            return Scope.NONE;
+        }
+        Held outer = held.get();
+        held.set(new Held(service, outer));
+        return outer == null ? held::remove : () -> held.set(outer);
+    }
+
+    private boolean isHeld(String service) {
+        Held next = held.get();
+        while (next != null && !next.service().equals(service)) {
+            next = next.outer();
+        }
+        return next != null;
+    }
+
+    private synchronized Ticket enter(Key key, int limit, @Nullable Integer maxQueued, boolean platformThread) {
+        Compartment compartment = compartments.computeIfAbsent(key, Compartment::new);
         Ticket ticket = new Ticket(compartment, limit, platformThread);
         if (compartment.queue.isEmpty() && compartment.hasRoomFor(ticket)) {
             compartment.start(ticket);
@@ -87,14 +143,20 @@ public final class Bulkheads {
 
     /** Returns the number of running calls that count toward the bulkhead of {@code service}. */
     public synchronized int running(String service) {
-        Compartment compartment = compartments.get(service);
-        return compartment == null ? 0 : compartment.running;
+        return sum(service, compartment -> compartment.running);
     }
 
     /** Returns how many calls to {@code service} wait in its queue. */
     public synchronized int queued(String service) {
-        Compartment compartment = compartments.get(service);
-        return compartment == null ? 0 : compartment.queue.size();
+        return sum(service, compartment -> compartment.queue.size());
+    }
+
+    private int sum(String service, ToIntFunction<Compartment> calls) {
+        return Stream.of(new Key(service, false), new Key(service, true))
+                .map(compartments::get)
+                .filter(Objects::nonNull)
+                .mapToInt(calls)
+                .sum();
     }
 
     /** Releases {@code ticket}, and returns the queued tickets that can now start. */
@@ -112,20 +174,20 @@ public final class Bulkheads {
             waiting.startQueued(started);
         }
         if (compartment.running == 0 && compartment.queue.isEmpty()) {
-            compartments.remove(compartment.service);
+            compartments.remove(compartment.key);
         }
         return started;
     }
 
     /** The running and waiting calls of one service. */
     private final class Compartment {
-        private final String service;
+        private final Key key;
         private final Set<Ticket> queue = new LinkedHashSet<>();
         private int running;
         private long queueMovedNanos;
 
-        Compartment(String service) {
-            this.service = service;
+        Compartment(Key key) {
+            this.key = key;
         }
 
         boolean hasRoomFor(Ticket ticket) {

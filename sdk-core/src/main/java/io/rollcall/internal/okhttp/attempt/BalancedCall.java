@@ -1,6 +1,7 @@
 package io.rollcall.internal.okhttp.attempt;
 
 import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.http.RefusedRequest;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.call.CallState;
 import io.rollcall.internal.call.RetryDecision;
@@ -48,7 +49,8 @@ public final class BalancedCall {
 
     public Response execute() throws IOException {
         state.balancer().retryBudget().called();
-        try (Bulkheads.Ticket ticket = enterBulkhead()) {
+        try (Bulkheads.Ticket ticket = enterBulkhead();
+                Bulkheads.Scope nested = call.sharePermit()) {
             Response response = attempts();
             state.responded(response.code());
             return response;
@@ -69,7 +71,7 @@ public final class BalancedCall {
         String service = state.balancer().service();
         Bulkheads.Ticket ticket = time.caller().isAdmittedTo(service)
                 ? bulkheads.unlimited()
-                : bulkheads.enter(service, state.policy().bulkhead());
+                : bulkheads.enterBlocking(service, state.policy().bulkhead());
         if (ticket.isAdmitted()) {
             return ticket;
         }
@@ -125,7 +127,11 @@ public final class BalancedCall {
     private Response result(OkHttpAttempt last, @Nullable String reason) throws IOException {
         Response response = last.response();
         if (response != null) {
-            return inTime(HiddenRetryAfter.replaced(state.shorterRetryAfter(last), response));
+            // The application may pass the headers on to its own caller, after it has done work of its own.
+            Response unmarked = last.isMarkedAsRefused()
+                    ? response.newBuilder().removeHeader(RefusedRequest.HEADER).build()
+                    : response;
+            return inTime(HiddenRetryAfter.replaced(state.shorterRetryAfter(last), unmarked));
         }
         if (OkHttpFailures.isCallTimeout(last.failure())) {
             throw callTimeout();

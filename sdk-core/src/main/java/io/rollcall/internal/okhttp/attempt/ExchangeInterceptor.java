@@ -30,7 +30,8 @@ import okhttp3.Response;
 public record ExchangeInterceptor(ServiceHosts hosts) implements Interceptor {
     @Override
     public Response intercept(Chain chain) throws IOException {
-        Request request = HedgedRequest.toSend(chain.call(), chain.request());
+        Request request = chain.request();
+        HedgedRequest.check(chain.call(), request);
         Connection connection = chain.connection();
         if (connection != null) {
             refuseStale(connection, request);

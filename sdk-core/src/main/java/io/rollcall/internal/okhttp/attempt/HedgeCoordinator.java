@@ -2,6 +2,7 @@ package io.rollcall.internal.okhttp.attempt;
 
 import io.rollcall.event.CallAttemptEvent.Kind;
 import io.rollcall.internal.call.RetryDecision;
+import io.rollcall.internal.call.shared.Bulkheads;
 import io.rollcall.internal.okhttp.caller.Cancellation;
 import io.rollcall.internal.okhttp.request.CheckedBody;
 import io.rollcall.internal.okhttp.request.HedgedRequest;
@@ -60,7 +61,11 @@ final class HedgeCoordinator {
         ScheduledFuture<?> hedge = request == null ? null : hedgeLater(attempt.selection(), request);
         boolean complete = false;
         try {
-            execute(first);
+            try {
+                first.execute();
+            } finally {
+                ended(first);
+            }
             OkHttpAttempt result = awaitResult();
             complete = true;
             return result;
@@ -79,14 +84,6 @@ final class HedgeCoordinator {
         calls.add(begun);
         running++;
         return begun;
-    }
-
-    private void execute(SeparateCall begun) {
-        try {
-            begun.execute();
-        } finally {
-            ended(begun);
-        }
     }
 
     private @Nullable ScheduledFuture<?> hedgeLater(Selection first, HedgedRequest request) {
@@ -134,18 +131,34 @@ final class HedgeCoordinator {
             return;
         }
         try {
-            call.calls().background().execute(() -> executeHedge(hedge));
+            call.calls().background().execute(() -> executeHedge(hedge, first, request));
         } catch (RejectedExecutionException e) {
             hedge.abandon();
-            ended(hedge);
+            withdraw(hedge, first);
         }
     }
 
-    private void executeHedge(SeparateCall hedge) {
-        try {
-            execute(hedge);
+    private void executeHedge(SeparateCall hedge, Selection first, HedgedRequest request) {
+        try (Bulkheads.Scope permit = call.sharePermit()) {
+            hedge.execute();
         } catch (RuntimeException e) {
             LOG.debug("An interceptor failed on the hedge's thread; the first attempt continues.", e);
+        } finally {
+            if (request.isDropped()) {
+                withdraw(hedge, first);
+            } else {
+                ended(hedge);
+            }
+        }
+    }
+
+    /** Lets the call continue as if the hedge, which was not sent, had never started. */
+    private void withdraw(SeparateCall hedge, Selection first) {
+        hedge.attempt().discard(); // An interceptor may have made up a response.
+        call.state().withdrawHedge(hedge.attempt().selection(), first);
+        synchronized (this) {
+            running--;
+            notifyAll();
         }
     }
 
@@ -158,7 +171,7 @@ final class HedgeCoordinator {
             return null;
         }
         OkHttpAttempt hedge = OkHttpAttempt.begin(other, Kind.HEDGE, call);
-        return begin(hedge, made -> request.reproduce(made, hedge.request()));
+        return begin(hedge, made -> request.requireSame(made, hedge.request()));
     }
 
     /**

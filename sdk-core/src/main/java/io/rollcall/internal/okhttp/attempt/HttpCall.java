@@ -3,6 +3,7 @@ package io.rollcall.internal.okhttp.attempt;
 import io.rollcall.call.ObservedCall;
 import io.rollcall.http.LoadHeaders;
 import io.rollcall.internal.call.CallState;
+import io.rollcall.internal.call.shared.Bulkheads;
 import io.rollcall.internal.call.shared.CallEnvironment;
 import io.rollcall.internal.okhttp.caller.CallTime;
 import io.rollcall.internal.okhttp.caller.CallerListener;
@@ -59,6 +60,12 @@ public record HttpCall(
     /** Returns the service name as it appears in the URL. */
     String host() {
         return request.url().host();
+    }
+
+    /** Lets nested calls on the current thread use this call's bulkhead permit. */
+    Bulkheads.Scope sharePermit() {
+        return calls().bulkheads()
+                .share(state.balancer().service(), state.policy().bulkhead());
     }
 
     boolean isCancelled() {

@@ -6,6 +6,7 @@ import io.rollcall.internal.call.TimeLimit;
 import io.rollcall.internal.call.shared.Bulkheads;
 import io.rollcall.internal.call.shared.CallEnvironment;
 import io.rollcall.internal.okhttp.request.OnlyInstance;
+import io.rollcall.internal.okhttp.socket.SocketTimeouts;
 import io.rollcall.loadbalancer.policy.Bulkhead;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.time.Duration;
@@ -107,7 +108,8 @@ public final class DispatcherExecutor extends AbstractExecutorService {
         Call call = STARTING.get();
         starting(null);
         if (call == null) {
-            Bulkheads.Ticket ticket = calls.bulkheads().enterWithThread(UNKNOWN_CALLS, Bulkhead.defaults(), virtual);
+            Bulkheads.Ticket ticket =
+                    calls.bulkheads().enterWithThread(UNKNOWN_CALLS, Bulkhead.defaults(), kind(false));
             if (ticket.isRejected()) {
                 throw new RejectedExecutionException(Bulkheads.FULL);
             }
@@ -127,17 +129,31 @@ public final class DispatcherExecutor extends AbstractExecutorService {
             run(task, calls.bulkheads().unlimited(), closed);
             return;
         }
-        Bulkheads.Ticket ticket =
-                calls.bulkheads().enterWithThread(target.name(), target.policy().bulkhead(), virtual);
+        Bulkhead bulkhead = target.policy().bulkhead();
+        boolean timed =
+                target.policy().attemptTimeout() != null || call.request().tag(SocketTimeouts.Unlimited.class) == null;
+        Bulkheads.Ticket ticket = calls.bulkheads().enterWithThread(target.name(), bulkhead, kind(timed));
         admission(call, ticket, target.policy().timeout(), caller.deadline()).thenAccept(failure -> {
             if (failure == null) {
                 caller.admit(target.name());
-                run(task, ticket, closed);
+                Runnable sharingPermit = () -> {
+                    try (Bulkheads.Scope nested = calls.bulkheads().share(target.name(), bulkhead)) {
+                        task.run();
+                    }
+                };
+                run(sharingPermit, ticket, closed);
             } else {
                 ticket.close();
                 abort(task, caller, failure);
             }
         });
+    }
+
+    private Bulkheads.Async kind(boolean timed) {
+        if (!virtual) {
+            return Bulkheads.Async.PLATFORM_THREAD;
+        }
+        return timed ? Bulkheads.Async.VIRTUAL_THREAD : Bulkheads.Async.UNTIMED_VIRTUAL_THREAD;
     }
 
     /** Returns a future that completes with null when {@code call} may start, or with the reason for its failure. */

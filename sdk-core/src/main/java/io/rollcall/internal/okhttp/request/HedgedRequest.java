@@ -1,10 +1,14 @@
 package io.rollcall.internal.okhttp.request;
 
+import io.rollcall.internal.call.failure.OkHttpFailures;
+import java.io.IOException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import okhttp3.Call;
 import okhttp3.EventListener;
@@ -15,31 +19,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a hedged attempt send the same request as the first attempt. Interceptors that were added to a balanced client
- * run for each attempt. For a hedged attempt, those interceptors run on another thread, where thread-local credentials
- * are missing.
+ * Ensures that a hedged attempt is sent only if its request equals that of the first attempt. Interceptors that were
+ * added to a balanced client run for each attempt. For a hedged attempt, those interceptors run on another thread,
+ * where thread-local credentials are missing.
  *
- * <p>The hedge therefore waits until the first attempt has sent its headers, and copies the changes that the
- * application interceptors made. Changes by network interceptors cannot be copied, because those interceptors run after
- * {@code ExchangeInterceptor}. If a network interceptor changes the headers, the call is not hedged.
+ * <p>The hedge therefore waits until the first attempt has sent its headers, and is dropped if the application
+ * interceptors produce another request. Nothing is copied, because a header may be meant for one instance only. The
+ * changes of network interceptors cannot be checked before they are sent. If a network interceptor changes the headers
+ * of the first attempt, the call is not hedged.
  *
  * <p><em>Concurrency:</em> thread-safe.
  */
 public final class HedgedRequest extends EventListener {
     private static final Logger LOG = LoggerFactory.getLogger(HedgedRequest.class);
-    private static final AtomicBoolean WARNED = new AtomicBoolean();
+    private static final Set<String> WARNED_SERVICES = ConcurrentHashMap.newKeySet();
 
-    /**
-     * Matches the headers that a network interceptor may change without preventing hedging. The Host header and the
-     * tracing headers are expected to differ between attempts.
-     */
+    /** Matches the Host header and the tracing headers, which are expected to differ between attempts. */
     private static final Pattern PER_ATTEMPT = Pattern.compile(
-            "host|traceparent|tracestate|baggage|b3|x-b3-.*|uber-trace-id|x-datadog-.*|x-amzn-trace-id",
+            "host|traceparent|tracestate|baggage|b3|x-b3-.*|uber-trace-id|x-datadog-.*|x-amzn-trace-id|sentry-trace"
+                    + "|x-cloud-trace-context|elastic-apm-traceparent|newrelic|x-dynatrace|x-instana-.*|sw8(-.*)?",
             Pattern.CASE_INSENSITIVE);
 
     private final Request first;
     private final CompletableFuture<Void> reproducible = new CompletableFuture<>();
+    private final boolean plain;
     private volatile @Nullable Request intercepted;
+    private volatile boolean dropped;
 
     /**
      * Marks a call whose client has no interceptors after Rollcall's. The hedged attempt of such a call does not have
@@ -50,10 +55,10 @@ public final class HedgedRequest extends EventListener {
     }
 
     /**
-     * A call tag that holds a function to rewrite the request of an attempt. Only the first request is rewritten, not
-     * the follow-up requests that an authenticator sends.
+     * A call tag that tests whether the request of an attempt may be sent. Only the first request is tested, not the
+     * follow-up requests that an authenticator sends.
      */
-    private record Rewriter(UnaryOperator<Request> rewrite, AtomicBoolean used) {}
+    private record Check(Predicate<Request> maySend, AtomicBoolean used) {}
 
     /**
      * Creates the hedging state of one call.
@@ -62,25 +67,28 @@ public final class HedgedRequest extends EventListener {
      */
     public HedgedRequest(Request first, Call caller) {
         this.first = first;
-        if (caller.tag(PlainClient.class) != null) {
+        this.plain = caller.tag(PlainClient.class) != null;
+        if (plain) {
             reproducible.complete(null);
         }
     }
 
     /**
-     * Returns the request to send, given the {@code request} that the application interceptors of {@code call}
-     * produced.
+     * Checks the {@code request} that the application interceptors of {@code call} produced.
+     *
+     * @throws IOException if the call is a hedge that must be dropped
      */
-    public static Request toSend(Call call, Request request) {
-        Rewriter rewriter = call.tag(Rewriter.class);
-        return rewriter == null || rewriter.used().getAndSet(true)
-                ? request
-                : rewriter.rewrite().apply(request);
+    public static void check(Call call, Request request) throws IOException {
+        Check check = call.tag(Check.class);
+        if (check != null && !check.used().getAndSet(true) && !check.maySend().test(request)) {
+            call.cancel(); // An interceptor that catches the exception must not be able to send the request again.
+            throw OkHttpFailures.canceled();
+        }
     }
 
     /**
-     * Runs {@code hedge} as soon as the first attempt's request can be copied. If the request can never be copied,
-     * {@code hedge} does not run.
+     * Runs {@code hedge} as soon as the first attempt's request is known. If a network interceptor changes that
+     * request, {@code hedge} does not run.
      */
     public void whenReproducible(Runnable hedge) {
         reproducible.thenRun(hedge);
@@ -89,42 +97,50 @@ public final class HedgedRequest extends EventListener {
     /** Adds hooks to the call of the first attempt, to record the request that the attempt sends. */
     public void observe(Call call) {
         call.addEventListener(this);
-        rewrite(call, request -> {
+        setCheck(call, request -> {
             intercepted = request;
-            return request;
+            return true;
         });
     }
 
     /**
-     * Makes the call of the hedged attempt send the same path, query and headers as the first attempt. {@code own} is
-     * the hedged attempt's request before interceptors modify it.
+     * Makes the call of the hedged attempt fail unsent, unless it has the same path, query and headers as the first
+     * attempt. {@code own} is the hedged attempt's request before interceptors modify it.
      */
-    public void reproduce(Call call, Request own) {
+    public void requireSame(Call call, Request own) {
         Request model = intercepted;
-        if (model == null) {
+        if (plain || model == null) {
             return;
         }
-        Headers.Builder headers = model.headers().newBuilder();
-        for (String name : differences(
-                first.headers(),
-                own.headers())) { // Keep the headers that Rollcall sets per attempt, such as the deadline header.
-            headers.removeAll(name);
-            own.headers(name).forEach(value -> headers.addUnsafeNonAscii(name, value));
-        }
-        rewrite(
-                call,
-                request -> request.newBuilder()
-                        .url(request.url()
-                                .newBuilder()
-                                .encodedPath(model.url().encodedPath())
-                                .encodedQuery(model.url().encodedQuery())
-                                .build())
-                        .headers(headers.build())
-                        .build());
+        setCheck(call, request -> {
+            Set<String> changed = differences(model.headers(), request.headers());
+            // Rollcall itself sets some headers for each attempt, such as the deadline.
+            changed.removeAll(differences(first.headers(), own.headers()));
+            if (!changed.isEmpty()) {
+                warn("the headers " + changed);
+            } else if (!hasSameTarget(model, request)) {
+                warn("the method, path or query");
+            } else {
+                return true;
+            }
+            dropped = true;
+            return false;
+        });
     }
 
-    private static void rewrite(Call call, UnaryOperator<Request> rewrite) {
-        call.tag(Rewriter.class, () -> new Rewriter(rewrite, new AtomicBoolean()));
+    /** Returns whether the hedge was dropped before it was sent. */
+    public boolean isDropped() {
+        return dropped;
+    }
+
+    private static boolean hasSameTarget(Request one, Request other) {
+        return one.method().equals(other.method())
+                && one.url().encodedPath().equals(other.url().encodedPath())
+                && Objects.equals(one.url().encodedQuery(), other.url().encodedQuery());
+    }
+
+    private static void setCheck(Call call, Predicate<Request> maySend) {
+        call.tag(Check.class, () -> new Check(maySend, new AtomicBoolean()));
     }
 
     @Override
@@ -134,23 +150,32 @@ public final class HedgedRequest extends EventListener {
             return;
         }
         Set<String> changed = differences(model.headers(), sent.headers());
-        changed.removeIf(PER_ATTEMPT.asMatchPredicate());
         if (changed.isEmpty()) {
             reproducible.complete(null);
-        } else if (!WARNED.getAndSet(true)) {
+        } else {
+            warn("the headers " + changed);
+        }
+    }
+
+    private void warn(String changed) {
+        String service = first.url().host();
+        if (WARNED_SERVICES.add(service)) {
             LOG.warn(
-                    "Calls to {} are not hedged, because a network interceptor changes the headers {}. Next: set"
-                            + " these headers in an application interceptor.",
-                    sent.url().host(),
+                    "A call to {} is not hedged, because an interceptor that runs for each attempt changes {}. Next:"
+                            + " add that interceptor with addInterceptor to the base client that you pass to"
+                            + " rollcall.httpClient(base), where it runs once per call.",
+                    service,
                     changed);
         }
     }
 
+    /** Returns the names of the headers that differ, except those that are expected to differ. */
     private static Set<String> differences(Headers one, Headers other) {
         Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         names.addAll(one.names());
         names.addAll(other.names());
-        names.removeIf(name -> one.values(name).equals(other.values(name)));
+        names.removeIf(name -> one.values(name).equals(other.values(name))
+                || PER_ATTEMPT.matcher(name).matches());
         return names;
     }
 }

@@ -2,6 +2,7 @@ package io.rollcall.internal.call.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.internal.call.shared.Bulkheads.Async;
 import io.rollcall.loadbalancer.policy.Bulkhead;
 import io.rollcall.testing.VirtualScheduler;
 import java.time.Duration;
@@ -75,7 +76,7 @@ class BulkheadsTest {
 
         async("healthy", 100);
 
-        assertThat(bulkheads.running("a")).isEqualTo(Bulkheads.CALLS_ON_PLATFORM_THREADS);
+        assertThat(bulkheads.running("a")).isEqualTo(Bulkheads.MAX_ASYNC_CALLS);
         assertThat(bulkheads.running("healthy")).isEqualTo(Bulkheads.GUARANTEED_CALLS);
     }
 
@@ -93,14 +94,42 @@ class BulkheadsTest {
     @Test
     void virtualThreadsRunTenThousandCallsOfEachService() {
         for (String service : List.of("a", "b")) {
-            assertThat(Stream.generate(() -> bulkheads.enterWithThread(service, DEFAULTS, true))
+            assertThat(Stream.generate(() -> bulkheads.enterWithThread(service, DEFAULTS, Async.UNTIMED_VIRTUAL_THREAD))
                             .limit(10_000))
                     .allMatch(Bulkheads.Ticket::isAdmitted);
         }
     }
 
+    @Test
+    void timedCallsOnVirtualThreadsHaveUsualLimitAndDoNotWaitForLongPolls() {
+        for (int i = 0; i < 1_500; i++) {
+            bulkheads.enterWithThread("a", DEFAULTS, Async.UNTIMED_VIRTUAL_THREAD);
+        }
+
+        assertThat(Stream.generate(() -> bulkheads.enterWithThread("a", DEFAULTS, Async.VIRTUAL_THREAD))
+                        .limit(1_100)
+                        .filter(Bulkheads.Ticket::isAdmitted))
+                .hasSize(1_024);
+        assertThat(bulkheads.running("a")).isEqualTo(1_500 + 1_024);
+    }
+
+    @Test
+    void onlyNestedBlockingCallsToSameServiceShareAPermit() {
+        Bulkhead one = DEFAULTS.withMaxConcurrentCalls(1).withMaxQueuedCalls(0);
+        Stream.of("a", "b", "c").forEach(service -> bulkheads.enter(service, one));
+
+        try (Bulkheads.Scope outer = bulkheads.share("a", one);
+                Bulkheads.Scope inner = bulkheads.share("b", one)) {
+            assertThat(bulkheads.enterBlocking("a", one).isAdmitted()).isTrue();
+            assertThat(bulkheads.enterBlocking("c", one).isRejected()).isTrue();
+            assertThat(bulkheads.enter("a", one).isRejected()).isTrue();
+        }
+
+        assertThat(bulkheads.enterBlocking("a", one).isRejected()).isTrue();
+    }
+
     private List<Bulkheads.Ticket> async(String service, int calls) {
-        return Stream.generate(() -> bulkheads.enterWithThread(service, DEFAULTS, false))
+        return Stream.generate(() -> bulkheads.enterWithThread(service, DEFAULTS, Async.PLATFORM_THREAD))
                 .limit(calls)
                 .toList();
     }

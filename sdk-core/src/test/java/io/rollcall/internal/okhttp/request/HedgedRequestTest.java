@@ -2,6 +2,7 @@ package io.rollcall.internal.okhttp.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Named.named;
 
 import io.rollcall.call.Deadline;
 import io.rollcall.internal.okhttp.CallRuntime;
@@ -13,11 +14,16 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests hedges with interceptors that read thread-local state of the caller. */
 class HedgedRequestTest {
@@ -32,9 +38,10 @@ class HedgedRequestTest {
             CallRuntime.virtual(time),
             policy -> policy.hedging(Hedging.after(DELAY)).timeout(SOON));
     private final CountDownLatch mayRespond = new CountDownLatch(1);
+    private volatile int status = 200;
     private final HttpInstance slow = users.start(exchange -> {
         await().atMost(SOON).until(() -> mayRespond.getCount() == 0);
-        HttpInstance.answer(exchange, 200, "slow");
+        HttpInstance.answer(exchange, this.status, "slow");
     });
 
     @AfterEach
@@ -44,15 +51,82 @@ class HedgedRequestTest {
     }
 
     @Test
-    void hedgeSendsFirstAttemptsHeadersWithItsOwnDeadline() {
+    void hedgeSendsHeadersOfBaseClientsInterceptorWithItsOwnDeadline() {
         HttpInstance fast = users.start();
+        OkHttpClient base =
+                new OkHttpClient.Builder().addInterceptor(SENDS_USER).build();
 
-        CompletableFuture<String> response = hedged(users.client().newBuilder().addInterceptor(SENDS_USER));
+        CompletableFuture<String> response = hedged(users.clients.like(base).newBuilder());
 
         assertThat(response).succeedsWithin(SOON).isEqualTo("u-2");
         assertThat(fast.requests().get(0).getRequestHeaders().get("X-User")).containsExactly("alice");
         assertThat(fast.requests().get(0).getRequestHeaders().get(Deadline.HEADER))
                 .containsExactly("59900");
+    }
+
+    @Test
+    void hedgeSendsItsOwnTracingHeaders() {
+        HttpInstance fast = users.start();
+
+        CompletableFuture<String> response = hedged(users.client()
+                .newBuilder()
+                .addInterceptor(chain -> chain.proceed(chain.request()
+                        .newBuilder()
+                        .header("traceparent", USER.get())
+                        .build())));
+
+        assertThat(response).succeedsWithin(SOON).isEqualTo("u-2");
+        assertThat(fast.requests().get(0).getRequestHeaders().get("traceparent"))
+                .containsExactly("anonymous");
+    }
+
+    static Stream<Named<Interceptor>> interceptorsThatStopHedge() {
+        return Stream.of(
+                named("header", SENDS_USER),
+                named(
+                        "query",
+                        chain -> chain.proceed(chain.request()
+                                .newBuilder()
+                                .url("http://users/?user=" + USER.get())
+                                .build())),
+                named("own retry", chain -> {
+                    try {
+                        return SENDS_USER.intercept(chain);
+                    } catch (IOException e) {
+                        return SENDS_USER.intercept(chain);
+                    }
+                }),
+                named("fallback", chain -> {
+                    try {
+                        return SENDS_USER.intercept(chain);
+                    } catch (IOException e) {
+                        return new Response.Builder()
+                                .request(chain.request())
+                                .protocol(Protocol.HTTP_1_1)
+                                .code(200)
+                                .message("fallback")
+                                .build();
+                    }
+                }));
+    }
+
+    @ParameterizedTest
+    @MethodSource("interceptorsThatStopHedge")
+    void droppedHedgeLeavesAttemptInstanceAndBudgetForRetry(Interceptor interceptor) {
+        HttpInstance other = users.start();
+        status = 429;
+        users.balancer.setPolicy(users.balancer.policy().toBuilder()
+                .retry(retry -> retry.attempts(2).budget(1).minPerSecond(0))
+                .build());
+
+        CompletableFuture<String> response = hedged(users.client().newBuilder().addInterceptor(interceptor));
+        await().atMost(SOON).until(() -> users.attempts.size() == 1);
+        assertThat(other.requests()).isEmpty();
+        mayRespond.countDown();
+
+        assertThat(response).succeedsWithin(SOON).isEqualTo("u-2");
+        assertThat(other.requests()).hasSize(1);
+        assertThat(users.kinds()).endsWith("u-2 RETRY SUCCESS");
     }
 
     @Test
