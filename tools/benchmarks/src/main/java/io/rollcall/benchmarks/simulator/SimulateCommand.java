@@ -3,6 +3,7 @@ package io.rollcall.benchmarks.simulator;
 import io.rollcall.benchmarks.machine.Machine;
 import io.rollcall.benchmarks.machine.MeasuringCommand;
 import io.rollcall.benchmarks.simulator.engine.Cluster;
+import io.rollcall.benchmarks.simulator.random.RandomScenarios;
 import io.rollcall.benchmarks.simulator.scenario.GossipingFleet;
 import io.rollcall.benchmarks.simulator.scenario.Scenario;
 import io.rollcall.benchmarks.simulator.scenario.Scenarios;
@@ -32,6 +33,14 @@ public final class SimulateCommand extends MeasuringCommand {
     private boolean gossip;
 
     @Option(
+            names = "--random",
+            description = "Compare the default policy with round robin in 2,200 random scenarios. Takes minutes.")
+    private boolean random;
+
+    @Option(names = "--replay", paramLabel = "NUMBER", description = "Print and run one of the random scenarios.")
+    private @Nullable Integer replay;
+
+    @Option(
             names = "--strategies",
             split = ",",
             description = "The strategies to compare. Default: each scenario's own list.")
@@ -56,6 +65,9 @@ public final class SimulateCommand extends MeasuringCommand {
 
     @Override
     public Integer call() throws IOException {
+        if (replay != null) {
+            return replay(replay);
+        }
         Machine machine = Machine.watched();
         List<Played> played = plays().parallelStream().map(Supplier::get).toList();
         List<Result> results = played.stream().flatMap(Played::results).toList();
@@ -68,6 +80,14 @@ public final class SimulateCommand extends MeasuringCommand {
         // Print the machine description to standard error, so that the same seed always gives the same standard output.
         err().println(machine.seen());
         return results.stream().allMatch(result -> result.figure().passes()) ? 0 : 1;
+    }
+
+    private int replay(int number) {
+        if (number < 0 || number > RandomScenarios.MAX_NUMBER) {
+            throw refused("replay: " + number + " (expected: 0 to " + RandomScenarios.MAX_NUMBER + ")");
+        }
+        RandomScenarios.replay(seed, number, out());
+        return 0;
     }
 
     private List<Supplier<Played>> plays() {
@@ -94,7 +114,7 @@ public final class SimulateCommand extends MeasuringCommand {
     }
 
     private List<Scenario> scenarios() {
-        List<Scenario> all = gossip ? GossipingFleet.all() : balancing;
+        List<Scenario> all = available();
         List<String> known = all.stream().map(Scenario::name).toList();
         for (String name : names) {
             if (known.stream().noneMatch(name::equalsIgnoreCase)) {
@@ -104,6 +124,16 @@ public final class SimulateCommand extends MeasuringCommand {
         return all.stream()
                 .filter(s -> names.isEmpty() || names.stream().anyMatch(s.name()::equalsIgnoreCase))
                 .toList();
+    }
+
+    private List<Scenario> available() {
+        if (gossip && random) {
+            throw refused("--gossip and --random cannot be combined.");
+        }
+        if (random) {
+            return List.of(RandomScenarios.all(err()));
+        }
+        return gossip ? GossipingFleet.all() : balancing;
     }
 
     private ParameterException refused(String name, String value, List<String> expected) {

@@ -73,6 +73,16 @@ class SimulateCommandTest {
     }
 
     @Test
+    void replaysRandomScenario() {
+        String[] command = {"simulate", "--seed", "7", "--replay", "2001"};
+
+        assertThat(Commands.run(command).out())
+                .contains("Size[instances=", "trial 3", "default", "plain-round-robin", "oracle")
+                .isEqualTo(Commands.run(command).out());
+        assertThat(Commands.run("simulate", "--replay", "5000").err()).contains("replay: 5000 (expected: 0 to 4999)");
+    }
+
+    @Test
     void rejectsUnknownScenarioAndListsValidNames() {
         Ended ended = Commands.run("simulate", "--scenario", "X1");
 

@@ -1,0 +1,18 @@
+package io.rollcall.benchmarks.simulator.random;
+
+import java.util.Locale;
+
+/** The balancers that are compared. All get the same calls and follow the same retry rules. */
+enum Contender {
+    /** Rollcall's {@code LoadBalancer} with the default policy. */
+    DEFAULT,
+    PLAIN_ROUND_ROBIN,
+    /** Picks the one of two random instances that has fewer calls in flight. */
+    PLAIN_LEAST_REQUEST,
+    /** Sees every queue and every fault. */
+    ORACLE;
+
+    String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

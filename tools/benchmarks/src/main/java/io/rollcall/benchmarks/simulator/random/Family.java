@@ -1,0 +1,43 @@
+package io.rollcall.benchmarks.simulator.random;
+
+import java.util.Locale;
+import java.util.stream.IntStream;
+
+/**
+ * A kind of scenario. The scenarios of the first family are numbered from 0, those of the second from 1000, and so on.
+ */
+enum Family {
+    /** Favors slow services, because they reach a high load with few calls. */
+    GENERAL(960, 1),
+    FAST_SERVICES(480, 0.06),
+    /** Each caller makes at most one call in two seconds. */
+    FEW_CALLS(200, 1),
+    /** The timeout is 2 to 10 times the p99 of a call that meets no queue and no fault. */
+    SHORT_TIMEOUTS(360, 0.3),
+    /** The application cancels late calls, abandons long polls, or hedges. */
+    CANCELLATIONS(200, 1);
+
+    private static final int NUMBERS = 1000;
+    static final int MAX_NUMBER = values().length * NUMBERS - 1;
+
+    final double maxMeanSeconds;
+    private final int count;
+
+    Family(int count, double maxMeanSeconds) {
+        this.count = count;
+        this.maxMeanSeconds = maxMeanSeconds;
+    }
+
+    static Family of(int number) {
+        return values()[number / NUMBERS];
+    }
+
+    /** Returns the numbers of the scenarios that a full run plays. */
+    IntStream numbers() {
+        return IntStream.range(ordinal() * NUMBERS, ordinal() * NUMBERS + count);
+    }
+
+    String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

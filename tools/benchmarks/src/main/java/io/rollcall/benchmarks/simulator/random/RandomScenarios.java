@@ -1,0 +1,95 @@
+package io.rollcall.benchmarks.simulator.random;
+
+import io.rollcall.benchmarks.simulator.scenario.Figure;
+import io.rollcall.benchmarks.simulator.scenario.Gate;
+import io.rollcall.benchmarks.simulator.scenario.Report;
+import io.rollcall.benchmarks.simulator.scenario.Scenario;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+
+/** Plays 2,200 random scenarios, and counts how often the default policy wins and loses against plain round robin. */
+public final class RandomScenarios {
+    /** The highest number of a scenario. */
+    public static final int MAX_NUMBER = Family.MAX_NUMBER;
+
+    private RandomScenarios() {}
+
+    /** Returns the whole run as one scenario of the simulator. The run reports each loss to {@code progress}. */
+    public static Scenario all(PrintWriter progress) {
+        return new Scenario(
+                "X19",
+                "random scenarios: the default policy compared with plain round robin",
+                List.of(Contender.DEFAULT.label()),
+                true,
+                (strategy, seed) -> play(seed, progress));
+    }
+
+    private static Report play(long seed, PrintWriter progress) {
+        List<Figure> figures = new ArrayList<>();
+        List<Verdict> all = new ArrayList<>();
+        for (Family family : Family.values()) {
+            List<Verdict> verdicts = family.numbers()
+                    .parallel()
+                    .mapToObj(number -> judge(seed, number, progress))
+                    .toList();
+            figures.addAll(counts(family.label(), verdicts));
+            all.addAll(verdicts);
+        }
+        figures.addAll(counts("all", all));
+        figures.addAll(targets(all));
+        return Report.of(figures);
+    }
+
+    private static Verdict judge(long seed, int number, PrintWriter progress) {
+        Verdict verdict = Verdict.of(ScenarioGenerator.draw(seed, number), seed);
+        if (verdict.isLoss()) {
+            String reason = verdict == Verdict.SLOWER ? "slower" : "more failed calls";
+            progress.println("Lost (" + reason + "): ./rollcall simulate --seed " + seed + " --replay " + number);
+            progress.flush();
+        }
+        return verdict;
+    }
+
+    private static List<Figure> counts(String name, List<Verdict> verdicts) {
+        return List.of(
+                Figure.of(name + ": scenarios", verdicts.size()),
+                Figure.of(name + ": wins", count(verdicts, Verdict.WIN::equals)),
+                Figure.of(name + ": losses", count(verdicts, Verdict::isLoss)),
+                Figure.of(name + ": losses with more failed calls", count(verdicts, Verdict.MORE_FAILURES::equals)));
+    }
+
+    static List<Figure> targets(List<Verdict> verdicts) {
+        double percent = 100.0 / verdicts.size();
+        return List.of(
+                Figure.of("losses, %", percent * count(verdicts, Verdict::isLoss))
+                        .must(Gate.atMost(2)),
+                Figure.of("losses with more failed calls, %", percent * count(verdicts, Verdict.MORE_FAILURES::equals))
+                        .must(Gate.atMost(1)));
+    }
+
+    private static double count(List<Verdict> verdicts, Predicate<Verdict> condition) {
+        return (double) verdicts.stream().filter(condition).count();
+    }
+
+    /**
+     * Prints one scenario, and the results of all contenders in each of its trials.
+     *
+     * @param number the scenario's number, from 0 to {@link #MAX_NUMBER}
+     */
+    public static void replay(long seed, int number, PrintWriter out) {
+        RandomScenario scenario = ScenarioGenerator.draw(seed, number);
+        out.println(scenario);
+        out.printf(Locale.ROOT, "load %.0f%%%n", 100 * scenario.size().load(scenario.hardware()));
+        for (int i = 0; i < Verdict.TRIALS; i++) {
+            out.println("trial " + (i + 1));
+            for (Contender contender : Contender.values()) {
+                Measurement result = Trial.play(scenario, contender, Verdict.trialSeed(seed, i));
+                out.printf(Locale.ROOT, "  %-20s %s%n", contender.label(), result);
+            }
+        }
+        out.flush();
+    }
+}
