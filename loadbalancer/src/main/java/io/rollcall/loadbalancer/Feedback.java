@@ -186,7 +186,18 @@ final class Feedback {
         if (selection instanceof Selection.Timed timed) {
             noteLatency(now, timed, outcome);
         }
-        score(now, selection, outcome);
+        boolean timedOut = outcome == Outcome.CANCELLED && noteCancelled(selection);
+        score(now, selection, timedOut ? Outcome.TIMEOUT : outcome);
+    }
+
+    /** Returns true if the instance has stopped responding, so that the cancelled call counts as a timeout. */
+    private boolean noteCancelled(Selection selection) {
+        CandidateStats stats = selection.candidate().stats();
+        return selection instanceof Selection.Timed timed
+                && timed.attempt() == 1
+                && timed.startedAfterLastResponse()
+                && scores.isLate(timed.latencyNanos())
+                && stats.health().unanswered.add(stats.responses(), timed.endNanos());
     }
 
     private void noteLatency(Plan now, Selection.Timed timed, Outcome outcome) {

@@ -241,6 +241,7 @@ public sealed class Selection implements AutoCloseable {
      */
     static final class Timed extends Selection implements FinishedCall {
         private final long startNanos;
+        private final int responsesAtStart;
         private long endNanos;
         private Outcome outcome = Outcome.CANCELLED;
 
@@ -252,6 +253,12 @@ public sealed class Selection implements AutoCloseable {
                 long startNanos) {
             super(balancer, candidate, request, before);
             this.startNanos = startNanos;
+            this.responsesAtStart = candidate.stats().responses();
+        }
+
+        /** Returns whether the instance has responded to no call since this call started. */
+        boolean startedAfterLastResponse() {
+            return responsesAtStart == candidate().stats().responses();
         }
 
         void finished(Outcome how, long now) {

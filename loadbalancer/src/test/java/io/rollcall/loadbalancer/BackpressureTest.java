@@ -62,6 +62,27 @@ class BackpressureTest {
         assertThat(share).isPositive();
     }
 
+    @Test
+    void remembersTimeLimitUntilCallSucceedsAfterLongerWait() {
+        backpressure.noteGivenUp(400_000_000);
+        backpressure.noteSuccess(400_000_000);
+        assertThat(averageShare(10, false, share -> 0.09)).isZero();
+        assertThat(averageShare(600, false, share -> USUAL_SECONDS)).isZero();
+        assertThat(averageShare(2, false, share -> 0.2)).isPositive();
+
+        backpressure.noteSuccess(401_000_000);
+        averageShare(10, false, share -> 0.2);
+
+        assertThat(backpressure.minShare()).isZero();
+    }
+
+    @Test
+    void toleratesTimeLimitOfZero() {
+        backpressure.noteGivenUp(0);
+
+        assertThat(averageShare(10, false, share -> USUAL_SECONDS)).isZero();
+    }
+
     /** @param latency the latency of the healthy instances in seconds, given the share of the suspects */
     private double averageShare(int seconds, boolean suspectsServe, DoubleUnaryOperator latency) {
         double sum = 0;

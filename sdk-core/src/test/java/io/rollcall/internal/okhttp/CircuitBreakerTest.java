@@ -22,6 +22,8 @@ import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the optional circuit breaker of each instance. */
 class CircuitBreakerTest {
@@ -29,6 +31,7 @@ class CircuitBreakerTest {
     private static final CircuitBreakerConfig TWO_OF_TWO = CircuitBreakerConfig.custom()
             .slidingWindowSize(2)
             .minimumNumberOfCalls(2)
+            .slowCallDurationThreshold(Duration.ofSeconds(1))
             .waitDurationInOpenState(Duration.ofSeconds(10))
             .permittedNumberOfCallsInHalfOpenState(1)
             .build();
@@ -159,6 +162,31 @@ class CircuitBreakerTest {
         hangs.set(false);
         status = 200;
         assertThat(get()).isEqualTo("answered");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, false", "1001, true"})
+    void countsCallCancelledAfterThresholdAsSlow(int millis, boolean opens) {
+        HttpInstance hanging = users.start(exchange -> users.hang());
+
+        for (int i = 1; i <= 2; i++) {
+            int sent = i;
+            Call call = users.client().newCall(TestedService.request().build());
+            CompletableFuture<Response> response =
+                    CompletableFuture.supplyAsync(() -> execute(call), TestedService.OWN_THREAD);
+            await().atMost(SOON).until(() -> hanging.requests().size() == sent);
+            time.advance(Duration.ofMillis(millis));
+            call.cancel();
+            assertThat(response).failsWithin(SOON);
+        }
+
+        await().atMost(SOON).until(() -> users.inFlight() == 0);
+        Call next = users.client().newCall(TestedService.request().build());
+        CompletableFuture<Response> third =
+                CompletableFuture.supplyAsync(() -> execute(next), TestedService.OWN_THREAD);
+        await().atMost(SOON).until(() -> third.isDone() || hanging.requests().size() == 3);
+        assertThat(hanging.requests()).hasSize(opens ? 2 : 3);
+        next.cancel();
     }
 
     @Test

@@ -94,8 +94,8 @@ final class CallTracer extends ClientStreamTracer {
             case DEADLINE_EXCEEDED -> tooLate();
             case UNKNOWN, INTERNAL, DATA_LOSS, UNIMPLEMENTED -> Outcome.SERVER_ERROR;
             case CANCELLED -> unanswered(code);
-            case UNAUTHENTICATED, PERMISSION_DENIED, NOT_FOUND -> Outcome.REJECTED;
-            default -> Outcome.SUCCESS; // A client error, like HTTP 4xx.
+            case OK -> Outcome.SUCCESS;
+            default -> Outcome.REJECTED; // A client error, like HTTP 4xx.
         };
     }
 

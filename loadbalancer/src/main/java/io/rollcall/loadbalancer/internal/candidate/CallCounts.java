@@ -20,10 +20,12 @@ public abstract class CallCounts extends LeadingPadding {
     private static final long NOT_REPORTED = -1;
     private static final long REPORT_VALID_NANOS = 1_000_000_000L;
     private static final VarHandle CALLS;
+    private static final VarHandle CORRECTION;
 
     static {
         try {
             CALLS = MethodHandles.lookup().findVarHandle(CallCounts.class, "calls", long.class);
+            CORRECTION = MethodHandles.lookup().findVarHandle(CallCounts.class, "correction", int.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }
@@ -31,6 +33,14 @@ public abstract class CallCounts extends LeadingPadding {
 
     @SuppressWarnings("unused") // accessed through the CALLS handle
     private volatile long calls;
+    /**
+     * The number of responses minus the number of completed calls. Storing the difference saves a successful call a
+     * second atomic add.
+     */
+    @SuppressWarnings("unused") // written through the CORRECTION handle
+    private volatile int correction;
+    /** The number of responses at the time of the last cancellation. */
+    private volatile int responsesAtCancellation = -1;
     /**
      * The last load report. The upper 32 bits hold the load that the instance reported. The lower 32 bits hold the
      * number of calls that this client had in flight when the report arrived.
@@ -56,6 +66,7 @@ public abstract class CallCounts extends LeadingPadding {
     /** Counts an in-flight call as completed. */
     public final void ended(Outcome outcome) {
         add(isAccepted(outcome) ? ONE_ENDED : ONE_LEFT);
+        countResponse(outcome);
     }
 
     /** Counts a call as completed, but leaves the in-flight count unchanged because the response body is still open. */
@@ -63,6 +74,27 @@ public abstract class CallCounts extends LeadingPadding {
         if (isAccepted(outcome)) {
             add(ONE_RESPONDED);
         }
+        countResponse(outcome);
+    }
+
+    private void countResponse(Outcome outcome) {
+        if (outcome == Outcome.CANCELLED) {
+            responsesAtCancellation = responses();
+        } else if (outcome == Outcome.OVERLOADED) {
+            CORRECTION.getAndAdd(this, 1);
+        } else if (!outcome.isSuccess() && outcome != Outcome.SERVER_ERROR && outcome != Outcome.GATEWAY_ERROR) {
+            CORRECTION.getAndAdd(this, -1);
+        }
+    }
+
+    /** Returns the number of responses with any status, modulo 2^32. */
+    public final int responses() {
+        return (int) ended() + correction;
+    }
+
+    /** Returns whether a call was cancelled after the instance's last response. */
+    public final boolean isCancelledSinceResponse() {
+        return responsesAtCancellation == responses();
     }
 
     /** Returns false for cancelled and overloaded calls, which say nothing about the instance's failure rate. */

@@ -20,6 +20,7 @@ public final class InstanceScores {
     public final Score failing = new Score();
     public final Score slow = new Score();
     public final Score rejecting = new Score();
+    public final UnansweredCalls unanswered = new UnansweredCalls();
 
     /** The factor by which the health scores reduce the instance's weight. The factor is above 0 and at most 1. */
     public volatile double share = 1;

@@ -13,6 +13,9 @@ import java.util.Arrays;
  * <p>The latency may stay high even after all instances have their full traffic share again. In that case, overload is
  * not the cause, and the controller accepts the higher latency as normal.
  *
+ * <p>A queue must stay shorter than the caller's time limit, or the healthy instances would time out. The application
+ * may enforce that limit itself, so this class learns the limit from the calls that the caller gives up.
+ *
  * <p><em>Concurrency:</em> any thread may record a response without a lock. A race loses only one sample. {@link #tick}
  * runs under the balancer's lock.
  */
@@ -41,6 +44,9 @@ public final class Backpressure {
     private static final double PERIOD_SECONDS = 4;
 
     private final double[] latestSeconds = new double[4];
+    /** How long the caller waited for the last call that it gave up, or infinity if no time limit is known. */
+    private volatile double limitSeconds = Double.POSITIVE_INFINITY;
+
     private int next;
     private double refused;
     private double suspectSeconds;
@@ -60,6 +66,18 @@ public final class Backpressure {
             if (!isRefusal) {
                 latestSeconds[Math.floorMod(next++, latestSeconds.length)] = nanos / 1e9;
             }
+        }
+    }
+
+    /** Learns the caller's time limit from a call that timed out or was cancelled late. */
+    public void noteGivenUp(long nanos) {
+        limitSeconds = nanos / 1e9;
+    }
+
+    /** Forgets the time limit if a successful call took longer, because the limit does not apply to all calls then. */
+    public void noteSuccess(long nanos) {
+        if (nanos > limitSeconds * 1e9) {
+            limitSeconds = Double.POSITIVE_INFINITY;
         }
     }
 
@@ -97,9 +115,12 @@ public final class Backpressure {
         double latency = Arrays.stream(latestSeconds).min().orElseThrow();
         // Traffic should rarely return to instances that fail every call, so accept more queueing delay in that case.
         double queue = suspectsServe ? 0.04 : Math.min(0.5, 2 * usualSeconds + 0.22);
-        double target = tolerance * (2 * usualSeconds + queue);
+        double limit = limitSeconds;
+        double target = Math.min(tolerance * (2 * usualSeconds + queue), Math.max(usualSeconds, limit / 4));
         // Adjust more gently for a slow service, where a change takes longer to show.
         double scale = Math.min(12 * usualSeconds + 0.1, 3 * usualSeconds + 1.2);
+        // Adjust faster if the time limit is short. The lower bound keeps a limit of 0 from causing a division by 0.
+        scale = Math.min(scale, Math.max(0.001, limit / 2));
         double excess = Math.max((latency - target) / scale, suspectsServe ? 5 * (refused - MAX_REFUSED) : -1);
         integral = clamp(integral + INTEGRAL_GAIN * excess * Math.min(seconds, 1) / scale);
         minShare = clamp(Math.rint((integral + PROPORTIONAL_GAIN * excess) / STEP) * STEP);

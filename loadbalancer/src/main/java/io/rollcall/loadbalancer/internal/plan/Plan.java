@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.internal.plan;
 
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats;
 import io.rollcall.loadbalancer.internal.candidate.PoolKey;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.policy.OutlierDetection;
@@ -154,10 +155,14 @@ public final class Plan {
 
     /**
      * Returns whether to measure this call's latency. If latencies are needed only to detect overload, measuring a
-     * sample of the calls is enough.
+     * sample of the calls is enough. After a cancellation, all calls to an instance are measured until it responds.
      */
     public boolean times(TrackedCandidate picked) {
-        return timed || (detection().isOn() && (hasSuspects || picked.stats().ended() % SAMPLING == 0));
+        return timed || (detection().isOn() && (hasSuspects || isSampled(picked.stats())));
+    }
+
+    private static boolean isSampled(CandidateStats stats) {
+        return stats.ended() % SAMPLING == 0 || stats.isCancelledSinceResponse();
     }
 
     public boolean avoidsSlowInstances() {

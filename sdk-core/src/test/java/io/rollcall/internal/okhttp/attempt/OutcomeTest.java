@@ -13,6 +13,7 @@ import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.random.Randomness;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -37,8 +38,10 @@ class OutcomeTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final List<Outcome> reported = new CopyOnWriteArrayList<>();
-    private final LoadBalancer balancer =
-            LoadBalancer.builder("users").listener(new Recording()).build();
+    private final LoadBalancer balancer = LoadBalancer.builder("users")
+            .randomness(Randomness.seeded(1))
+            .listener(new Recording())
+            .build();
     private final BalancedClients clients = new BalancedClients(
             service -> balancer, ServiceNames.declared(Set.of()), CallRuntime.real(), CallRuntime.config());
     private final CountDownLatch never = new CountDownLatch(1);
@@ -51,7 +54,7 @@ class OutcomeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200,SUCCESS", "400,SUCCESS", "404,REJECTED", "500,SERVER_ERROR", "503,GATEWAY_ERROR"})
+    @CsvSource({"200,SUCCESS", "400,REJECTED", "404,REJECTED", "500,SERVER_ERROR", "503,GATEWAY_ERROR"})
     void statusIsTheOutcome(int status, Outcome outcome) throws IOException {
         serve(exchange -> HttpInstance.answer(exchange, status, ""));
 

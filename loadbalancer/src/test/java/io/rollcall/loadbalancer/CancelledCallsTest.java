@@ -1,0 +1,191 @@
+package io.rollcall.loadbalancer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.model.Outcome;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests applications that enforce their time limit by cancelling calls. Two timeouts eject an instance. */
+@Tag("F56")
+class CancelledCallsTest {
+    private SimulatedService service = new SimulatedService(3, "round-robin");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"least-request", "peak-ewma", "round-robin", "ring-hash"})
+    void avoidsInstanceThatHangs(String strategy) {
+        service = cancellingAfterOneSecond(strategy);
+        service.serviceTime = instance -> 0.4;
+        service.traffic(5, 20);
+
+        service.status = instance -> instance == 0 ? SimulatedService.HANGS : 200;
+
+        assertThat(service.traffic(5, 300).shareOf(0)).isLessThan(0.03);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"least-request", "peak-ewma", "round-robin", "ring-hash"})
+    void ejectsNothingIfSomeRequestsAreTooSlowOnEveryInstance(String strategy) {
+        service = cancellingAfterOneSecond(strategy);
+        service.serviceTime = instance -> service.random.nextDouble() < 0.1 ? 3 : 0.02;
+
+        service.traffic(5, 1_000);
+
+        assertThat(service.ejections).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"least-request", "round-robin", "ring-hash"})
+    void keepsSharesIfNoInstanceResponds(String strategy) {
+        service = cancellingAfterOneSecond(strategy);
+        service.traffic(5, 20);
+
+        service.status = instance -> SimulatedService.HANGS;
+        service.traffic(5, 60);
+        SimulatedService.Traffic traffic = service.traffic(5, 300);
+
+        assertThat(List.of(0, 1, 2))
+                .allSatisfy(instance -> assertThat(traffic.shareOf(instance)).isBetween(0.2, 0.47));
+    }
+
+    @Test
+    void countsSixthLateCallAsTimeout() {
+        service.call(0, 6, 0.51, Outcome.CANCELLED);
+        assertThat(service.ejections).isEmpty();
+
+        service.call(0, 1, 0.51, Outcome.CANCELLED);
+        assertThat(service.ejections).hasSize(1);
+    }
+
+    @Test
+    void ignoresCallsCancelledWithinHalfASecond() {
+        service.call(0, 50, 0.5, Outcome.CANCELLED);
+
+        assertThat(service.ejections).isEmpty();
+    }
+
+    @Test
+    void ignoresCallsCancelledWithinUsualLatency() {
+        service.serviceTime = instance -> 2;
+        service.traffic(10, 20);
+        service.pass(120); // The usual latency also applies after an idle period.
+
+        service.call(0, 50, 1.9, Outcome.CANCELLED);
+        assertThat(service.ejections).isEmpty();
+
+        service.call(0, 7, 2.1, Outcome.CANCELLED);
+        assertThat(service.ejections).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SUCCESS", "REJECTED", "OVERLOADED", "SERVER_ERROR", "GATEWAY_ERROR"})
+    void restartsCountAfterAnyResponse(Outcome response) {
+        service.call(0, 5, 1, Outcome.CANCELLED);
+        service.start(0).responded(response);
+
+        service.call(0, 5, 1, Outcome.CANCELLED);
+
+        assertThat(service.explanation()).doesNotContain("failed");
+    }
+
+    @Test
+    void continuesCountAfterTimeout() {
+        service.call(0, 5, 1, Outcome.CANCELLED);
+        service.call(0, 1, 1, Outcome.TIMEOUT);
+
+        service.call(0, 1, 1, Outcome.CANCELLED);
+
+        assertThat(service.ejections).hasSize(1);
+    }
+
+    @Test
+    void ignoresCallsSentBeforeLastResponse() {
+        List<Selection> polls = start(20);
+        service.call(0, 1, 1, Outcome.SUCCESS);
+
+        cancel(polls, 1);
+
+        assertThat(service.ejections).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.149, 0", "0.15, 1"})
+    void countsCallsCancelledWithin150MillisecondsAsOne(double gap, int ejections) {
+        List<Selection> calls = start(8);
+        service.pass(1);
+
+        cancel(calls, gap);
+
+        assertThat(service.ejections).hasSize(ejections);
+    }
+
+    @Test
+    void ignoresCallsThatAreStillWaiting() {
+        start(50);
+
+        service.pass(600);
+
+        assertThat(service.ejections).isEmpty();
+    }
+
+    @Test
+    void ignoresCancelledRetriesAndHedges() {
+        for (int i = 0; i < 20; i++) {
+            Selection first = service.start(0);
+            Selection second = first.again();
+            first.complete(Outcome.CANCELLED);
+            cancel(List.of(second), 1);
+        }
+
+        assertThat(service.ejections).isEmpty();
+    }
+
+    @Test
+    void timesEveryCallAfterCancellationUntilInstanceResponds() {
+        service.call(0, 1, 0.02, Outcome.SUCCESS);
+        assertThat(service.start(0)).isNotInstanceOf(Selection.Timed.class);
+
+        service.call(0, 1, 1, Outcome.CANCELLED);
+        assertThat(service.start(0)).isInstanceOf(Selection.Timed.class);
+
+        service.call(0, 1, 0.02, Outcome.SUCCESS);
+        assertThat(service.start(0)).isNotInstanceOf(Selection.Timed.class);
+    }
+
+    @Test
+    void avoidsInstanceWhoseSlowCallsAreCancelledBeforeTheyAreLate() {
+        service = new SimulatedService(3, "least-request");
+        service.timeLimit = 0.3;
+        service.atTimeLimit = Outcome.CANCELLED;
+        service.traffic(10, 20);
+
+        service.status = instance -> instance == 0 ? SimulatedService.HANGS : 200;
+
+        assertThat(service.traffic(10, 200).shareOf(0)).isLessThan(0.05);
+        assertThat(service.ejections).isEmpty();
+    }
+
+    private static SimulatedService cancellingAfterOneSecond(String strategy) {
+        SimulatedService service = new SimulatedService(3, strategy);
+        service.timeLimit = 1;
+        service.atTimeLimit = Outcome.CANCELLED;
+        return service;
+    }
+
+    private List<Selection> start(int calls) {
+        return Stream.generate(() -> service.start(0)).limit(calls).toList();
+    }
+
+    private void cancel(List<Selection> calls, double gap) {
+        for (Selection call : calls) {
+            service.pass(gap);
+            call.complete(Outcome.CANCELLED);
+        }
+    }
+}

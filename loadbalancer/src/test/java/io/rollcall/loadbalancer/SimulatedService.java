@@ -1,0 +1,187 @@
+package io.rollcall.loadbalancer;
+
+import io.rollcall.Fleet;
+import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
+import io.rollcall.loadbalancer.event.LoadBalancerListener;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.Outcome;
+import io.rollcall.model.RequestContext;
+import io.rollcall.random.Randomness;
+import io.rollcall.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+import java.util.function.IntToDoubleFunction;
+import java.util.function.IntUnaryOperator;
+
+/**
+ * A balancer whose instances have workers and a queue. A test makes single calls, or sends concurrent traffic. Time is
+ * virtual and given in seconds. The balancer ticks four times per second.
+ */
+final class SimulatedService implements LoadBalancerListener {
+    /** The status of an instance that never responds. */
+    static final int HANGS = 0;
+
+    final LoadBalancer balancer;
+    final List<InstanceEjectedEvent> ejections = new ArrayList<>();
+    final List<InstanceHealthEvent> healthEvents = new ArrayList<>();
+    /** How long each completed ejection lasted. */
+    final List<Double> ejectedSeconds = new ArrayList<>();
+
+    final SplittableRandom random = new SplittableRandom(1);
+
+    /** The status of each instance. Any status other than 200 is sent immediately. */
+    IntUnaryOperator status = instance -> 200;
+
+    IntToDoubleFunction serviceTime = instance -> 0.02;
+    int workers = 1000;
+    double timeLimit = 10;
+    Outcome atTimeLimit = Outcome.TIMEOUT;
+
+    private final VirtualTime time = new VirtualTime();
+    private final PriorityQueue<Event> events =
+            new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::order));
+    private final Map<Integer, PriorityQueue<Double>> workersFreeAt = new HashMap<>();
+    private final Map<String, Double> ejectedAt = new HashMap<>();
+    private long nanos;
+    private long order;
+
+    private record Event(long nanos, long order, Runnable action) {}
+
+    /** The results of the calls that {@link #traffic} made. */
+    static final class Traffic {
+        private final List<Integer> instances = new ArrayList<>();
+        private int failed;
+
+        double failedShare() {
+            return (double) failed / instances.size();
+        }
+
+        double shareOf(int instance) {
+            return (double) Collections.frequency(instances, instance) / instances.size();
+        }
+    }
+
+    SimulatedService(int instances, String strategy) {
+        this(instances, ServicePolicy.builder().strategy(strategy));
+    }
+
+    SimulatedService(int instances, ServicePolicy.Builder policy) {
+        balancer = LoadBalancer.builder(Fleet.SERVICE)
+                .policy(policy.build())
+                .clock(time)
+                .randomness(Randomness.seeded(1))
+                .listener(this)
+                .build();
+        balancer.update(Fleet.of(instances));
+        tick();
+    }
+
+    /** Starts a call to the given instance. */
+    Selection start(int instance) {
+        return balancer.select(
+                        RequestContext.empty(), Fleet.instance("i" + instance).build())
+                .orElseThrow();
+    }
+
+    /** Makes consecutive calls to the given instance, each of which ends with {@code outcome} after {@code seconds}. */
+    void call(int instance, int times, double seconds, Outcome outcome) {
+        for (int i = 0; i < times; i++) {
+            Selection selection = start(instance);
+            pass(seconds);
+            selection.complete(outcome);
+        }
+    }
+
+    /** Sends calls at random times. Calls that are still waiting at the end do not count as failed. */
+    Traffic traffic(double callsPerSecond, double seconds) {
+        Traffic traffic = new Traffic();
+        for (double at = 0; at < seconds; at += random.nextExponential() / callsPerSecond) {
+            after(at, () -> send(traffic));
+        }
+        pass(seconds);
+        return traffic;
+    }
+
+    private void send(Traffic traffic) {
+        Selection selection = balancer.select(RequestContext.keyed("k" + random.nextInt(5_000)));
+        int instance = Integer.parseInt(selection.instance().id().substring(1));
+        int response = status.applyAsInt(instance);
+        double latency = switch (response) {
+            case 200 -> enqueue(instance);
+            case HANGS -> Double.POSITIVE_INFINITY;
+            default -> 0.001;
+        };
+        Outcome outcome = latency > timeLimit ? atTimeLimit : Outcome.ofStatus(response);
+        traffic.instances.add(instance);
+        after(Math.min(latency, timeLimit), () -> {
+            traffic.failed += outcome == Outcome.SUCCESS ? 0 : 1;
+            selection.complete(outcome);
+        });
+    }
+
+    /** Returns the latency of a request. An instance also works on requests whose caller has given up. */
+    private double enqueue(int instance) {
+        PriorityQueue<Double> freeAt =
+                workersFreeAt.computeIfAbsent(instance, key -> new PriorityQueue<>(Collections.nCopies(workers, 0.0)));
+        double end = Math.max(now(), freeAt.remove()) + serviceTime.applyAsDouble(instance);
+        freeAt.add(end);
+        return end - now();
+    }
+
+    void pass(double seconds) {
+        long end = nanos + Math.round(seconds * 1e9);
+        while (events.element().nanos() <= end) {
+            Event event = events.remove();
+            advanceTo(event.nanos());
+            event.action().run();
+        }
+        advanceTo(end);
+    }
+
+    String explanation() {
+        return balancer.explain(RequestContext.empty()).toString();
+    }
+
+    @Override
+    public void onEjected(InstanceEjectedEvent event) {
+        ejections.add(event);
+        ejectedAt.put(event.instance().id(), now());
+    }
+
+    @Override
+    public void onReturned(InstanceReturnedEvent event) {
+        ejectedSeconds.add(now() - ejectedAt.remove(event.instance().id()));
+    }
+
+    @Override
+    public void onHealthChanged(InstanceHealthEvent event) {
+        healthEvents.add(event);
+    }
+
+    private void tick() {
+        balancer.tick();
+        after(0.25, this::tick);
+    }
+
+    private void advanceTo(long target) {
+        time.advance(Duration.ofNanos(target - nanos));
+        nanos = target;
+    }
+
+    private void after(double seconds, Runnable action) {
+        events.add(new Event(nanos + Math.round(seconds * 1e9), order++, action));
+    }
+
+    private double now() {
+        return nanos / 1e9;
+    }
+}

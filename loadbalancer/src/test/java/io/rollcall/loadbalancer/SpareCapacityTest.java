@@ -1,0 +1,82 @@
+package io.rollcall.loadbalancer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.loadbalancer.SimulatedService.Traffic;
+import io.rollcall.model.Outcome;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how many calls return to an unhealthy instance. Each of the three instances can serve 40 calls per second. */
+class SpareCapacityTest {
+    private final SimulatedService service = new SimulatedService(3, "least-request");
+
+    @BeforeEach
+    void warmUp() {
+        service.workers = 8;
+        service.serviceTime = instance -> serviceTime();
+        service.traffic(60, 20);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TIMEOUT", "CANCELLED"})
+    void keepsQueuesShorterThanTimeLimit(Outcome atTimeLimit) {
+        service.timeLimit = 1;
+        service.atTimeLimit = atTimeLimit;
+        service.status = instance -> instance == 0 ? 500 : 200;
+
+        // The healthy instances have room for all but 15% of the calls. Round robin fails 33%.
+        assertThat(service.traffic(94, 100).failedShare()).isLessThan(0.25);
+    }
+
+    @Test
+    void forgetsTimeLimitOfSingleCall() {
+        service.status = instance -> instance == 0 ? 500 : 200;
+        service.traffic(70, 20);
+
+        service.call(1, 1, 0.1, Outcome.TIMEOUT);
+
+        assertThat(service.traffic(70, 100).failedShare()).isLessThan(0.01);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 500})
+    void acceptsQueueingBeforeItReturnsCallsToInstanceThatServesNothing(int status) {
+        service.status = instance -> instance == 0 ? status : 200;
+        service.traffic(77, 20);
+
+        assertThat(service.traffic(77, 200).failedShare()).isLessThan(0.025);
+    }
+
+    @Test
+    void returnsOnlyExcessCallsToEjectedInstanceAndExplainsWhy() {
+        service.status = instance -> instance == 0 ? 500 : 200;
+        service.traffic(100, 40);
+
+        assertThat(service.traffic(100, 60).failedShare()).isBetween(0.17, 0.24);
+        assertThat(service.explanation()).contains("the other instances are overloaded");
+
+        service.traffic(20, 30);
+        assertThat(service.traffic(20, 60).failedShare()).isLessThan(0.01);
+        assertThat(service.explanation()).doesNotContain("overloaded");
+    }
+
+    @Test
+    void returnsCallsToSlowInstanceIfItsCapacityIsNeeded() {
+        service.serviceTime = instance -> (instance == 0 ? 5 : 1) * serviceTime();
+        service.traffic(40, 60);
+
+        Traffic traffic = service.traffic(84, 200);
+
+        assertThat(traffic.failedShare()).isZero();
+        assertThat(traffic.shareOf(0)).isGreaterThan(0.04);
+    }
+
+    /** Returns a log-normal service time with a mean of 200 ms. */
+    private double serviceTime() {
+        return 0.2 * Math.exp(0.5 * service.random.nextGaussian() - 0.125);
+    }
+}
