@@ -8,6 +8,7 @@ import io.rollcall.loadbalancer.policy.InstancesPerCaller;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.random.Randomness;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -59,7 +60,10 @@ class OwnServiceTest {
     }
 
     private static LoadBalancer alone(ServicePolicy policy) {
-        LoadBalancer balancer = LoadBalancer.builder("users").policy(policy).build();
+        LoadBalancer balancer = LoadBalancer.builder("users")
+                .randomness(Randomness.seeded(1))
+                .policy(policy)
+                .build();
         balancer.update(USERS);
         return balancer;
     }

@@ -7,6 +7,7 @@ import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.random.Randomness;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,8 +21,10 @@ class NewestTest {
     @Test
     void isFoundByItsNameAndPicks() {
         ServicePolicy policy = ServicePolicy.builder().strategy("newest").build();
-        LoadBalancer balancer =
-                LoadBalancer.builder(Fleet.SERVICE).policy(policy).build();
+        LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
+                .randomness(Randomness.seeded(1))
+                .policy(policy)
+                .build();
 
         balancer.update(List.of(old, young, middle));
         assertThat(balancer.choose()).isEqualTo(young);

@@ -19,6 +19,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.model.ServiceSnapshot.Source;
 import io.rollcall.model.UnconfirmedInstances;
+import io.rollcall.random.Randomness;
 import io.rollcall.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExplainTest {
     private final VirtualTime time = new VirtualTime();
     private final LoadBalancer balancer = LoadBalancer.builder("user-service")
+            .randomness(Randomness.seeded(1))
             .clock(time)
             .policy(ServicePolicy.builder()
                     .strategy(Strategies.peakEwma())

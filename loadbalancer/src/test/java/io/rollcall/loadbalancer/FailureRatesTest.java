@@ -111,6 +111,7 @@ class FailureRatesTest {
     @DisplayName("F57 two instances that fail alike are not ejected in turns")
     void doesNotAlternateEjectionsOfEquallyFailingInstances() {
         LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
+                .randomness(Randomness.seeded(1))
                 .clock(time)
                 .listener(listener())
                 .build();

@@ -8,6 +8,7 @@ import io.rollcall.loadbalancer.policy.InstancesPerCaller;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.random.Randomness;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -83,6 +84,7 @@ class InstancesPerCallerTest {
     private static Set<String> subset(
             String caller, List<ServiceInstance> fleet, List<ServiceInstance> callers, int size) {
         LoadBalancer balancer = LoadBalancer.builder("user-service")
+                .randomness(Randomness.seeded(1))
                 .policy(ServicePolicy.builder()
                         .strategy(Strategies.roundRobin())
                         .instancesPerCaller(InstancesPerCaller.of(size, caller))

@@ -10,6 +10,7 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.model.LoadReport;
 import io.rollcall.model.RequestContext;
+import io.rollcall.random.Randomness;
 import io.rollcall.time.VirtualTime;
 import java.time.Duration;
 import java.util.HashMap;
@@ -39,6 +40,7 @@ class LoadWeightsTest {
 
     private void balance(String strategy, LoadWeights weights) {
         balancer = LoadBalancer.builder("orders")
+                .randomness(Randomness.seeded(1))
                 .policy(ServicePolicy.builder()
                         .strategy(strategy)
                         .loadWeights(weights)

@@ -108,7 +108,7 @@ class OutlierDetectionTest {
     }
 
     @Test
-    void cancelledCallsDoNotCount() {
+    void ignoresCallsThatAreCancelledImmediately() {
         LoadBalancer balancer = balancer(4, defaults -> {});
 
         report(balancer, "i0", Outcome.CANCELLED, 100);

@@ -11,6 +11,7 @@ import io.rollcall.loadbalancer.strategy.Candidates;
 import io.rollcall.loadbalancer.strategy.Picker;
 import io.rollcall.loadbalancer.strategy.Strategy;
 import io.rollcall.model.RequestContext;
+import io.rollcall.random.Randomness;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ class StrategyFailureTest {
     private final Dependent strategy = new Dependent();
     private final List<StrategyFailureEvent> events = new ArrayList<>();
     private final LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
+            .randomness(Randomness.seeded(1))
             .policy(ServicePolicy.builder().strategy(strategy).build())
             .listener(new LoadBalancerListener() {
                 @Override

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Instances that refuse connections, or cannot be connected to for another reason. */
 class UnreachableInstancesTest {
@@ -87,6 +88,37 @@ class UnreachableInstancesTest {
         assertThat(Balancers.shares(balancer, 40)).hasSize(4);
         assertThat(balancer.explain(RequestContext.empty()).toString()).doesNotContain("reached");
         assertThat(events).contains("returned i0", "returned i1", "returned i2", "returned i3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 150})
+    void restoresAllInstancesAsSoonAsOneIsReachable(int instances) {
+        LoadBalancer balancer = balancer(instances, roundRobin());
+        kill(instances);
+        succeeded(balancer, 1);
+
+        dead.remove("i0");
+        pass(balancer, SOON);
+        balancer.tick();
+
+        assertThat(Balancers.shares(balancer, 10 * instances)).hasSize(instances);
+    }
+
+    @Test
+    void probesFirstWithinOneSecondAndThenWithinFiveSeconds() {
+        LoadBalancer balancer = balancer(4, roundRobin());
+        kill(1);
+        succeeded(balancer, 4);
+
+        pass(balancer, Duration.ofMillis(490));
+        assertThat(probed).isEmpty();
+        pass(balancer, Duration.ofMillis(510));
+        assertThat(probed).hasSize(1);
+
+        for (int probes = 2; probes < 10; probes++) {
+            pass(balancer, Duration.ofSeconds(5));
+            assertThat(probed).hasSize(probes);
+        }
     }
 
     @Test

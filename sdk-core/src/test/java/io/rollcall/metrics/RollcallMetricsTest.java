@@ -25,6 +25,7 @@ import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.model.UnconfirmedInstances;
+import io.rollcall.random.Randomness;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.testing.VirtualScheduler;
 import java.time.Duration;
@@ -117,6 +118,7 @@ class RollcallMetricsTest {
     @Test
     void selectionsAndOutcomesAreCounted() {
         LoadBalancer balancer = LoadBalancer.builder("user-service")
+                .randomness(Randomness.seeded(1))
                 .policy(ServicePolicy.builder()
                         .strategy(Strategies.roundRobin())
                         .build())
@@ -162,8 +164,10 @@ class RollcallMetricsTest {
 
     @Test
     void callsWithoutAnInstanceAreCounted() {
-        LoadBalancer balancer =
-                LoadBalancer.builder("user-service").listener(metrics).build();
+        LoadBalancer balancer = LoadBalancer.builder("user-service")
+                .randomness(Randomness.seeded(1))
+                .listener(metrics)
+                .build();
 
         assertThatThrownBy(() -> balancer.select(RequestContext.empty())).isInstanceOf(NoInstanceException.class);
 
@@ -173,6 +177,7 @@ class RollcallMetricsTest {
     @Test
     void callsThatLeaveTheirLaneAreCounted() {
         LoadBalancer balancer = LoadBalancer.builder("user-service")
+                .randomness(Randomness.seeded(1))
                 .policy(ServicePolicy.builder().laneHeader("x-lane").build())
                 .listener(metrics)
                 .build();

@@ -8,6 +8,7 @@ import io.rollcall.loadbalancer.NoInstanceException;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.random.Randomness;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +110,7 @@ class RulesAtWorkTest {
 
     private static LoadBalancer balancer(String example, String... versions) {
         LoadBalancer balancer = LoadBalancer.builder("user-service")
+                .randomness(Randomness.seeded(1))
                 .policy(Examples.policy(RuleDocument.parse(Examples.text(example), example), "user-service"))
                 .build();
         balancer.update(instances(versions));

@@ -10,6 +10,7 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.random.Randomness;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.ServiceView;
@@ -143,6 +144,7 @@ class KubernetesDiscoveryTest {
                 .put("name", "eu-1b");
         SERVER.put(slice);
         LoadBalancer orders = LoadBalancer.builder("orders")
+                .randomness(Randomness.seeded(1))
                 .policy(ServicePolicy.builder()
                         .prefer(Subset.metadata("for-zone.eu-1b").present())
                         .build())

@@ -129,6 +129,7 @@ final class DiscoveryFixture implements AutoCloseable {
 
     private LoadBalancer balancer(String service) {
         return LoadBalancer.builder(service)
+                .randomness(Randomness.seeded(1))
                 .clock(time)
                 .policy(policies.getOrDefault(service, ServicePolicy.defaults()))
                 .refusals(instance -> discovery.refused(instance))

@@ -50,7 +50,10 @@ class SeveralRegistriesTest {
                             false)),
             new SdkRuntime(time, Randomness.seeded(1), time, time, time),
             DiscoveryConfig.of(ofSeconds(30), ofMillis(2_000), ofSeconds(30)),
-            service -> LoadBalancer.builder(service).clock(time).build(),
+            service -> LoadBalancer.builder(service)
+                    .randomness(Randomness.seeded(1))
+                    .clock(time)
+                    .build(),
             new Listeners(List.of(new RollcallListener() {
                 @Override
                 public void onWatchChanged(WatchChangedEvent event) {

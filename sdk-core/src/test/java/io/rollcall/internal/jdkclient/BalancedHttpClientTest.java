@@ -65,6 +65,7 @@ class BalancedHttpClientTest {
     private static final String LARGE = "0123456789".repeat(100_000);
 
     private final LoadBalancer balancer = LoadBalancer.builder("user-service")
+            .randomness(Randomness.seeded(1))
             .policy(ServicePolicy.builder()
                     .strategy(Strategies.roundRobin())
                     .route(Route.when(RequestMatch.attribute("x-canary").is("true"))

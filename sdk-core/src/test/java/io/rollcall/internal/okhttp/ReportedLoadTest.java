@@ -9,6 +9,7 @@ import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.policy.LoadWeights;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.RequestContext;
+import io.rollcall.random.Randomness;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
 import java.util.List;
@@ -47,6 +48,7 @@ class ReportedLoadTest {
     @ValueSource(booleans = {true, false})
     void requestsLoadReportsIfPolicyUsesThem(boolean counts) throws IOException {
         LoadBalancer balancer = LoadBalancer.builder("user-service")
+                .randomness(Randomness.seeded(1))
                 .policy(ServicePolicy.builder()
                         .loadWeights(counts ? LoadWeights.byUtilization() : LoadWeights.off())
                         .build())

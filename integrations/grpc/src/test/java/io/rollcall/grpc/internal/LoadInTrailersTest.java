@@ -13,6 +13,7 @@ import io.rollcall.loadbalancer.policy.LoadWeights;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.random.Randomness;
 import io.rollcall.time.TimeSource;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -44,6 +45,7 @@ class LoadInTrailersTest {
         }
     };
     private final LoadBalancer balancer = LoadBalancer.builder("greeter")
+            .randomness(Randomness.seeded(1))
             .policy(ServicePolicy.builder()
                     .strategy("smooth-weighted-round-robin")
                     .loadWeights(LoadWeights.byUtilization())

@@ -13,6 +13,7 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.random.Randomness;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class BalancedCallTest {
     private final LoadBalancer balancer = LoadBalancer.builder("user-service")
+            .randomness(Randomness.seeded(1))
             .policy(ServicePolicy.builder().strategy(Strategies.roundRobin()).build())
             .probe(instance -> CompletableFuture.completedFuture(false))
             .build();
