@@ -165,7 +165,10 @@ public final class RollcallObservations implements CallObserver {
                 return ObservedAttempt.IGNORED;
             }
             Observation request = on(instance, requests.apply(headers));
-            return new ObservedRequest((before > 0 ? resent(before, request) : request).start());
+            // Micrometer's tracer prefers the thread's current span to the declared parent.
+            try (Observation.Scope ofCall = observation.openScope()) {
+                return new ObservedRequest((before > 0 ? resent(before, request) : request).start());
+            }
         }
 
         private static Observation resent(int before, Observation observation) {

@@ -112,6 +112,33 @@ class RollcallObservationsTest {
                         KeyValue.of("http.request.resend_count", "2"));
     }
 
+    /** Micrometer's tracer takes the parent of a span from the thread, not from the observation. */
+    @Test
+    void startsAttemptInScopeOfItsCall() throws IOException {
+        start();
+        Map<String, String> current = new ConcurrentHashMap<>();
+        observations.observationConfig().observationHandler(new ObservationHandler<>() {
+            @Override
+            public boolean supportsContext(Observation.Context context) {
+                return true;
+            }
+
+            @Override
+            public void onStart(Observation.Context context) {
+                Observation around = observations.getCurrentObservation();
+                current.put(
+                        context.getName(),
+                        around == null ? "none" : around.getContext().getName());
+            }
+        });
+
+        Observation.createNotStarted("caller", observations).observeChecked(this::get);
+
+        assertThat(current)
+                .containsEntry("rollcall.client.calls", "caller")
+                .containsEntry("rollcall.client.requests", "rollcall.client.calls");
+    }
+
     private String open(HttpExchange exchange) {
         String span = exchange.getRequestHeaders().getFirst("traceparent");
         received.add(span + (open.contains(span) ? " is open" : " has ended"));

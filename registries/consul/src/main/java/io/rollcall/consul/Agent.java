@@ -4,6 +4,7 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.internal.http.EndpointClient;
+import io.rollcall.registry.internal.http.HttpClients;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.internal.json.Untrusted;
 import io.rollcall.registry.support.RegistryFailures;
@@ -71,10 +72,9 @@ final class Agent extends EndpointClient {
         Dispatcher dispatcher = new Dispatcher(queryThreads);
         dispatcher.setMaxRequests(queries);
         dispatcher.setMaxRequestsPerHost(queries);
-        this.callClient = client.newBuilder().addInterceptor(token).build();
+        this.callClient = HttpClients.derivedFrom(client).addInterceptor(token).build();
         Duration longest = watches.longestWait().plus(context.requestTimeout());
-        this.queryClient = callClient
-                .newBuilder()
+        this.queryClient = HttpClients.derivedFrom(callClient)
                 .dispatcher(dispatcher)
                 .callTimeout(longest)
                 .readTimeout(longest)

@@ -3,6 +3,7 @@ package io.rollcall.etcd;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.internal.http.EndpointClient;
+import io.rollcall.registry.internal.http.HttpClients;
 import io.rollcall.registry.internal.http.LoginToken;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.internal.json.Untrusted;
@@ -64,7 +65,7 @@ final class Gateway extends EndpointClient {
         Duration heartbeat = url.ttl().dividedBy(3);
         this.token = new LoginToken(
                 context, failures, "", Duration.ZERO, heartbeat.compareTo(SPREAD) < 0 ? heartbeat : SPREAD);
-        this.streamClient = client.newBuilder()
+        this.streamClient = HttpClients.derivedFrom(client)
                 .callTimeout(idleTimeout.multipliedBy(2))
                 .readTimeout(idleTimeout)
                 .build();

@@ -4,6 +4,7 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.internal.http.EndpointClient;
+import io.rollcall.registry.internal.http.HttpClients;
 import io.rollcall.registry.internal.http.RequestAuthorizer;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.internal.json.UnreadableException;
@@ -37,7 +38,8 @@ final class EurekaServer extends EndpointClient {
     EurekaServer(EurekaUrl url, BackendContext context) {
         super(url.toString(), ADVICE, context, url.api());
         this.authorizer = new RequestAuthorizer(context.credentials());
-        this.authorized = client.newBuilder().authenticator(authorizer).build();
+        this.authorized =
+                HttpClients.derivedFrom(client).authenticator(authorizer).build();
     }
 
     /**

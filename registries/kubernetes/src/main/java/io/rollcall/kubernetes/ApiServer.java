@@ -4,6 +4,7 @@ import io.rollcall.random.Randomness;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.internal.http.EndpointClient;
+import io.rollcall.registry.internal.http.HttpClients;
 import io.rollcall.registry.internal.http.RequestAuthorizer;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.internal.json.UnreadableException;
@@ -67,11 +68,12 @@ final class ApiServer extends EndpointClient {
         super(cluster.name(), ADVICE, cluster.context(), cluster.server());
         this.cluster = cluster;
         this.authorizer = new RequestAuthorizer(cluster.context().credentials());
-        this.listClient =
-                client.newBuilder().authenticator(authorizer).pingInterval(PING).build();
+        this.listClient = HttpClients.derivedFrom(client)
+                .authenticator(authorizer)
+                .pingInterval(PING)
+                .build();
         this.stream = stream;
-        this.streamClient = listClient
-                .newBuilder()
+        this.streamClient = HttpClients.derivedFrom(listClient)
                 .callTimeout(Duration.ZERO)
                 .readTimeout(stream.plus(CLOSE_GRACE_PERIOD))
                 .build();

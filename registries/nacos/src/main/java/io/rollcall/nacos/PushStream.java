@@ -1,5 +1,6 @@
 package io.rollcall.nacos;
 
+import io.rollcall.registry.internal.http.HttpClients;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.internal.json.UnreadableException;
 import java.io.Closeable;
@@ -49,7 +50,7 @@ final class PushStream implements AutoCloseable {
         this.address = address;
         this.url = url;
         // The server identifies a client by its connection, so this stream needs its own connection pool.
-        this.calls = client.newBuilder()
+        this.calls = HttpClients.derivedFrom(client)
                 .connectionPool(new ConnectionPool(0, 1, TimeUnit.MINUTES))
                 .protocols(
                         address.isHttps()
@@ -57,7 +58,7 @@ final class PushStream implements AutoCloseable {
                                 : List.of(Protocol.H2_PRIOR_KNOWLEDGE))
                 .build();
         // The stream may be idle for days, so it has no timeout. Pings detect a dead server.
-        OkHttpClient streams = calls.newBuilder()
+        OkHttpClient streams = HttpClients.derivedFrom(calls)
                 .callTimeout(Duration.ZERO)
                 .readTimeout(Duration.ZERO)
                 .build();

@@ -9,6 +9,11 @@ import io.rollcall.registry.internal.proxy.ProxyRejections;
 import io.rollcall.registry.security.Credentials;
 import io.rollcall.registry.security.CredentialsException;
 import java.io.InterruptedIOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +27,7 @@ public final class RegistryFailures {
     private final String endpoint;
     private final Advice advice;
     private final Credentials credentials;
+    private final Supplier<String> proxyNote;
 
     /**
      * Registry-specific advice that is appended to error messages. Each value consists of one or more full sentences.
@@ -40,9 +46,33 @@ public final class RegistryFailures {
      * @param credentials the credentials to redact from messages, in case the registry echoes them
      */
     public RegistryFailures(String endpoint, Advice advice, Credentials credentials) {
+        this(endpoint, advice, credentials, () -> "");
+    }
+
+    private RegistryFailures(String endpoint, Advice advice, Credentials credentials, Supplier<String> proxyNote) {
+        this.proxyNote = proxyNote;
         this.endpoint = endpoint;
         this.advice = advice;
         this.credentials = credentials;
+    }
+
+    /**
+     * Returns a copy of this factory for an HTTP registry. If {@code proxies} sends requests for {@code url} through a
+     * proxy, the messages of the copy name that proxy.
+     */
+    public RegistryFailures withProxy(ProxySelector proxies, URI url) {
+        return new RegistryFailures(endpoint, advice, credentials, () -> proxyNote(proxies, url));
+    }
+
+    private static String proxyNote(ProxySelector proxies, URI url) {
+        // A URI has no host if the name contains an underscore. OkHttp then connects directly.
+        List<Proxy> selected = url.getHost() == null ? null : proxies.select(url);
+        if (selected == null || selected.isEmpty() || !(selected.get(0).address() instanceof InetSocketAddress proxy)) {
+            return "";
+        }
+        return " The request went to the proxy " + proxy.getHostString() + ":" + proxy.getPort()
+                + ". To bypass the proxy, add " + url.getHost() + " to "
+                + (selected.get(0).type() == Proxy.Type.SOCKS ? "socksNonProxyHosts." : "http.nonProxyHosts.");
     }
 
     /**
@@ -134,7 +164,8 @@ public final class RegistryFailures {
 
     /** Returns the exception for a request that was made after the client was closed. */
     public RegistryException closed(String operation) {
-        return failed(Kind.UNAVAILABLE, operation, "the client is closed", "Connect again.");
+        return new RegistryFailures(endpoint, advice, credentials)
+                .failed(Kind.UNAVAILABLE, operation, "the client is closed", "Connect again.");
     }
 
     /** Returns an exception with a cause and the custom advice {@code next}, which must be a full sentence. */
@@ -150,7 +181,9 @@ public final class RegistryFailures {
     private RegistryException advised(
             Kind kind, String operation, String reason, String own, @Nullable Throwable cause) {
         String said = endpoint + ": " + operation + " failed: " + credentials.hiddenIn(reason) + ". Next: " + own;
-        return new RegistryException(kind, said, repeatsSecret(cause) ? null : cause);
+        boolean isFromRegistry = kind == Kind.NOT_FOUND || kind == Kind.CONFLICT;
+        return new RegistryException(
+                kind, isFromRegistry ? said : said + proxyNote.get(), repeatsSecret(cause) ? null : cause);
     }
 
     private boolean repeatsSecret(@Nullable Throwable cause) {

@@ -75,7 +75,6 @@ final class Transport implements AutoCloseable {
         this.renewedNanos = time.nanoTime();
         this.host = endpoint.host();
         this.authorizer = new RequestAuthorizer(context.credentials());
-        this.failures = new RegistryFailures(endpoint.toString(), ADVICE, context.credentials());
         this.streamThreads = streamThreads(endpoint);
         Dispatcher streams = new Dispatcher(streamThreads);
         streams.setMaxRequests(MAX_STREAMS);
@@ -90,7 +89,9 @@ final class Transport implements AutoCloseable {
                 .followRedirects(true)
                 .addNetworkInterceptor(new SameOrigin(endpoint))
                 .build();
-        this.streamClient = client.newBuilder()
+        this.failures = new RegistryFailures(endpoint.toString(), ADVICE, context.credentials())
+                .withProxy(client.proxySelector(), endpoint.services().uri());
+        this.streamClient = HttpClients.derivedFrom(client)
                 .callTimeout(Duration.ZERO)
                 .readTimeout(maxSilence)
                 .socketFactory(new StreamSockets())
@@ -189,7 +190,9 @@ final class Transport implements AutoCloseable {
         renewedNanos = time.nanoTime();
         retired.evictAll();
         retired = client.connectionPool();
-        client = client.newBuilder().connectionPool(new ConnectionPool()).build();
+        client = HttpClients.derivedFrom(client)
+                .connectionPool(new ConnectionPool())
+                .build();
         retired.evictAll();
     }
 
@@ -219,8 +222,10 @@ final class Transport implements AutoCloseable {
                 .header("Accept", "text/event-stream")
                 .tag(StreamListener.class, listener)
                 .build();
-        Call call =
-                streamClient.newBuilder().connectionPool(connections).build().newCall(tagged);
+        Call call = HttpClients.derivedFrom(streamClient)
+                .connectionPool(connections)
+                .build()
+                .newCall(tagged);
         call.enqueue(listener);
         return call;
     }

@@ -1,5 +1,6 @@
 package io.rollcall.testing.rules;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.properties.HasModifiers.Predicates.modifier;
@@ -15,6 +16,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Set;
 
 /** Architecture rules for every module that is built on the SDK. Include them with {@code ArchTests.in}. */
 public final class HouseRules {
@@ -47,6 +49,26 @@ public final class HouseRules {
             .and(not(resideInAPackage("..internal..")))
             .should(new NameNothingInternal())
             .because("what is in a package named internal may change with every version");
+
+    @ArchTest
+    public static final ArchRule registryClientsComeFromHttpClients = noClasses()
+            .that()
+            .resideInAnyPackage(
+                    "io.rollcall..registry..",
+                    "io.rollcall.consul..",
+                    "io.rollcall.etcd..",
+                    "io.rollcall.eureka..",
+                    "io.rollcall.kubernetes..",
+                    "io.rollcall.nacos..")
+            .and()
+            .doNotHaveFullyQualifiedName("io.rollcall.registry.internal.http.HttpClients")
+            .should()
+            .accessTargetWhere(describe(
+                    "an OkHttp client or its builder is created",
+                    access -> access.getTargetOwner().getName().startsWith("okhttp3.OkHttpClient")
+                            && Set.of("<init>", "newBuilder").contains(access.getName())))
+            .because("a tracing agent adds its interceptors to every builder, and only HttpClients removes them")
+            .allowEmptyShould(true);
 
     private HouseRules() {}
 

@@ -38,8 +38,9 @@ public abstract class EndpointClient implements AutoCloseable {
      * @param api any URL of the registry
      */
     protected EndpointClient(String endpoint, RegistryFailures.Advice advice, BackendContext context, HttpUrl api) {
-        this.failures = new RegistryFailures(endpoint, advice, context.credentials());
         this.client = HttpClients.builder(context, api).build();
+        this.failures = new RegistryFailures(endpoint, advice, context.credentials())
+                .withProxy(client.proxySelector(), api.uri());
     }
 
     public final RegistryFailures failures() {
@@ -64,7 +65,7 @@ public abstract class EndpointClient implements AutoCloseable {
      * in at the same time, and each password check is slow.
      */
     protected final Call newLogin(Request request) {
-        OkHttpClient loginClient = client.newBuilder()
+        OkHttpClient loginClient = HttpClients.derivedFrom(client)
                 .callTimeout(LOGIN_TIMEOUT)
                 .readTimeout(LOGIN_TIMEOUT)
                 .build();

@@ -13,7 +13,8 @@ import okhttp3.OkHttpClient;
 
 /**
  * A factory for HTTP clients with the timeouts and TLS settings of a backend context. The clients do not follow
- * redirects, because the redirect target would receive the credentials. This class is thread-safe.
+ * redirects, because the redirect target would receive the credentials. All clients of a backend must come from this
+ * class, so that a tracing agent does not export every heartbeat and poll. This class is thread-safe.
  */
 public final class HttpClients {
     private static final int MAX_IDLE = 32;
@@ -33,7 +34,7 @@ public final class HttpClients {
      */
     public static OkHttpClient.Builder builder(BackendContext context, HttpUrl api) {
         Duration timeout = context.requestTimeout();
-        OkHttpClient.Builder builder = new OkHttpClient.Builder()
+        OkHttpClient.Builder builder = untraced(new OkHttpClient.Builder())
                 .addInterceptor(new Interruptions())
                 .addInterceptor(new ProxyRejections())
                 .connectionPool(new ConnectionPool(MAX_IDLE, 1, TimeUnit.MINUTES))
@@ -47,5 +48,23 @@ public final class HttpClients {
         }
         Tls tls = context.tls();
         return tls == null ? builder : builder.sslSocketFactory(tls.socketFactory(), tls.trustManager());
+    }
+
+    /**
+     * Returns a builder with the settings of {@code client}. Use this method instead of {@code client.newBuilder()}.
+     */
+    public static OkHttpClient.Builder derivedFrom(OkHttpClient client) {
+        return untraced(client.newBuilder());
+    }
+
+    /**
+     * Removes the interceptors that OpenTelemetry's Java agent adds to every new builder, even to a copy. Without an
+     * agent, a new builder has no interceptors, and nothing is removed.
+     */
+    private static OkHttpClient.Builder untraced(OkHttpClient.Builder builder) {
+        OkHttpClient.Builder fresh = new OkHttpClient.Builder();
+        builder.interceptors().removeAll(fresh.interceptors());
+        builder.networkInterceptors().removeAll(fresh.networkInterceptors());
+        return builder;
     }
 }
