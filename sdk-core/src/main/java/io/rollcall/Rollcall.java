@@ -390,7 +390,9 @@ public final class Rollcall implements AutoCloseable {
      *
      * <p><b>Host names and TLS.</b> The URL, the Host header and cookies use the service name. The certificate of a
      * {@linkplain ServiceInstance#secure() secure} instance must match the service name. An instance can set another
-     * certificate name in its {@code tls.name} metadata. Calls to instances never use a proxy.
+     * certificate name in its {@code tls.name} metadata, unless you set
+     * {@link RollcallBuilder#expectedTlsName(String)}. For mutual TLS, set {@link RollcallBuilder#serviceTls}. Calls to
+     * instances never use a proxy.
      *
      * <p><b>Timeouts and retries.</b> The {@link ServicePolicy} of the service configures timeouts, retries and
      * hedging. The connect timeout is 2 s. The read and write timeouts are 10 s, unless the policy has a longer
@@ -433,14 +435,28 @@ public final class Rollcall implements AutoCloseable {
     }
 
     /**
-     * Returns a load-balancing {@link HttpClient} for code that uses the JDK's HTTP API. The client sends its requests
-     * through {@link #httpClient()}. Like the JDK's own client, this client has no read timeout. See
-     * docs/guides/calls.md for the JDK settings that have no effect.
+     * Returns a load-balancing {@link HttpClient} for code that uses the JDK's HTTP API. The client works like
+     * {@link #httpClient()}, and shares its threads and connection pools. Like the JDK's own client, this client has no
+     * read timeout, and uses the JVM's default {@code SSLContext}. {@code send} waits for the response on the calling
+     * thread. See docs/guides/calls.md for the differences from the JDK's client.
      *
      * @throws IllegalStateException if this {@code Rollcall} is closed
      */
     public HttpClient javaHttpClient() {
-        return BalancedHttpClient.over(httpClient());
+        return BalancedHttpClient.over(okHttpClients().ownWithJvmTls());
+    }
+
+    /**
+     * Returns a load-balancing {@link HttpClient} with the settings of {@code base}, such as its TLS settings, proxy,
+     * cookies, redirects, timeouts and interceptors. The client sends its requests through
+     * {@link #httpClient(OkHttpClient) httpClient(base)}. Read and write timeouts that have OkHttp's default value are
+     * disabled. You remain responsible for closing {@code base}.
+     *
+     * @throws IllegalArgumentException if {@code base} has a custom socket factory
+     * @see #javaHttpClient()
+     */
+    public HttpClient javaHttpClient(OkHttpClient base) {
+        return BalancedHttpClient.over(httpClient(base));
     }
 
     /**
@@ -451,7 +467,7 @@ public final class Rollcall implements AutoCloseable {
      * @see #javaHttpClient()
      */
     public HttpClient javaHttpClient(RequestContext context) {
-        return BalancedHttpClient.over(httpClient()).with(context);
+        return BalancedHttpClient.over(okHttpClients().ownWithJvmTls()).with(context);
     }
 
     /**

@@ -228,7 +228,7 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Sets the TLS configuration for connections to the registry. Calls to service instances are not affected. By
+     * Sets the TLS configuration for connections to the registry. Calls to services use {@link #serviceTls} instead. By
      * default, Rollcall uses the JVM's TLS configuration.
      */
     public RollcallBuilder tls(Tls tls) {
@@ -245,6 +245,49 @@ public final class RollcallBuilder {
         Tls.Builder builder = Tls.builder();
         tls.accept(builder);
         return tls(builder.build());
+    }
+
+    /**
+     * Sets the client certificate and the trusted authorities for calls to services. The setting applies to
+     * {@link Rollcall#httpClient()}, {@link Rollcall#javaHttpClient()} and all clients that are derived from them. For
+     * calls to services, it replaces the client's own socket factory, trust manager and hostname verifier. Calls to
+     * other hosts and to the registry are not affected. By default, each client uses its own TLS settings.
+     *
+     * <p>The registry still decides which instances are called over TLS, and which name their certificates must have.
+     * To decide that yourself, also set {@link #expectedTlsName(String)}.
+     */
+    public RollcallBuilder serviceTls(Tls tls) {
+        calls = calls.withTls(calls.tls().with(tls));
+        return this;
+    }
+
+    /**
+     * Sets the name that the certificate of every service must have. {@link Rollcall#httpClient()} and
+     * {@link Rollcall#javaHttpClient()} then ignore the {@code tls.name} metadata of instances. They call only secure
+     * instances, even for an {@code http://} URL. By default, no name is expected.
+     *
+     * @param name a DNS name, such as {@code {service}.prod.internal}, or a SPIFFE ID, such as
+     *     {@code spiffe://example.org/{service}}. The placeholder {@code {service}} stands for the service name in
+     *     lowercase. A SPIFFE ID must equal the only URI among the certificate's subject alternative names.
+     * @throws IllegalArgumentException if {@code name} is neither a DNS name nor a SPIFFE ID
+     */
+    public RollcallBuilder expectedTlsName(String name) {
+        calls = calls.withTls(calls.tls().expecting(name));
+        return this;
+    }
+
+    /**
+     * Sets the name that the certificates of one service must have. For that service, the name takes precedence over
+     * {@link #expectedTlsName(String)}, and has the same format and effects.
+     *
+     * @param service the name of the service, ignoring case
+     * @throws IllegalArgumentException if {@code service} is not a valid service name, or if {@code name} is neither a
+     *     DNS name nor a SPIFFE ID
+     */
+    public RollcallBuilder expectedTlsName(String service, String name) {
+        String valid = ServiceInstance.named(service).port(1).build().service();
+        calls = calls.withTls(calls.tls().expecting(valid, name));
+        return this;
     }
 
     /**

@@ -1,5 +1,13 @@
 package io.rollcall.testing;
 
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.Signature;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
 import okhttp3.tls.HandshakeCertificates;
@@ -22,6 +30,39 @@ public final class Certificate {
     public static Certificate of(String name) {
         return new Certificate(
                 new HeldCertificate.Builder().addSubjectAlternativeName(name).build());
+    }
+
+    /**
+     * Creates a certificate with URIs and host names. OkHttp's builder knows no URI names, so this method changes the
+     * type of those names in the encoded certificate, and signs it again.
+     */
+    public static Certificate withNames(String... names) throws GeneralSecurityException {
+        HeldCertificate.Builder builder = new HeldCertificate.Builder().keyPair(RsaKey.PAIR);
+        Stream.of(names).forEach(builder::addSubjectAlternativeName);
+        byte[] encoded = builder.build().certificate().getEncoded();
+        String text = new String(encoded, StandardCharsets.ISO_8859_1);
+        for (String name : names) {
+            if (name.contains("://")) {
+                encoded[text.indexOf((char) name.length() + name) - 1] = (byte) 0x86;
+            }
+        }
+        Signature signer = Signature.getInstance("SHA256withRSA");
+        signer.initSign(RsaKey.PAIR.getPrivate());
+        signer.update(parsed(encoded).getTBSCertificate());
+        byte[] signature = signer.sign();
+        System.arraycopy(signature, 0, encoded, encoded.length - signature.length, signature.length);
+        return new Certificate(new HeldCertificate(RsaKey.PAIR, parsed(encoded)));
+    }
+
+    private static X509Certificate parsed(byte[] encoded) throws GeneralSecurityException {
+        return (X509Certificate)
+                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded.clone()));
+    }
+
+    /** RSA signatures all have the same length. The key is generated only once, because that is slow. */
+    private static final class RsaKey {
+        static final KeyPair PAIR =
+                new HeldCertificate.Builder().rsa2048().build().keyPair();
     }
 
     /** Returns the certificate and its key. */

@@ -44,6 +44,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param username Username for the registry. The property is read again for each request. Default: none.
  * @param password Password for the registry. The property is read again for each request. Default: none.
  * @param tls TLS settings for registry connections.
+ * @param serviceTls TLS settings for calls to services through Rollcall's built-in HTTP clients.
  * @param http HTTP settings for load-balanced calls.
  * @param circuitBreaker Settings of the per-instance resilience4j circuit breakers, which complement outlier detection.
  * @param resilience4j Integration with the application's resilience4j configuration and registries.
@@ -87,6 +88,7 @@ public record RollcallProperties(
         @Nullable String username,
         @Nullable String password,
         @DefaultValue Tls tls,
+        @DefaultValue ServiceTls serviceTls,
         @DefaultValue Http http,
         @Nullable CircuitBreaker circuitBreaker,
         @DefaultValue Resilience4j resilience4j,
@@ -214,6 +216,21 @@ public record RollcallProperties(
             @Nullable Path trust,
             @Nullable Path certificate,
             @Nullable Path privateKey) {}
+
+    /**
+     * TLS settings for calls to services through Rollcall's built-in HTTP clients.
+     *
+     * @param bundle Name of the SSL bundle with the client certificate and the trusted certificates. Default: none, so
+     *     each client uses its own TLS settings.
+     * @param expectedName DNS name or SPIFFE ID that the certificate of every service must have, with {service} as a
+     *     placeholder. If set, only secure instances are called. Default: none, so the registry chooses the name.
+     * @param expectedNames Maps service names to the DNS name or SPIFFE ID that their certificates must have. Takes
+     *     precedence over expected-name. Default: none.
+     */
+    public record ServiceTls(
+            @Nullable String bundle,
+            @Nullable String expectedName,
+            @DefaultValue Map<String, String> expectedNames) {}
 
     /**
      * HTTP settings for load-balanced calls.

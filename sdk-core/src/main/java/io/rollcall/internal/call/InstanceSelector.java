@@ -64,8 +64,9 @@ public final class InstanceSelector {
         }
         return call.failure(
                 Reason.NO_INSTANCE,
-                "the request is for https, but no eligible instance is registered as secure. Next: call http://"
-                        + call.balancer().service() + "/, or register the instances with secure(true)",
+                "the request is for https, but no eligible instance is registered as secure. Next: register the"
+                        + " instances with secure(true). If the service has no expected TLS name, you can also call http://"
+                        + call.balancer().service() + "/",
                 null);
     }
 

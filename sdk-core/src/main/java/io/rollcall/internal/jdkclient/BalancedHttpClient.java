@@ -1,16 +1,17 @@
 package io.rollcall.internal.jdkclient;
 
+import static java.util.Objects.requireNonNull;
+
+import io.rollcall.internal.okhttp.caller.Cancellation;
 import io.rollcall.internal.okhttp.caller.DispatcherExecutor;
-import io.rollcall.internal.okhttp.socket.SocketTimeouts;
+import io.rollcall.internal.runtime.SdkThreads;
 import io.rollcall.model.RequestContext;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.Authenticator;
 import java.net.CookieHandler;
 import java.net.ProxySelector;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
@@ -18,14 +19,13 @@ import java.net.http.HttpResponse.PushPromiseHandler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.regex.Pattern;
+import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
-import okhttp3.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,38 +45,42 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe. It has no resources of its own, and stays usable until the OkHttp client is closed.
  */
 public final class BalancedHttpClient extends HttpClient {
-    private static final Pattern DOT_SEGMENT = Pattern.compile("/(\\.|%2[eE]){1,2}(/|$)");
-
-    private static final Pattern NOT_ASCII = Pattern.compile("[^\\t\\x20-\\x7e]");
-
     private final OkHttpClient client;
     private final @Nullable RequestContext context;
-    private final boolean blocking;
+    private final Executor threads;
 
-    private BalancedHttpClient(OkHttpClient client, @Nullable RequestContext context, boolean blocking) {
-        this.blocking = blocking;
+    private BalancedHttpClient(OkHttpClient client, @Nullable RequestContext context) {
         this.client = client;
         this.context = context;
+        this.threads = neverRejecting(DispatcherExecutor.threadsOf(client));
+    }
+
+    /** Wraps {@code pool}, so that a response still completes after the pool has been shut down. */
+    private static Executor neverRejecting(Executor pool) {
+        return task -> {
+            try {
+                pool.execute(task);
+            } catch (RejectedExecutionException e) {
+                SdkThreads.newThreads("rollcall-http").execute(task);
+            }
+        };
     }
 
     /** Returns a client that delegates to {@code client}. */
     public static BalancedHttpClient over(OkHttpClient client) {
-        return new BalancedHttpClient(client, null, false);
+        return new BalancedHttpClient(client, null);
     }
 
     /**
      * Returns a copy of this client that adds the routing attributes and hash key of {@code context} to each request.
      */
     public BalancedHttpClient with(RequestContext context) {
-        return new BalancedHttpClient(client, context, blocking);
+        return new BalancedHttpClient(client, context);
     }
 
-    /**
-     * Returns a copy of this client for callers that call {@code sendAsync} and immediately block on the result.
-     * Spring's RestClient is such a caller.
-     */
-    public BalancedHttpClient blocking() {
-        return new BalancedHttpClient(client, context, true);
+    /** Returns the OkHttp client that sends the requests. */
+    public OkHttpClient delegate() {
+        return client;
     }
 
     /**
@@ -93,7 +97,7 @@ public final class BalancedHttpClient extends HttpClient {
     }
 
     /**
-     * Sends {@code request} and blocks until the response is available.
+     * Sends {@code request} on the calling thread, and blocks until the response is available.
      *
      * @throws java.net.http.HttpTimeoutException if the request's timeout or a timeout of the policy expires
      * @throws io.rollcall.http.ServiceCallException if a call to a service gets no response for another reason
@@ -104,33 +108,28 @@ public final class BalancedHttpClient extends HttpClient {
     @Override
     public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler)
             throws IOException, InterruptedException {
-        CompletableFuture<HttpResponse<T>> response = blocking().sendAsync(request, handler);
-        try {
-            return response.get();
-        } catch (InterruptedException e) {
-            response.cancel(true);
-            throw e;
-        } catch (ExecutionException e) {
-            throw JdkFailures.toThrow(e.getCause());
-        }
+        return exchange(request, handler).execute();
     }
 
     /** Sends {@code request} asynchronously. Cancelling the future cancels the call. */
     @Override
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
-        Request.Builder builder = new Request.Builder()
-                .url(checked(request.uri()).toString())
-                .method(request.method(), PublishedBody.of(request))
-                .tag(SocketTimeouts.Unlimited.class, SocketTimeouts.Unlimited.BY_DEFAULT)
-                .tag(DispatcherExecutor.Blocking.class, blocking ? DispatcherExecutor.Blocking.CALLER : null);
-        headers(request, builder);
-        if (context != null) {
-            builder.tag(RequestContext.class, context);
+        return exchange(request, handler).enqueue();
+    }
+
+    private <T> Exchange<T> exchange(HttpRequest request, BodyHandler<T> handler) {
+        requireNonNull(handler, "handler");
+        PublishedBody body = PublishedBody.of(request, threads);
+        JdkRequestBuilder builder = new JdkRequestBuilder(request.method(), request.uri(), body);
+        request.headers().map().forEach((name, values) -> values.forEach(value -> builder.addHeader(name, value)));
+        if (request.expectContinue()) {
+            builder.addHeader("Expect", "100-continue");
         }
-        Exchange<T> exchange =
-                new Exchange<>(client.newCall(builder.build()), request, handler, DispatcherExecutor.threadsOf(client));
-        exchange.start();
-        return exchange;
+        Call call = client.newCall(builder.build(context));
+        if (body != null) {
+            Cancellation.of(call).then(body::cancel);
+        }
+        return new Exchange<>(call, request, handler, threads);
     }
 
     /** Sends {@code request} asynchronously. {@code pushes} is ignored, because push promises are not supported. */
@@ -138,31 +137,6 @@ public final class BalancedHttpClient extends HttpClient {
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(
             HttpRequest request, BodyHandler<T> handler, @Nullable PushPromiseHandler<T> pushes) {
         return sendAsync(request, handler);
-    }
-
-    /**
-     * Rejects paths with dot segments. OkHttp would normalize them and request a different path than the application
-     * specified.
-     */
-    private static URI checked(URI uri) {
-        String path = uri.getRawPath();
-        if (path != null && DOT_SEGMENT.matcher(path).find()) {
-            throw new IllegalArgumentException(
-                    "uri: the path " + path
-                            + " (expected: no segments . and .., which OkHttp cannot send). Next: remove them, as URI.normalize() does.");
-        }
-        return uri;
-    }
-
-    private static void headers(HttpRequest request, Request.Builder builder) {
-        HttpHeaders headers = request.headers();
-        // OkHttp rejects non-ASCII characters. The JDK's client replaces each of them with a question mark.
-        headers.map()
-                .forEach((name, values) -> values.forEach(value ->
-                        builder.addHeader(name, NOT_ASCII.matcher(value).replaceAll("?"))));
-        if (request.expectContinue()) {
-            builder.header("Expect", "100-continue");
-        }
     }
 
     /** Returns empty, because the OkHttp client handles cookies. */
@@ -179,10 +153,7 @@ public final class BalancedHttpClient extends HttpClient {
 
     @Override
     public Redirect followRedirects() {
-        if (!client.followRedirects()) {
-            return Redirect.NEVER;
-        }
-        return client.followSslRedirects() ? Redirect.ALWAYS : Redirect.NORMAL;
+        return client.followRedirects() ? Redirect.NORMAL : Redirect.NEVER;
     }
 
     /** Returns the OkHttp client's proxy selector, which applies to hosts that are not services. */
@@ -219,9 +190,9 @@ public final class BalancedHttpClient extends HttpClient {
         return client.protocols().contains(Protocol.HTTP_2) ? Version.HTTP_2 : Version.HTTP_1_1;
     }
 
-    /** Returns the executor of the OkHttp client's dispatcher. */
+    /** Returns an executor that runs tasks on the OkHttp client's threads. The executor cannot be shut down. */
     @Override
     public Optional<Executor> executor() {
-        return Optional.of(DispatcherExecutor.threadsOf(client));
+        return Optional.of(threads);
     }
 }

@@ -1,85 +1,140 @@
 package io.rollcall.internal.jdkclient;
 
+import io.rollcall.internal.call.failure.OkHttpFailures;
+import io.rollcall.internal.okhttp.caller.Cancellation;
 import java.io.IOException;
 import java.net.http.HttpResponse.BodySubscriber;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import okhttp3.Call;
+import okhttp3.ResponseBody;
 import okio.BufferedSource;
 
 /**
- * Delivers a response body to its subscriber, with backpressure.
+ * Delivers a response body to its subscriber, with backpressure. While there is no demand, the delivery is paused and
+ * holds no thread. A subscriber that is abandoned therefore costs only its connection, as with the JDK's client.
  *
- * <p><em>Concurrency:</em> one thread reads the body and waits while there is no demand. Any thread may request or
- * cancel. The mutable state is guarded by this object's monitor.
+ * <p><em>Concurrency:</em> one thread at a time reads the body. Any thread may request or cancel, and the thread that
+ * clears {@code paused} resumes the delivery on the executor. The mutable state is guarded by this object's monitor,
+ * except for {@code remaining}, which belongs to the reading thread.
  */
 final class BodyDelivery implements Flow.Subscription {
-    private static final int CHUNK = 16 * 1024;
-
-    private final BufferedSource source;
+    private final ResponseBody body;
     private final BodySubscriber<?> subscriber;
     private final Call call;
+    private final Executor executor;
+    private final Consumer<Throwable> onFailure;
+
+    /** The number of bytes that have not been delivered, or a negative number if the length is unknown. */
+    private long remaining;
+
     private long demand;
-    private boolean ended;
+    private boolean paused;
+    private boolean cancelled;
     private boolean invalid;
 
     /**
      * Creates a subscription.
      *
      * @param call is cancelled together with the subscription, to unblock a pending read
+     * @param onFailure receives an exception that the subscriber throws
      */
-    BodyDelivery(BufferedSource source, BodySubscriber<?> subscriber, Call call) {
-        this.source = source;
+    BodyDelivery(
+            ResponseBody body,
+            BodySubscriber<?> subscriber,
+            Call call,
+            Executor executor,
+            Consumer<Throwable> onFailure) {
+        this.body = body;
         this.subscriber = subscriber;
         this.call = call;
+        this.executor = executor;
+        this.onFailure = onFailure;
+        this.remaining = body.contentLength();
     }
 
-    /** Delivers the body, and returns when it is complete or the subscriber has cancelled. */
-    void run() {
-        subscriber.onSubscribe(this);
-        try {
+    /** Subscribes, and delivers the body on this thread until the body ends or there is no demand. */
+    void start() {
+        Cancellation.of(call).then(this::resume);
+        guarded(() -> {
+            subscriber.onSubscribe(this);
             deliver();
+        });
+    }
+
+    private void guarded(Runnable signals) {
+        try {
+            signals.run();
+        } catch (Throwable e) {
+            cancel();
+            body.close();
+            onFailure.accept(e);
+            subscriber.onError(e); // The application may already hold a stream that would otherwise never end.
+        }
+    }
+
+    private void deliver() {
+        try {
+            BufferedSource source = body.source();
+            while (true) {
+                // The end of a body needs no demand. If the length is unknown, waiting for the end could take forever.
+                if (remaining != 0 && !takeDemand()) {
+                    return;
+                }
+                if (source.exhausted()) {
+                    break;
+                }
+                byte[] bytes = source.getBuffer().readByteArray();
+                remaining -= bytes.length;
+                subscriber.onNext(List.of(ByteBuffer.wrap(bytes).asReadOnlyBuffer()));
+            }
         } catch (IOException e) {
-            if (!isCancelled()) {
-                subscriber.onError(JdkFailures.of(e));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            subscriber.onError(new IOException("The thread that reads the body was interrupted.", e));
+            end(() -> subscriber.onError(JdkFailures.of(e)));
+            return;
         }
+        end(subscriber::onComplete);
     }
 
-    private void deliver() throws IOException, InterruptedException {
-        byte[] chunk = new byte[CHUNK];
-        while (awaitDemand()) {
-            int read = source.read(chunk);
-            if (read < 0) {
-                subscriber.onComplete();
-                return;
-            }
-            byte[] bytes = Arrays.copyOf(chunk, read);
-            subscriber.onNext(List.of(ByteBuffer.wrap(bytes).asReadOnlyBuffer()));
+    /**
+     * Takes one unit of demand. If there is none, pauses the delivery and returns false.
+     *
+     * @throws IOException if the call is cancelled
+     */
+    private synchronized boolean takeDemand() throws IOException {
+        if (cancelled || call.isCanceled()) {
+            throw OkHttpFailures.canceled();
         }
-        if (isInvalid()) {
-            subscriber.onError(new IllegalArgumentException("request: 0 or less (expected: > 0)"));
-        }
-    }
-
-    /** Waits for demand. Returns false if the subscriber has cancelled. */
-    private synchronized boolean awaitDemand() throws InterruptedException {
-        while (demand == 0 && !ended) {
-            wait();
-        }
+        paused = demand == 0;
         if (demand > 0 && demand < Long.MAX_VALUE) {
             demand--;
         }
-        return !ended;
+        return !paused;
+    }
+
+    private void end(Runnable signal) {
+        body.close();
+        if (isInvalid()) {
+            subscriber.onError(new IllegalArgumentException("request: 0 or less (expected: > 0)"));
+        } else if (!isCancelled()) {
+            signal.run();
+        }
+    }
+
+    private void resume() {
+        synchronized (this) {
+            if (!paused) {
+                return;
+            }
+            paused = false;
+        }
+        executor.execute(() -> guarded(this::deliver));
     }
 
     private synchronized boolean isCancelled() {
-        return ended;
+        return cancelled;
     }
 
     private synchronized boolean isInvalid() {
@@ -87,22 +142,23 @@ final class BodyDelivery implements Flow.Subscription {
     }
 
     @Override
-    public synchronized void request(long n) {
-        if (n <= 0) {
-            invalid = true;
-            ended = true;
-        } else {
+    public void request(long n) {
+        synchronized (this) {
+            invalid |= n <= 0;
             demand = demand + n < 0 ? Long.MAX_VALUE : demand + n;
         }
-        notifyAll();
+        if (n <= 0) {
+            cancel();
+        }
+        resume();
     }
 
     @Override
     public void cancel() {
         synchronized (this) {
-            ended = true;
-            notifyAll();
+            cancelled = true;
         }
         call.cancel();
+        resume();
     }
 }

@@ -1,9 +1,9 @@
 package io.rollcall.internal.jdkclient;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.function.Function.identity;
 
 import io.rollcall.internal.okhttp.caller.CallTimeouts;
-import io.rollcall.internal.okhttp.caller.Cancellation;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -12,26 +12,32 @@ import java.net.http.HttpResponse.BodySubscriber;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import okhttp3.Call;
 import okhttp3.Callback;
 import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one call, and acts as the future for its response. The future completes when the body subscriber provides its
- * value, which may happen before the whole body is read.
+ * Runs one call. The result is available when the body subscriber provides its value, which may happen before the whole
+ * body is read.
  *
- * <p><em>Concurrency:</em> the call runs on a thread of OkHttp's dispatcher, which also reads the body. A second thread
- * calls {@code getBody()} on the subscriber and completes the future. Both steps may block until the body has been
- * read, so they must not run on the thread that reads the body.
+ * <p><em>Concurrency:</em> a blocking call waits for the response headers on the caller's thread, and a thread of the
+ * executor reads the body. An asynchronous call runs on a thread of OkHttp's dispatcher, which also starts to read the
+ * body. The subscriber's {@code getBody()} and the stages of the future may block until the body has been read, so they
+ * never run on the thread that reads the body.
  */
-final class Exchange<T> extends CompletableFuture<HttpResponse<T>> implements Callback {
+final class Exchange<T> implements Callback {
     private final Call call;
     private final HttpRequest request;
     private final BodyHandler<T> handler;
     private final Executor executor;
+    private final CompletableFuture<HttpResponse<T>> result;
+
+    /** Completes when the headers arrive or the call fails. Fails if the request's timeout expires first. */
     private final CompletableFuture<Void> responded = new CompletableFuture<>();
 
     Exchange(Call call, HttpRequest request, BodyHandler<T> handler, Executor executor) {
@@ -39,67 +45,144 @@ final class Exchange<T> extends CompletableFuture<HttpResponse<T>> implements Ca
         this.request = request;
         this.handler = handler;
         this.executor = executor;
+        this.result = new CallFuture<>(call, true);
     }
 
-    void start() {
+    CompletableFuture<HttpResponse<T>> enqueue() {
         request.timeout().ifPresent(this::limit);
-        if (call.request().body() instanceof PublishedBody body) {
-            Cancellation.futureOf(call).thenRun(() -> body.cancelled.complete(null));
-        }
         call.enqueue(this);
+        return result;
+    }
+
+    HttpResponse<T> execute() throws IOException, InterruptedException {
+        try {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            request.timeout().ifPresent(this::limit);
+            awaitHeaders();
+            return result.get();
+        } catch (InterruptedException e) {
+            call.cancel();
+            throw e;
+        } catch (ExecutionException e) {
+            throw JdkFailures.toThrow(e.getCause());
+        } finally {
+            responded.complete(null);
+        }
+    }
+
+    private void awaitHeaders() throws InterruptedException {
+        try {
+            Response response = call.execute();
+            BodySubscriber<T> subscriber = subscriberFor(response);
+            if (subscriber != null) {
+                executor.execute(() -> deliver(response, subscriber));
+                completeWithValue(response, subscriber, Runnable::run);
+            }
+        } catch (IOException | RuntimeException e) {
+            if (Thread.interrupted()) {
+                InterruptedException interrupted = new InterruptedException();
+                interrupted.initCause(e);
+                throw interrupted;
+            }
+            failWithoutResponse(e instanceof IOException failure ? JdkFailures.of(failure) : e);
+        }
     }
 
     private void limit(Duration timeout) {
-        responded.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).exceptionally(e -> {
-            if (e instanceof TimeoutException) {
-                completeExceptionally(JdkFailures.timedOut(timeout, CallTimeouts.cancel(call, timeout)));
-            }
-            return null;
-        });
+        responded
+                .orTimeout(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
+                .exceptionally(e -> {
+                    if (e instanceof TimeoutException) {
+                        IOException failure = JdkFailures.timedOut(timeout, CallTimeouts.cancel(call, timeout));
+                        // This is the JVM's only timer thread for futures, so it must not run the application's stages.
+                        executor.execute(() -> result.completeExceptionally(failure));
+                    }
+                    return null;
+                });
     }
 
     @Override
     public void onResponse(Call done, Response response) {
-        if (!responded.complete(null)) {
-            response.close();
-            return;
-        }
-        try (response) {
-            BodySubscriber<T> subscriber = handler.apply(new JdkResponseInfo(response));
-            supplyAsync(subscriber::getBody, executor)
-                    .thenCompose(identity())
-                    .thenAcceptAsync(body -> complete(JdkResponse.of(request, response, body)), executor)
-                    .exceptionally(failure -> {
-                        completeExceptionally(
-                                failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
-                        return null;
-                    });
-            new BodyDelivery(response.body().source(), subscriber, call).run();
-        } catch (Throwable e) {
-            completeExceptionally(e);
+        BodySubscriber<T> subscriber = subscriberFor(response);
+        if (subscriber != null) {
+            completeWithValue(response, subscriber, executor);
+            deliver(response, subscriber);
         }
     }
 
     @Override
     public void onFailure(Call failed, IOException e) {
-        if (responded.complete(null)) { // If the request timeout expired first, the future has already failed.
-            completeExceptionally(JdkFailures.of(e));
+        failWithoutResponse(JdkFailures.of(e));
+    }
+
+    private void failWithoutResponse(Throwable failure) {
+        if (responded.complete(null)) { // If the request's timeout expired first, the timer reports the failure.
+            result.completeExceptionally(failure);
         }
     }
 
-    /** Returns a plain future, so that cancelling a dependent stage does not cancel the call. */
-    @Override
-    public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new CompletableFuture<>();
+    /** Passes the response to the body handler. Returns null if the call has failed. */
+    private @Nullable BodySubscriber<T> subscriberFor(Response response) {
+        try {
+            if (responded.complete(null)) {
+                return requireNonNull(handler.apply(new JdkResponseInfo(response)), "subscriber");
+            }
+        } catch (Throwable e) {
+            response.close();
+            result.completeExceptionally(e);
+            return null;
+        }
+        response.close();
+        return null;
     }
 
-    /** Cancels this future and the call. */
-    @Override
-    public boolean cancel(boolean mayInterruptIfRunning) {
-        boolean cancelled = super.cancel(mayInterruptIfRunning);
-        if (cancelled) {
-            call.cancel();
+    private void deliver(Response response, BodySubscriber<T> subscriber) {
+        new BodyDelivery(response.body(), subscriber, call, executor, result::completeExceptionally).start();
+    }
+
+    /** Completes the result as soon as the subscriber has its value. Runs the subscriber's code on {@code thread}. */
+    private void completeWithValue(Response response, BodySubscriber<T> subscriber, Executor thread) {
+        CompletableFuture.supplyAsync(subscriber::getBody, thread)
+                .thenCompose(identity())
+                .handleAsync(
+                        (body, failure) -> failure == null
+                                ? result.complete(JdkResponse.of(request, response, body))
+                                : result.completeExceptionally(unwrapped(failure)),
+                        thread)
+                .exceptionally(failure -> result.completeExceptionally(unwrapped(failure)));
+    }
+
+    private static Throwable unwrapped(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /**
+     * A future whose cancellation cancels the call. As with the JDK's client, {@code cancel(true)} on a dependent stage
+     * also cancels the call.
+     */
+    private static final class CallFuture<V> extends CompletableFuture<V> {
+        private final Call call;
+        private final boolean isRoot;
+
+        CallFuture(Call call, boolean isRoot) {
+            this.call = call;
+            this.isRoot = isRoot;
         }
-        return cancelled;
+
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            return new CallFuture<>(call, false);
+        }
+
+        @Override
+        public boolean cancel(boolean mayInterruptIfRunning) {
+            boolean cancelled = super.cancel(mayInterruptIfRunning);
+            if (cancelled && (isRoot || mayInterruptIfRunning)) {
+                call.cancel();
+            }
+            return cancelled;
+        }
     }
 }

@@ -38,17 +38,20 @@ final class JdkFailures {
         return timedOut;
     }
 
-    /** Returns the exception for {@code send} to throw. Unchecked exceptions are rethrown directly. */
+    /**
+     * Returns the exception for {@code send} to throw. Like the JDK's client, this method wraps most unchecked
+     * exceptions, and rethrows the others directly.
+     */
     static IOException toThrow(@Nullable Throwable cause) {
         if (cause instanceof IOException failure) {
             return failure;
         }
-        if (cause instanceof RuntimeException failure) {
-            throw failure;
+        if (cause instanceof IllegalArgumentException || cause instanceof SecurityException) {
+            throw (RuntimeException) cause;
         }
         if (cause instanceof Error failure) {
             throw failure;
         }
-        return new IOException(cause);
+        return new IOException(cause == null ? null : cause.getMessage(), cause);
     }
 }

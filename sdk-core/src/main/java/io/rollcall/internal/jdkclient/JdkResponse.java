@@ -33,7 +33,7 @@ record JdkResponse<T>(
                 response.code(),
                 JdkResponseInfo.headersOf(response),
                 body,
-                response.request().url().uri(),
+                before == null ? request.uri() : response.request().url().uri(),
                 JdkResponseInfo.versionOf(response),
                 before == null ? Optional.empty() : Optional.of(of(request, before, null)));
     }

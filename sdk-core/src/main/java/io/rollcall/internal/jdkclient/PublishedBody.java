@@ -3,50 +3,56 @@ package io.rollcall.internal.jdkclient;
 import io.rollcall.internal.call.BodyRecorder;
 import io.rollcall.internal.call.failure.OkHttpFailures;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpResponse.BodySubscriber;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.Set;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.concurrent.LinkedBlockingQueue;
 import okhttp3.MediaType;
 import okhttp3.RequestBody;
 import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts a JDK body publisher to an OkHttp request body. Each buffer is requested after the previous buffer is written.
+ * Adapts a JDK body publisher to an OkHttp request body. Each buffer is requested after the previous buffer is sent. A
+ * small body is recorded, so that a retry does not subscribe to the publisher again.
+ *
+ * <p><em>Concurrency:</em> one thread at a time writes the body. Any thread may cancel it, and the publisher may signal
+ * on any thread.
  */
 final class PublishedBody extends RequestBody {
-    private static final Set<String> NEEDS_BODY = Set.of("POST", "PUT", "PATCH", "PROPPATCH", "REPORT");
-    private static final RequestBody EMPTY = RequestBody.create(new byte[0]);
+    private static final int CHUNK = 16 * 1024;
 
     private final BodyPublisher publisher;
+    private final long length;
+    private final Executor requester;
     private final BodyRecorder recorder = new BodyRecorder();
-    /**
-     * Completes when the call is cancelled. A thread that is waiting for data from the publisher then stops waiting.
-     */
-    final CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
 
-    private PublishedBody(BodyPublisher publisher) {
+    private PublishedBody(BodyPublisher publisher, long length, Executor executor) {
         this.publisher = publisher;
+        this.length = Math.max(-1, length);
+        // A publisher of unknown length may block while it reads a stream. It runs on another thread, so that a timeout
+        // or an interrupt still ends the call.
+        this.requester = length < 0 ? executor : Runnable::run;
     }
 
-    /**
-     * Returns the body of {@code request}, or null if the request has no body. If the HTTP method requires a body, an
-     * empty body is returned instead of null.
-     */
-    static @Nullable RequestBody of(HttpRequest request) {
+    /** Returns the body of {@code request}, or null if the body is missing or empty. */
+    static @Nullable PublishedBody of(HttpRequest request, Executor executor) {
         BodyPublisher publisher = request.bodyPublisher().orElse(null);
-        if (publisher == null || publisher.contentLength() == 0) {
-            return NEEDS_BODY.contains(request.method()) ? EMPTY : null;
-        }
-        return new PublishedBody(publisher);
+        long length = publisher == null ? 0 : publisher.contentLength();
+        return publisher == null || length == 0 ? null : new PublishedBody(publisher, length, executor);
+    }
+
+    /** Wakes a thread that is waiting for data from the publisher, and fails its write. */
+    void cancel() {
+        cancelled.complete(null);
     }
 
     /** Returns null, because the content type is already in the request headers. */
@@ -57,7 +63,7 @@ final class PublishedBody extends RequestBody {
 
     @Override
     public long contentLength() {
-        return Math.max(-1, publisher.contentLength());
+        return length;
     }
 
     /**
@@ -66,70 +72,94 @@ final class PublishedBody extends RequestBody {
      */
     @Override
     public boolean isOneShot() {
-        return publisher.contentLength() < 0 && !recorder.isRecorded();
+        return length < 0 && !recorder.isRecorded();
     }
 
     @Override
     public void writeTo(BufferedSink sink) throws IOException {
-        if (publisher.contentLength() < 0) {
-            recorder.write(this::publishTo, sink.outputStream());
+        if (length <= BodyRecorder.MAX_BYTES) {
+            recorder.write(new Pieces()::copyTo, sink.outputStream());
         } else {
-            publishTo(sink.outputStream());
+            new Pieces().copyTo(sink.outputStream());
         }
     }
 
-    private void publishTo(OutputStream out) throws IOException {
-        BodySubscriber<InputStream> read = BodySubscribers.ofInputStream();
-        Pieces pieces = new Pieces(read);
-        publisher.subscribe(pieces);
-        try (InputStream body = read.getBody().toCompletableFuture().join()) {
-            body.transferTo(out);
-        } catch (IOException e) {
-            Throwable failure = pieces.failure;
-            if (failure == null) {
+    /** One subscription to the publisher. */
+    private final class Pieces implements Flow.Subscriber<ByteBuffer> {
+        /** Holds a buffer, a failure, or this object after the last buffer. */
+        private final BlockingQueue<Object> signals = new LinkedBlockingQueue<>();
+
+        private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
+        private CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
+
+        void copyTo(OutputStream out) throws IOException {
+            cancelled.thenRun(() -> signals.add(OkHttpFailures.canceled()));
+            inTurn(() -> publisher.subscribe(this));
+            previous = previous.thenCombine(subscription, (subscribed, source) -> null);
+            try {
+                for (ByteBuffer piece = next(); piece != null; piece = next()) {
+                    write(piece, out);
+                }
+            } catch (IOException | RuntimeException e) {
+                subscription.thenAcceptAsync(Flow.Subscription::cancel, requester);
                 throw e;
             }
-            throw failure instanceof IOException own
-                    ? own
-                    : new IOException("The publisher of the request's body failed.", failure);
         }
-    }
 
-    /**
-     * Wraps each buffer from the request's publisher in a list. The JDK subscriber that converts the buffers to an
-     * InputStream accepts only lists of buffers.
-     */
-    private final class Pieces implements Flow.Subscriber<ByteBuffer> {
-        private final BodySubscriber<?> to;
-        private volatile @Nullable Throwable failure;
+        private void write(ByteBuffer piece, OutputStream out) throws IOException {
+            byte[] chunk = new byte[Math.min(CHUNK, piece.remaining())];
+            while (piece.hasRemaining()) {
+                int count = Math.min(chunk.length, piece.remaining());
+                piece.get(chunk, 0, count);
+                out.write(chunk, 0, count);
+            }
+            out.flush(); // The publisher may take long to produce its next buffer.
+        }
 
-        Pieces(BodySubscriber<?> to) {
-            this.to = to;
+        /** Runs code of the publisher after its previous code has returned, and treats an exception as its failure. */
+        private void inTurn(Runnable action) {
+            previous = previous.thenRunAsync(action, requester).exceptionally(e -> {
+                onError(Objects.requireNonNullElse(e.getCause(), e));
+                return null;
+            });
+        }
+
+        /** Requests the next buffer and waits for it. Returns null at the end of the body. */
+        private @Nullable ByteBuffer next() throws IOException {
+            inTurn(() -> subscription.join().request(1));
+            Object signal;
+            try {
+                signal = signals.take();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted");
+            }
+            if (signal instanceof Throwable failure) {
+                throw failure instanceof IOException own
+                        ? own
+                        : new IOException("The publisher of the request's body failed.", failure);
+            }
+            return signal instanceof ByteBuffer piece ? piece : null;
         }
 
         @Override
-        public void onSubscribe(Flow.Subscription subscription) {
-            to.onSubscribe(subscription);
-            cancelled.thenRun(() -> {
-                subscription.cancel();
-                onError(OkHttpFailures.canceled());
-            });
+        public void onSubscribe(Flow.Subscription given) {
+            subscription.complete(given);
         }
 
         @Override
         public void onNext(ByteBuffer piece) {
-            to.onNext(List.of(piece));
+            signals.add(piece);
         }
 
         @Override
         public void onError(Throwable cause) {
-            failure = cause;
-            to.onError(cause);
+            signals.add(cause);
         }
 
         @Override
         public void onComplete() {
-            to.onComplete();
+            signals.add(this);
         }
     }
 }

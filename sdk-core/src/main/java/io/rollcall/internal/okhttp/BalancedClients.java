@@ -8,6 +8,7 @@ import io.rollcall.internal.okhttp.attempt.SeparateCallTag;
 import io.rollcall.internal.okhttp.caller.CallerListener;
 import io.rollcall.internal.okhttp.caller.DispatcherExecutor;
 import io.rollcall.internal.okhttp.caller.DispatcherExecutor.Target;
+import io.rollcall.internal.okhttp.caller.InterruptWatcher;
 import io.rollcall.internal.okhttp.request.ServiceHosts;
 import io.rollcall.internal.okhttp.request.ServiceNames;
 import io.rollcall.internal.okhttp.socket.InstanceSocketFactory;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates load-balancing OkHttp clients.
  *
- * <p><em>Concurrency:</em> thread-safe. The built-in client is created once, under this object's monitor.
+ * <p><em>Concurrency:</em> thread-safe. Each built-in client is created once, under this object's monitor.
  */
 public final class BalancedClients implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
@@ -68,7 +69,9 @@ public final class BalancedClients implements AutoCloseable {
     private final ThreadPoolExecutor failures;
     private final EarlyConnections early;
     private final ServicePools pools;
+    private @Nullable Dispatcher ownDispatcher;
     private @Nullable OkHttpClient own;
+    private @Nullable OkHttpClient ownWithJvmTls;
     private boolean closed;
 
     /** Creates a factory for clients that get the load balancer of each service from {@code balancers}. */
@@ -91,7 +94,8 @@ public final class BalancedClients implements AutoCloseable {
         this.hosts = new ServiceHosts(names, config.portInUrl(), runtime.time(), threads);
         this.calls = CallEnvironment.of(runtime, threads, config);
         this.pools = new ServicePools(config.keepAlive(), ServicePools.MAX_IDLE, this::inBackground);
-        this.interceptor = new BalancingInterceptor(hosts, balancers, calls, early, pools);
+        this.interceptor = new BalancingInterceptor(
+                hosts, balancers, calls, early, pools, new InterruptWatcher(runtime.scheduler()));
     }
 
     private static ExecutorService pool(ThreadFactory threads, Duration idle) {
@@ -125,17 +129,42 @@ public final class BalancedClients implements AutoCloseable {
      * @param usual builds the client whose TLS configuration the built-in client uses
      */
     synchronized OkHttpClient own(Supplier<OkHttpClient> usual) {
+        checkOpen();
+        if (own == null) {
+            own = builtIn(usual);
+        }
+        return own;
+    }
+
+    /**
+     * Returns a built-in client that uses the JVM's default {@code SSLContext}, as the JDK's client does. OkHttp
+     * ignores that context, and with it the client certificate in {@code javax.net.ssl.keyStore}.
+     *
+     * @throws IllegalStateException if this object is closed
+     */
+    public synchronized OkHttpClient ownWithJvmTls() {
+        checkOpen();
+        if (ownWithJvmTls == null) {
+            ownWithJvmTls = builtIn(LazyTls::withDefaultContext);
+        }
+        return ownWithJvmTls;
+    }
+
+    private void checkOpen() {
         if (closed) {
             throw new IllegalStateException("The client is closed.");
         }
-        if (own == null) {
-            LazyTls tls = new LazyTls(usual);
-            own = tls.client(balancing(tls.addTo(new OkHttpClient.Builder())
-                    .dispatcher(dispatcher(callThreads, VirtualThreads.ARE_USED))
-                    .connectTimeout(CONNECT_TIMEOUT)
-                    .build()));
+    }
+
+    private OkHttpClient builtIn(Supplier<OkHttpClient> usual) {
+        if (ownDispatcher == null) {
+            ownDispatcher = dispatcher(callThreads, VirtualThreads.ARE_USED);
         }
-        return own;
+        LazyTls tls = new LazyTls(usual);
+        return tls.client(balancing(tls.addTo(new OkHttpClient.Builder())
+                .dispatcher(ownDispatcher)
+                .connectTimeout(CONNECT_TIMEOUT)
+                .build()));
     }
 
     /**
@@ -224,16 +253,17 @@ public final class BalancedClients implements AutoCloseable {
                 : new Target(service, true, balancers.policy(service));
     }
 
-    /** Cancels the calls of the built-in client, stops the threads, and closes idle connections. */
+    /** Cancels the calls of the built-in clients, stops the threads, and closes idle connections. */
     @Override
     public synchronized void close() {
         closed = true;
         calls.outgoing().close();
         threads.shutdown();
         callThreads.shutdown();
-        if (own != null) {
-            own.dispatcher().cancelAll();
+        if (ownDispatcher != null) {
+            ownDispatcher.cancelAll();
         }
+        interceptor.interrupts().close();
         pools.evictAll();
     }
 }

@@ -5,7 +5,6 @@ import io.rollcall.call.CallObserver;
 import io.rollcall.call.ObservedCall;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
-import io.rollcall.internal.address.AllowedNetworks;
 import io.rollcall.internal.call.CallHistory;
 import io.rollcall.internal.call.failure.ConnectionFailures;
 import io.rollcall.internal.call.failure.OkHttpFailures;
@@ -21,8 +20,10 @@ import io.rollcall.internal.okhttp.caller.CallerListener;
 import io.rollcall.internal.okhttp.caller.CallerTag;
 import io.rollcall.internal.okhttp.caller.Cancellation;
 import io.rollcall.internal.okhttp.caller.DispatcherExecutor;
+import io.rollcall.internal.okhttp.caller.InterruptWatcher;
 import io.rollcall.internal.okhttp.request.CheckedBody;
 import io.rollcall.internal.okhttp.request.HttpRequestContext;
+import io.rollcall.internal.okhttp.request.JdkRules;
 import io.rollcall.internal.okhttp.request.OnlyInstance;
 import io.rollcall.internal.okhttp.request.Redirects;
 import io.rollcall.internal.okhttp.request.ServiceHosts;
@@ -42,13 +43,19 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import javax.net.SocketFactory;
 import okhttp3.Call;
+import okhttp3.HttpUrl;
 import okhttp3.Interceptor;
 import okhttp3.Request;
 import okhttp3.Response;
 
 /** The interceptor that load-balances calls to services. Calls to other hosts proceed unchanged. Thread-safe. */
 record BalancingInterceptor(
-        ServiceHosts hosts, BalancerLookup balancers, CallEnvironment calls, EarlyConnections early, ServicePools pools)
+        ServiceHosts hosts,
+        BalancerLookup balancers,
+        CallEnvironment calls,
+        EarlyConnections early,
+        ServicePools pools,
+        InterruptWatcher interrupts)
         implements Interceptor {
     /** The maximum number of redirects to follow, which is the same as in OkHttp. */
     private static final int MAX_FOLLOW_UPS = 20;
@@ -73,15 +80,16 @@ record BalancingInterceptor(
         checkNotAborted(chain.call(), caller);
         OnlyInstance only = chain.request().tag(OnlyInstance.class);
         if (only != null) {
-            AllowedNetworks networks = calls.config().networks();
             InstanceSocketFactory sockets = (InstanceSocketFactory) chain.getSocketFactory();
             Chain pooled = pools.forService(chain, only.instance().service());
-            return InstanceRoute.to(only.instance(), chain.request().url().host(), networks, sockets, pooled)
+            return InstanceRoute.to(only.instance(), chain.request().url().host(), calls.config(), sockets, pooled)
                     .proceed(chain.request());
         }
         calls.outgoing().begun();
         try {
-            return followed(SocketTimeouts.forRequest(chain), caller);
+            return JdkRules.applyTo(chain.request())
+                    ? interrupts.watch(chain.call(), () -> followed(SocketTimeouts.withoutDefaults(chain), caller))
+                    : followed(chain, caller);
         } catch (IOException e) {
             throw explained(e, chain.call(), caller);
         } finally {
@@ -179,7 +187,7 @@ record BalancingInterceptor(
         try {
             LoadBalancer balancer = awaitBalancer(service, time, chain.call());
             Chain pooled = pools.forService(chain, balancer.service());
-            return balanced(request, balancer, time, SocketTimeouts.forPolicy(pooled, policy));
+            return balanced(secured(request), balancer, time, SocketTimeouts.forPolicy(pooled, policy));
         } catch (ServiceCallException e) {
             boolean unknown = e.getCause() instanceof NoInstanceException
                     && balancers.find(service).snapshot().instances().isEmpty();
@@ -191,6 +199,18 @@ record BalancingInterceptor(
             time.end();
         }
         return balanced(request, other, chain);
+    }
+
+    /**
+     * Changes the scheme to https if the caller expects a name from the service. Only secure instances then qualify.
+     */
+    private Request secured(Request request) {
+        HttpUrl url = request.url();
+        return url.isHttps() || calls.config().tls().expectedName(url.host()) == null
+                ? request
+                : request.newBuilder()
+                        .url(url.newBuilder().scheme("https").build())
+                        .build();
     }
 
     /** Waits for the first lookup of the service, up to the call's time limit. Later calls do not wait. */

@@ -139,7 +139,7 @@ class JdkBehaviourTest {
     void settingsAreTheOkHttpClients() {
         assertThat(client.cookieHandler()).isEmpty();
         assertThat(client.authenticator()).isEmpty();
-        assertThat(client.followRedirects()).isEqualTo(HttpClient.Redirect.ALWAYS);
+        assertThat(client.followRedirects()).isEqualTo(HttpClient.Redirect.NORMAL);
         assertThat(client.connectTimeout()).contains(Duration.ofSeconds(2));
         assertThat(client.executor()).isPresent();
         assertThatThrownBy(client::sslContext).isInstanceOf(UnsupportedOperationException.class);
@@ -174,7 +174,8 @@ class JdkBehaviourTest {
         assertThatThrownBy(() -> client.send(to().build(), info -> {
                     throw new IllegalStateException("no handler for " + info.statusCode());
                 }))
-                .isInstanceOf(IllegalStateException.class)
+                .isInstanceOf(IOException.class)
+                .hasCauseInstanceOf(IllegalStateException.class)
                 .hasMessage("no handler for 200");
     }
 

@@ -70,6 +70,7 @@ public final class RollcallAutoConfiguration {
             ObjectProvider<DevRegistry> devRegistry) {
         RollcallBuilder builder = Rollcall.builder().closeOnShutdown(false);
         BuilderConfigurer.apply(properties, builder);
+        ConnectionConfigurer.apply(properties.serviceTls(), bundles.getIfUnique(), builder);
         Resilience4jConfigurer.apply(properties.resilience4j(), beans, builder);
         RollcallConnectionDetails connection = connections.getIfAvailable();
         if (connection != null) {

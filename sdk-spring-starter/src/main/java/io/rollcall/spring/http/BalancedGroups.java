@@ -1,8 +1,8 @@
 package io.rollcall.spring.http;
 
-import java.net.http.HttpClient;
 import java.util.Optional;
 import java.util.function.Supplier;
+import okhttp3.OkHttpClient;
 import org.springframework.web.service.registry.HttpServiceGroup;
 
 /**
@@ -22,5 +22,5 @@ interface BalancedGroups {
      *
      * @param url the base URL, whose host is the service name
      */
-    record Group(String url, Supplier<HttpClient> client) {}
+    record Group(String url, Supplier<OkHttpClient> client) {}
 }

@@ -2,6 +2,7 @@ package io.rollcall.spring.http;
 
 import java.lang.reflect.Method;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.InjectionPoint;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -10,6 +11,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.env.Environment;
 
 /**
  * Provides clients for injection points annotated with {@link RollcallBalanced}. The clients are not exposed as typed
@@ -28,6 +30,11 @@ class BalancedInjection {
     @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
     InjectionPoint rollcallInjectionPoint(InjectionPoint here) {
         return here;
+    }
+
+    @Bean
+    ClientBundles rollcallClientBundles(BeanFactory beans, Environment environment) {
+        return new ClientBundles(beans, environment);
     }
 
     /**

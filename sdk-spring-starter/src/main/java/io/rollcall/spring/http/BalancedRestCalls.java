@@ -8,15 +8,14 @@ import io.rollcall.spring.internal.call.CollectingRequest;
 import io.rollcall.spring.internal.call.RestExchange;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import okhttp3.OkHttpClient;
 import org.slf4j.LoggerFactory;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.http.client.ClientHttpRequestFactory;
-import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.client.RestClient;
 
@@ -74,11 +73,13 @@ record BalancedRestCalls(BalancedCalls calls, ClientHttpRequestFactory library, 
     }
 
     /** Returns a request factory for Rollcall's built-in client. The client is created on the first call. */
-    static ClientHttpRequestFactory own(Supplier<HttpClient> client) {
-        Supplier<ClientHttpRequestFactory> library =
-                SingletonSupplier.of(() -> new JdkClientHttpRequestFactory(client.get()));
-        return (Own) (url, method) ->
-                new CollectingRequest(url, method, (request, content) -> content.send(library.get(), request));
+    static ClientHttpRequestFactory own(Supplier<OkHttpClient> client) {
+        Supplier<OkHttpClient> shared = SingletonSupplier.of(client);
+        return (Own) (url, method) -> new CollectingRequest(
+                url,
+                method,
+                (request, content) ->
+                        content.send((to, verb) -> new BuiltInRequest(shared.get(), to, verb, content), request));
     }
 
     private static URI http(URI url) {

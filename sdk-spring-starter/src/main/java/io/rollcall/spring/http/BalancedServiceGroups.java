@@ -70,7 +70,11 @@ class BalancedServiceGroups {
                 String url = own != null && StringUtils.hasText(own.getBaseUrl()) ? own.getBaseUrl() : BALANCED + group;
                 return url.startsWith(BALANCED)
                         ? Optional.of(new BalancedGroups.Group(
-                                url, () -> ConfiguredClient.of(BalancedCalls.of(rollcall, beans), settings.map(own))))
+                                url,
+                                () -> ConfiguredClient.of(
+                                        BalancedCalls.of(rollcall, beans),
+                                        settings.map(own),
+                                        beans.getBean(ClientBundles.class))))
                         : Optional.empty();
             };
         }

@@ -1,5 +1,6 @@
 package io.rollcall.spring.http;
 
+import io.rollcall.Rollcall;
 import io.rollcall.internal.jdkclient.BalancedHttpClient;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
@@ -13,26 +14,47 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 
 /**
- * Creates Rollcall's built-in client for a RestClient and installs the {@link AttemptCustomizer} beans. This class is
- * stateless.
+ * Creates Rollcall's built-in clients for injection. For a RestClient, it also installs the {@link AttemptCustomizer}
+ * beans. This class is stateless.
  */
 final class BuiltInHttpClient {
     private BuiltInHttpClient() {}
 
-    static HttpClient of(BalancedCalls calls) {
-        OkHttpClient client = calls.rollcall().httpClient();
+    static OkHttpClient of(BalancedCalls calls) {
+        OkHttpClient client = withJvmTls(calls.rollcall());
         // If there are no customizers, use Rollcall's OkHttp client directly. Building a modified copy would initialize
         // TLS, even if the client only calls http:// URLs.
-        return calls.hasCustomizers()
-                ? of(calls, client.newBuilder())
-                : BalancedHttpClient.over(client).blocking();
+        return calls.hasCustomizers() ? of(calls, client.newBuilder()) : client;
     }
 
-    static HttpClient of(BalancedCalls calls, OkHttpClient.Builder client) {
+    static OkHttpClient of(BalancedCalls calls, OkHttpClient.Builder client) {
         if (calls.hasCustomizers()) {
             client.addNetworkInterceptor(chain -> customized(calls, chain));
         }
-        return BalancedHttpClient.over(client.build()).blocking();
+        return client.build();
+    }
+
+    /** Returns the OkHttp client that uses the JVM's default SSL context, as Spring's default request factory does. */
+    static OkHttpClient withJvmTls(Rollcall rollcall) {
+        return ((BalancedHttpClient) rollcall.javaHttpClient()).delegate();
+    }
+
+    /** Returns the client to inject as an OkHttpClient. */
+    static OkHttpClient okHttp(Rollcall rollcall, ClientBundles bundles) {
+        ClientBundles.Sockets sockets = bundles.standard();
+        return sockets == null
+                ? rollcall.httpClient()
+                : rollcall.httpClient()
+                        .newBuilder()
+                        .sslSocketFactory(sockets.factory(), sockets.trust())
+                        .build();
+    }
+
+    /** Returns the client to inject as the JDK's HttpClient. */
+    static HttpClient jdk(Rollcall rollcall, ClientBundles bundles) {
+        return bundles.standard() == null
+                ? rollcall.javaHttpClient()
+                : BalancedHttpClient.over(okHttp(rollcall, bundles));
     }
 
     private static Response customized(BalancedCalls calls, Interceptor.Chain chain) throws IOException {

@@ -43,10 +43,15 @@ final class RollcallHttpClientsAutoConfiguration {
         static BeanFactoryPostProcessor rollcallClientInjection() {
             return beans -> {
                 ObjectProvider<Rollcall> rollcall = beans.getBeanProvider(Rollcall.class);
+                ObjectProvider<ClientBundles> bundles = beans.getBeanProvider(ClientBundles.class);
                 BalancedInjection.add(
-                        beans, OkHttpClient.class, () -> rollcall.getObject().httpClient());
+                        beans,
+                        OkHttpClient.class,
+                        () -> BuiltInHttpClient.okHttp(rollcall.getObject(), bundles.getObject()));
                 BalancedInjection.add(
-                        beans, HttpClient.class, () -> rollcall.getObject().javaHttpClient());
+                        beans,
+                        HttpClient.class,
+                        () -> BuiltInHttpClient.jdk(rollcall.getObject(), bundles.getObject()));
             };
         }
     }
@@ -80,10 +85,11 @@ final class RollcallHttpClientsAutoConfiguration {
             }
             BalancedCalls calls = BalancedCalls.of(rollcall, beans);
             HttpClientSettings settings = HttpSettings.of(beans);
+            ClientBundles bundles = beans.getBean(ClientBundles.class);
             RestClient.Builder builder = BalancedRestCalls.builder(calls)
                     .requestFactory(
                             BalancedRestCalls.BuiltInClient.IS_SUPPORTED
-                                    ? BalancedRestCalls.own(() -> ConfiguredClient.of(calls, settings))
+                                    ? BalancedRestCalls.own(() -> ConfiguredClient.of(calls, settings, bundles))
                                     : HttpSettings.library(beans));
             customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
             return builder;

@@ -14,10 +14,10 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS configuration for connections to a registry. It consists of the trusted certificate authorities and an
- * optional client certificate. Use this class for a private certificate authority or for mutual TLS. Without a
- * {@code Tls} configuration, {@code https} connections use the JVM's defaults. The host name of the registry is always
- * verified.
+ * The TLS configuration for connections to a registry or to services. It consists of the trusted certificate
+ * authorities and an optional client certificate. Use this class for a private certificate authority or for mutual TLS.
+ * Without a {@code Tls} configuration, {@code https} connections use the JVM's defaults. The name of the server is
+ * always verified.
  *
  * <pre>{@code
  * Tls tls = Tls.builder()
@@ -66,8 +66,8 @@ public final class Tls {
     }
 
     /**
-     * Returns the socket factory for a backend's connections. The sockets do not verify host names, so the HTTP client
-     * must verify them.
+     * Returns a new socket factory. Call this method once per client, because OkHttp reuses a connection only for the
+     * same factory. The sockets do not verify host names, so the HTTP client must verify them.
      */
     public SSLSocketFactory socketFactory() {
         return new CurrentTlsSockets(context);

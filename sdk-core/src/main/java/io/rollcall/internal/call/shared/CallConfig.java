@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param keepAlive how long idle connections stay in the pool
  * @param portInUrl how a port in a URL is treated
  * @param networks the networks that instance addresses must belong to
+ * @param tls the TLS settings of the built-in clients for calls to services
  * @param attempts receives an event for each attempt, or null if there is no listener
  * @param observer observes each call, or null if there is no observer
  * @param deadlineHeaders the request headers that pass the remaining time to the instance
@@ -30,6 +31,7 @@ public record CallConfig(
         Duration keepAlive,
         PortInUrl portInUrl,
         AllowedNetworks networks,
+        ServiceTls tls,
         @Nullable Consumer<CallAttemptEvent> attempts,
         @Nullable CallObserver observer,
         List<String> deadlineHeaders,
@@ -48,6 +50,7 @@ public record CallConfig(
                 KEEP_ALIVE,
                 PortInUrl.SOCKET,
                 AllowedNetworks.DEFAULT,
+                ServiceTls.NONE,
                 null,
                 null,
                 List.of(Deadline.HEADER),
@@ -57,41 +60,127 @@ public record CallConfig(
 
     public CallConfig withTcpTable(@Nullable TcpTable tcpTable) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
+                threads,
+                keepAlive,
+                portInUrl,
+                networks,
+                tls,
+                attempts,
+                observer,
+                deadlineHeaders,
+                circuitBreaker,
+                tcpTable);
     }
 
     public CallConfig withKeepAlive(Duration keepAlive) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
+                threads,
+                keepAlive,
+                portInUrl,
+                networks,
+                tls,
+                attempts,
+                observer,
+                deadlineHeaders,
+                circuitBreaker,
+                tcpTable);
     }
 
     public CallConfig withPortInUrl(PortInUrl portInUrl) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
+                threads,
+                keepAlive,
+                portInUrl,
+                networks,
+                tls,
+                attempts,
+                observer,
+                deadlineHeaders,
+                circuitBreaker,
+                tcpTable);
     }
 
     public CallConfig withNetworks(AllowedNetworks networks) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
+                threads,
+                keepAlive,
+                portInUrl,
+                networks,
+                tls,
+                attempts,
+                observer,
+                deadlineHeaders,
+                circuitBreaker,
+                tcpTable);
+    }
+
+    public CallConfig withTls(ServiceTls tls) {
+        return new CallConfig(
+                threads,
+                keepAlive,
+                portInUrl,
+                networks,
+                tls,
+                attempts,
+                observer,
+                deadlineHeaders,
+                circuitBreaker,
+                tcpTable);
     }
 
     public CallConfig withAttempts(@Nullable Consumer<CallAttemptEvent> attempts) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
+                threads,
+                keepAlive,
+                portInUrl,
+                networks,
+                tls,
+                attempts,
+                observer,
+                deadlineHeaders,
+                circuitBreaker,
+                tcpTable);
     }
 
     public CallConfig withObserver(@Nullable CallObserver observer) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
+                threads,
+                keepAlive,
+                portInUrl,
+                networks,
+                tls,
+                attempts,
+                observer,
+                deadlineHeaders,
+                circuitBreaker,
+                tcpTable);
     }
 
     public CallConfig withDeadlineHeaders(List<String> deadlineHeaders) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
+                threads,
+                keepAlive,
+                portInUrl,
+                networks,
+                tls,
+                attempts,
+                observer,
+                deadlineHeaders,
+                circuitBreaker,
+                tcpTable);
     }
 
     public CallConfig withCircuitBreaker(@Nullable CircuitBreakers circuitBreaker) {
         return new CallConfig(
-                threads, keepAlive, portInUrl, networks, attempts, observer, deadlineHeaders, circuitBreaker, tcpTable);
+                threads,
+                keepAlive,
+                portInUrl,
+                networks,
+                tls,
+                attempts,
+                observer,
+                deadlineHeaders,
+                circuitBreaker,
+                tcpTable);
     }
 }

@@ -6,6 +6,7 @@ import io.rollcall.internal.okhttp.request.HedgedRequest;
 import io.rollcall.internal.okhttp.request.HiddenRetryAfter;
 import io.rollcall.internal.okhttp.request.HostHeaderInterceptor;
 import io.rollcall.internal.okhttp.request.HttpRequestContext;
+import io.rollcall.internal.okhttp.request.JdkRules;
 import io.rollcall.internal.okhttp.request.Redirects;
 import io.rollcall.internal.okhttp.request.ServiceHosts;
 import io.rollcall.internal.okhttp.socket.InstanceSocket;
@@ -30,7 +31,7 @@ import okhttp3.Response;
 public record ExchangeInterceptor(ServiceHosts hosts) implements Interceptor {
     @Override
     public Response intercept(Chain chain) throws IOException {
-        Request request = chain.request();
+        Request request = JdkRules.toSend(chain.request());
         HedgedRequest.check(chain.call(), request);
         Connection connection = chain.connection();
         if (connection != null) {

@@ -102,8 +102,8 @@ public record HttpCall(
      */
     public Call separate(ServiceInstance instance, boolean shared, Request sent, EventListener events) {
         Call call = CallerListener.copy(chain.call(), events);
-        SeparateCallTag target = new SeparateCallTag(
-                instance, host(), calls().config().networks(), sockets(instance, shared), sent, chain);
+        SeparateCallTag target =
+                new SeparateCallTag(instance, host(), calls().config(), sockets(instance, shared), sent, chain);
         call.tag(SeparateCallTag.class, () -> target);
         return call;
     }

@@ -99,7 +99,7 @@ final class OkHttpAttempt implements AttemptResult, WaitingRequest {
         return InstanceRoute.to(
                         selection().instance(),
                         call.host(),
-                        call.calls().config().networks(),
+                        call.calls().config(),
                         call.sockets(selection().instance(), isShared()),
                         call.chain())
                 .proceed(request);

@@ -1,6 +1,6 @@
 package io.rollcall.internal.okhttp.attempt;
 
-import io.rollcall.internal.address.AllowedNetworks;
+import io.rollcall.internal.call.shared.CallConfig;
 import io.rollcall.internal.okhttp.socket.InstanceRoute;
 import io.rollcall.internal.okhttp.socket.InstanceSocketFactory;
 import io.rollcall.model.ServiceInstance;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param instance the instance to call
  * @param service the service name as it appears in the URL
- * @param networks the networks that instance addresses must belong to
+ * @param config has the allowed networks and the TLS settings
  * @param sockets creates the attempt's sockets
  * @param request the request to send, as modified by earlier interceptors
  * @param caller the interceptor chain of the caller's call
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record SeparateCallTag(
         ServiceInstance instance,
         String service,
-        AllowedNetworks networks,
+        CallConfig config,
         InstanceSocketFactory sockets,
         Request request,
         Interceptor.Chain caller) {
@@ -47,7 +47,7 @@ public record SeparateCallTag(
 
     /** Sends the request with the settings of the caller's call, such as timeouts, connection pool, cookies and TLS. */
     public Response proceed(Interceptor.Chain chain) throws IOException {
-        return InstanceRoute.to(instance, service, networks, sockets, withCallerSettings(chain))
+        return InstanceRoute.to(instance, service, config, sockets, withCallerSettings(chain))
                 .proceed(request);
     }
 

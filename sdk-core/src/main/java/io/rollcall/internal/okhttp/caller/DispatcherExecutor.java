@@ -5,8 +5,8 @@ import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.call.TimeLimit;
 import io.rollcall.internal.call.shared.Bulkheads;
 import io.rollcall.internal.call.shared.CallEnvironment;
+import io.rollcall.internal.okhttp.request.JdkRules;
 import io.rollcall.internal.okhttp.request.OnlyInstance;
-import io.rollcall.internal.okhttp.socket.SocketTimeouts;
 import io.rollcall.loadbalancer.policy.Bulkhead;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.time.Duration;
@@ -56,14 +56,6 @@ public final class DispatcherExecutor extends AbstractExecutorService {
 
     /** The name of the bulkhead for a URL, and the policy that applies to the URL. */
     public record Target(String name, boolean isService, ServicePolicy policy) {}
-
-    /**
-     * The tag of an asynchronous request whose caller blocks until the response arrives. Such a request counts as a
-     * blocking call, so by default no bulkhead limit applies to it.
-     */
-    public enum Blocking {
-        CALLER
-    }
 
     /**
      * Creates an executor.
@@ -122,16 +114,13 @@ public final class DispatcherExecutor extends AbstractExecutorService {
             caller.enqueued(target.name());
         }
         Runnable closed = () -> abort(task, caller, Reason.CLOSED);
-        // Two kinds of calls do not take a bulkhead permit here. A blocking call takes its permit later, in the
-        // interceptor. A request that polls a single instance takes no permit, so that it does not delay the
-        // application's calls.
-        if (call.request().tag(Blocking.class) != null || call.request().tag(OnlyInstance.class) != null) {
+        // A request that polls a single instance takes no permit, so that it does not delay the application's calls.
+        if (call.request().tag(OnlyInstance.class) != null) {
             run(task, calls.bulkheads().unlimited(), closed);
             return;
         }
         Bulkhead bulkhead = target.policy().bulkhead();
-        boolean timed =
-                target.policy().attemptTimeout() != null || call.request().tag(SocketTimeouts.Unlimited.class) == null;
+        boolean timed = target.policy().attemptTimeout() != null || !JdkRules.applyTo(call.request());
         Bulkheads.Ticket ticket = calls.bulkheads().enterWithThread(target.name(), bulkhead, kind(timed));
         admission(call, ticket, target.policy().timeout(), caller.deadline()).thenAccept(failure -> {
             if (failure == null) {

@@ -42,14 +42,18 @@ public final class Redirects {
         if (url == null || (!url.scheme().equals(sent.url().scheme()) && !chain.getFollowSslRedirects())) {
             return null;
         }
+        if (JdkRules.applyTo(sent) && (response.code() == 300 || (sent.isHttps() && !url.isHttps()))) {
+            return null;
+        }
         Request next = redirected(sent, response.code(), url);
         return HttpRequestContext.hasReplayableBody(next) ? next : null;
     }
 
     private static Request redirected(Request sent, int status, HttpUrl url) {
         Request.Builder builder = sent.newBuilder().url(url).tag(ServiceInstance.class, null);
-        boolean keepsMethod = status == 307 || status == 308 || sent.method().equals("PROPFIND");
-        if (!keepsMethod && !sent.method().equals("GET") && !sent.method().equals("HEAD")) {
+        if (!keepsMethod(sent, status)
+                && !sent.method().equals("GET")
+                && !sent.method().equals("HEAD")) {
             builder.method("GET", null)
                     .removeHeader("Transfer-Encoding")
                     .removeHeader("Content-Length")
@@ -57,8 +61,20 @@ public final class Redirects {
         }
         if (!isSameOrigin(sent.url(), url)) {
             builder.removeHeader("Authorization");
+            if (JdkRules.applyTo(sent)) {
+                builder.removeHeader("Cookie");
+            }
         }
         return builder.build();
+    }
+
+    private static boolean keepsMethod(Request sent, int status) {
+        if (status == 307 || status == 308) {
+            return true;
+        }
+        return JdkRules.applyTo(sent)
+                ? status != 303 && !sent.method().equals("POST")
+                : sent.method().equals("PROPFIND");
     }
 
     private static boolean isSameOrigin(HttpUrl one, HttpUrl other) {
@@ -90,14 +106,19 @@ public final class Redirects {
         return HiddenHeaders.restored(response, HEADER);
     }
 
-    /** Hides the {@code Location} header from OkHttp if the redirect comes from an instance or points to a service. */
+    /**
+     * Hides the {@code Location} header from OkHttp if the redirect comes from an instance, points to a service, or
+     * follows the {@link JdkRules}.
+     */
     public static Response hidden(Response response, Request request, ServiceHosts hosts) {
         String location = response.isRedirect() ? response.header(HEADER) : null;
         if (location == null) {
             return response;
         }
         HttpUrl url = request.url().resolve(location);
-        boolean hidden = request.tag(ServiceInstance.class) != null || (url != null && hosts.serviceOf(url) != null);
+        boolean hidden = request.tag(ServiceInstance.class) != null
+                || JdkRules.applyTo(request)
+                || (url != null && hosts.serviceOf(url) != null);
         return hidden ? HiddenHeaders.hidden(response, HEADER, location) : response;
     }
 }

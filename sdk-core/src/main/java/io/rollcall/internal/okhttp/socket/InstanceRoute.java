@@ -1,14 +1,16 @@
 package io.rollcall.internal.okhttp.socket;
 
 import io.rollcall.internal.address.AllowedNetworks;
+import io.rollcall.internal.call.shared.CallConfig;
+import io.rollcall.internal.call.shared.ServiceTls;
 import io.rollcall.model.ServiceInstance;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.UnknownHostException;
+import java.net.UnknownServiceException;
 import java.util.ArrayList;
 import java.util.List;
-import javax.net.ssl.HostnameVerifier;
-import javax.net.ssl.SSLSession;
 import okhttp3.Dns;
 import okhttp3.Interceptor;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain InstanceSocketFactory socket factory} and the {@linkplain ServiceProxySelector proxy selector} are set
  * once on the client.
  *
- * <p>An instance's certificate must match the service name, or the name in the instance's {@value #TLS_NAME} metadata.
- * The certificate is never checked against the instance's address, because any server could be listening at that
- * address.
+ * <p>An instance's certificate must match the name that the caller {@linkplain ServiceTls#expectedName expects}.
+ * Without such a name, it must match the instance's {@value #TLS_NAME} metadata, or else the service name. The
+ * certificate is never checked against the instance's address, because any server could be listening at that address.
  */
 public final class InstanceRoute {
     static final String TLS_NAME = "tls.name";
@@ -34,10 +36,11 @@ public final class InstanceRoute {
     public static Interceptor.Chain to(
             ServiceInstance instance,
             String service,
-            AllowedNetworks networks,
+            CallConfig config,
             InstanceSocketFactory sockets,
-            Interceptor.Chain chain) {
-        Dns dns = new InstanceDns(service, instance.host(), instance.port(), networks, chain.getDns());
+            Interceptor.Chain chain)
+            throws IOException {
+        Dns dns = new InstanceDns(service, instance.host(), instance.port(), config.networks(), chain.getDns());
         Interceptor.Chain directed = chain.withDns(dns).withRetryOnConnectionFailure(false);
         if (chain.getProxy() != null || !(chain.getProxySelector() instanceof ServiceProxySelector)) {
             directed = directed.withProxy(Proxy.NO_PROXY);
@@ -45,14 +48,34 @@ public final class InstanceRoute {
         if (chain.getSocketFactory() != sockets) {
             directed = directed.withSocketFactory(sockets);
         }
-        if (!instance.secure()) {
-            return directed;
+        String expected = config.tls().expectedName(service);
+        if (instance.secure()) {
+            return verifying(instance, service, expected, withCertificates(config.tls(), directed));
         }
-        directed = LazyTls.preparedIn(directed);
-        String certified = instance.metadata(TLS_NAME);
-        return certified == null
-                ? directed
-                : directed.withHostnameVerifier(new CertifiedName(service, certified, chain.getHostnameVerifier()));
+        if (expected != null) { // Ordinary calls never select such an instance, but a poll addresses it directly.
+            throw new UnknownServiceException(
+                    "The instance " + instance.id() + " is not secure, so it cannot prove the name " + expected + ".");
+        }
+        return directed;
+    }
+
+    private static Interceptor.Chain withCertificates(ServiceTls tls, Interceptor.Chain chain) {
+        ServiceTls.Certificates certificates = tls.certificates();
+        return certificates == null
+                ? LazyTls.preparedIn(chain)
+                : chain.withSslSocketFactory(certificates.sockets(), certificates.trust())
+                        .withHostnameVerifier(CertifiedName.STANDARD);
+    }
+
+    private static Interceptor.Chain verifying(
+            ServiceInstance instance, String service, @Nullable String expected, Interceptor.Chain chain) {
+        if (expected != null) {
+            return chain.withHostnameVerifier(CertifiedName.expected(service, expected));
+        }
+        String claimed = instance.metadata(TLS_NAME);
+        return claimed == null
+                ? chain
+                : chain.withHostnameVerifier(CertifiedName.of(service, claimed, chain.getHostnameVerifier()));
     }
 
     /**
@@ -92,18 +115,6 @@ public final class InstanceRoute {
         @Override
         public int hashCode() {
             return 31 * (31 * service.hashCode() + host.hashCode()) + port;
-        }
-    }
-
-    /**
-     * Verifies the certificate against the name {@code certified} instead of the service name. OkHttp reuses a
-     * connection only for calls with equal verifiers. As a record, this verifier equals any other verifier with the
-     * same components.
-     */
-    private record CertifiedName(String service, String certified, HostnameVerifier usual) implements HostnameVerifier {
-        @Override
-        public boolean verify(String hostname, SSLSession session) {
-            return usual.verify(hostname.equals(service) ? certified : hostname, session);
         }
     }
 }

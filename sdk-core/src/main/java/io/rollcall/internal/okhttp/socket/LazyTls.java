@@ -38,14 +38,23 @@ public final class LazyTls implements X509TrustManager {
         this.usual = usual;
     }
 
+    /**
+     * Sets placeholders for the TLS settings. The socket factory serves only code that uses it directly. Ordinary calls
+     * use the socket factory of the {@link #secure} client instead.
+     */
     public OkHttpClient.Builder addTo(OkHttpClient.Builder client) {
         return client.sslSocketFactory(Tls.of(LazyTls::context, this).socketFactory(), this);
     }
 
-    /**
-     * Returns the default SSL context, for code that uses the client's socket factory directly. Ordinary calls use the
-     * socket factory of the {@link #secure} client instead.
-     */
+    /** Returns a client that uses the JVM's current default SSL context for each new connection. */
+    public static OkHttpClient withDefaultContext() {
+        OkHttpClient plain = new OkHttpClient();
+        Tls tls = Tls.of(LazyTls::context, requireNonNull(plain.x509TrustManager()));
+        return plain.newBuilder()
+                .sslSocketFactory(tls.socketFactory(), tls.trustManager())
+                .build();
+    }
+
     private static SSLContext context() {
         try {
             return SSLContext.getDefault();

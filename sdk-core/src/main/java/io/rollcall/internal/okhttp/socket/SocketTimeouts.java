@@ -20,11 +20,6 @@ public final class SocketTimeouts {
      */
     private static final int DEFAULT_MILLIS = OKHTTP_DEFAULT_MILLIS + 1;
 
-    /** The tag of a request that has no read or write timeout by default, as in the JDK's client. */
-    public enum Unlimited {
-        BY_DEFAULT
-    }
-
     private SocketTimeouts() {}
 
     /** Sets a marker value on {@code balanced} for each timeout that {@code base} has left at OkHttp's default. */
@@ -37,9 +32,9 @@ public final class SocketTimeouts {
         }
     }
 
-    /** Disables the default timeouts if the request has the {@link Unlimited} tag. */
-    public static Interceptor.Chain forRequest(Interceptor.Chain chain) {
-        return chain.request().tag(Unlimited.class) == null ? chain : withDefaults(chain, 0);
+    /** Disables the timeouts that the user did not set. */
+    public static Interceptor.Chain withoutDefaults(Interceptor.Chain chain) {
+        return withDefaults(chain, 0);
     }
 
     /** Returns {@code chain} with its default timeouts raised to the longest timeout of {@code policy}. */

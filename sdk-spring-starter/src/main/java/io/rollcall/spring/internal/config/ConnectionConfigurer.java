@@ -11,8 +11,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.ssl.NoSuchSslBundleException;
-import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.PropertyResolver;
 
@@ -27,7 +25,7 @@ public final class ConnectionConfigurer {
     public static void apply(RollcallConnectionDetails from, RollcallBuilder to) {
         from.registry().forEach(url -> PropertyApplier.apply(DETAILS, url, to::registry));
         PropertyApplier.apply(DETAILS, from.token(), to::token);
-        PropertyApplier.apply(DETAILS, from.sslBundle(), bundle -> to.tls(new SslBundleTls(bundle).tls()));
+        PropertyApplier.apply(DETAILS, from.sslBundle(), bundle -> to.tls(SslBundleTls.of(bundle)));
     }
 
     /**
@@ -92,7 +90,8 @@ public final class ConnectionConfigurer {
     }
 
     private static void tls(RollcallProperties.Tls from, @Nullable SslBundles bundles, RollcallBuilder to) {
-        PropertyApplier.apply("rollcall.tls.bundle", from.bundle(), name -> to.tls(tls(name, bundles)));
+        PropertyApplier.apply(
+                "rollcall.tls.bundle", from.bundle(), name -> to.tls(SslBundleTls.following(name, bundles)));
         Path certificate = from.certificate();
         Path privateKey = from.privateKey();
         if ((certificate == null) != (privateKey == null)) {
@@ -118,18 +117,17 @@ public final class ConnectionConfigurer {
         }
     }
 
-    private static Tls tls(String name, @Nullable SslBundles bundles) {
-        if (bundles == null) {
-            throw new IllegalArgumentException("bundle: \"" + name + "\" (expected: none, there are no SSL bundles)");
-        }
-        try {
-            SslBundle bundle = bundles.getBundle(name);
-            SslBundleTls tls = new SslBundleTls(bundle);
-            bundles.addBundleUpdateHandler(name, tls::reloaded);
-            return tls.tls();
-        } catch (NoSuchSslBundleException e) {
-            throw new IllegalArgumentException(
-                    "bundle: \"" + name + "\" (expected: one of " + bundles.getBundleNames() + ")", e);
-        }
+    /** Applies the TLS settings for calls to services. */
+    public static void apply(RollcallProperties.ServiceTls from, @Nullable SslBundles bundles, RollcallBuilder to) {
+        PropertyApplier.apply(
+                "rollcall.service-tls.bundle",
+                from.bundle(),
+                name -> to.serviceTls(SslBundleTls.following(name, bundles)));
+        PropertyApplier.apply("rollcall.service-tls.expected-name", from.expectedName(), to::expectedTlsName);
+        from.expectedNames()
+                .forEach((service, name) -> PropertyApplier.apply(
+                        "rollcall.service-tls.expected-names." + service,
+                        name,
+                        valid -> to.expectedTlsName(service, valid)));
     }
 }

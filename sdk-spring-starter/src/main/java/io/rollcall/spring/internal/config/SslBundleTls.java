@@ -5,15 +5,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Supplies the TLS context for registry connections from a Spring SSL bundle. After the bundle is {@linkplain #reloaded
- * reloaded}, new connections use the new keys and trusted certificates. This class is thread-safe.
+ * Supplies the TLS context from a Spring SSL bundle. After the bundle is reloaded, new connections use the new keys and
+ * trusted certificates. This class is thread-safe.
  */
-final class SslBundleTls implements Supplier<SSLContext> {
+public final class SslBundleTls implements Supplier<SSLContext> {
     private static final Logger LOG = LoggerFactory.getLogger(SslBundleTls.class);
 
     private final X509TrustManager trust;
@@ -24,7 +27,7 @@ final class SslBundleTls implements Supplier<SSLContext> {
      *
      * @throws IllegalArgumentException if the bundle cannot be read
      */
-    SslBundleTls(SslBundle bundle) {
+    private SslBundleTls(SslBundle bundle) {
         this.current = context(bundle);
         this.trust = Stream.of(bundle.getManagers().getTrustManagers())
                 .filter(X509TrustManager.class::isInstance)
@@ -42,9 +45,34 @@ final class SslBundleTls implements Supplier<SSLContext> {
         }
     }
 
-    /** Returns the TLS configuration to pass to the Rollcall builder. */
-    Tls tls() {
-        return Tls.of(this, trust);
+    /**
+     * Returns the TLS configuration of a bundle that is never reloaded.
+     *
+     * @throws IllegalArgumentException if the bundle cannot be read
+     */
+    public static Tls of(SslBundle bundle) {
+        SslBundleTls tls = new SslBundleTls(bundle);
+        return Tls.of(tls, tls.trust);
+    }
+
+    /**
+     * Returns a TLS configuration that follows the reloads of the bundle {@code name}.
+     *
+     * @param bundles the application's SSL bundles, or null if there are none
+     * @throws IllegalArgumentException if the bundle does not exist or cannot be read
+     */
+    public static Tls following(String name, @Nullable SslBundles bundles) {
+        if (bundles == null) {
+            throw new IllegalArgumentException("bundle: \"" + name + "\" (expected: none, there are no SSL bundles)");
+        }
+        try {
+            SslBundleTls tls = new SslBundleTls(bundles.getBundle(name));
+            bundles.addBundleUpdateHandler(name, tls::reloaded);
+            return Tls.of(tls, tls.trust);
+        } catch (NoSuchSslBundleException e) {
+            throw new IllegalArgumentException(
+                    "bundle: \"" + name + "\" (expected: one of " + bundles.getBundleNames() + ")", e);
+        }
     }
 
     @Override
@@ -53,12 +81,12 @@ final class SslBundleTls implements Supplier<SSLContext> {
     }
 
     /** Switches to the reloaded bundle. Keeps the previous certificates if the bundle cannot be read. */
-    void reloaded(SslBundle bundle) {
+    private void reloaded(SslBundle bundle) {
         try {
             current = context(bundle);
         } catch (IllegalArgumentException e) {
             LOG.warn(
-                    "Failed to reload the SSL bundle. Registry connections keep the previous certificates. {}",
+                    "Failed to reload the SSL bundle. New connections keep using the previous certificates. {}",
                     e.getMessage());
         }
     }

@@ -1,0 +1,70 @@
+package io.rollcall.internal.call.shared;
+
+import io.rollcall.registry.security.Tls;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The caller's TLS settings for calls to services. This record is immutable.
+ *
+ * @param certificates the certificates that replace those of the client, or null to keep the client's
+ * @param defaultName the name that is expected from services that are not in {@code names}, or null if there is none
+ * @param names the expected names, by the lowercase name of the service
+ */
+public record ServiceTls(
+        @Nullable Certificates certificates, @Nullable String defaultName, Map<String, String> names) {
+    public static final ServiceTls NONE = new ServiceTls(null, null, Map.of());
+
+    private static final String PLACEHOLDER = "{service}";
+    private static final String SPIFFE = "spiffe://";
+
+    /**
+     * The client certificate and the trusted authorities.
+     *
+     * @param sockets is the same object for all calls, because OkHttp reuses a connection only with an equal factory
+     */
+    public record Certificates(SSLSocketFactory sockets, X509TrustManager trust) {}
+
+    public ServiceTls with(Tls tls) {
+        return new ServiceTls(new Certificates(tls.socketFactory(), tls.trustManager()), defaultName, names);
+    }
+
+    public ServiceTls expecting(String name) {
+        return new ServiceTls(certificates, checked(name), names);
+    }
+
+    public ServiceTls expecting(String service, String name) {
+        Map<String, String> more = new HashMap<>(names);
+        more.put(service.toLowerCase(Locale.ROOT), checked(name));
+        return new ServiceTls(certificates, defaultName, Map.copyOf(more));
+    }
+
+    private static String checked(String name) {
+        String example = name.replace(PLACEHOLDER, "service");
+        String format = isSpiffeId(example) ? SPIFFE + "[a-z0-9._-]+(/[\\w.-]+)+" : "[\\w-]+(\\.[\\w-]+)*";
+        if (!Pattern.matches(format, example)) {
+            throw new IllegalArgumentException("expectedTlsName: \"" + name + "\" (expected: a DNS name such as"
+                    + " {service}.prod.internal, or a SPIFFE ID such as spiffe://example.org/{service})");
+        }
+        return name;
+    }
+
+    public static boolean isSpiffeId(String name) {
+        return name.startsWith(SPIFFE);
+    }
+
+    /**
+     * Returns the name that the certificates of a service must have, or null if the registry may choose the name.
+     *
+     * @param host the service name in the URL, in lowercase. The registry's spelling of the name is not trusted.
+     */
+    public @Nullable String expectedName(String host) {
+        String name = names.getOrDefault(host, defaultName);
+        return name == null ? null : name.replace(PLACEHOLDER, host);
+    }
+}

@@ -1,0 +1,118 @@
+package io.rollcall.internal.okhttp.caller;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import okhttp3.Call;
+import okhttp3.Response;
+import okhttp3.ResponseBody;
+import okio.Buffer;
+import okio.ForwardingSource;
+import okio.Okio;
+import okio.Source;
+
+/**
+ * Cancels a call if the thread that waits for it is interrupted. An interrupt stops a call of the JDK's client, but it
+ * does not wake a platform thread that is blocked in a plain socket. OkHttp uses such sockets for ordinary hosts and
+ * for some TLS connections. Java has no callback for an interrupt, so this class polls while any thread is waiting.
+ *
+ * <p><em>Concurrency:</em> thread-safe. A thread adds its call before it reads {@code scheduled}, and a poll clears
+ * {@code scheduled} before it looks for calls. No call is therefore left without a poll.
+ */
+public final class InterruptWatcher {
+    private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
+
+    private final ScheduledExecutorService scheduler;
+    private final Map<Call, Thread> waiting = new ConcurrentHashMap<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private volatile boolean closed;
+
+    /** Blocks until the response headers arrive. */
+    public interface Sender {
+        Response send() throws IOException;
+    }
+
+    public InterruptWatcher(ScheduledExecutorService scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    /** Watches the current thread while {@code sender} runs, and later any thread that reads the response body. */
+    public Response watch(Call call, Sender sender) throws IOException {
+        Response response;
+        enter(call);
+        try {
+            response = sender.send();
+        } finally {
+            waiting.remove(call);
+        }
+        ResponseBody body = response.body();
+        Source watched = new WatchedSource(body.source(), call);
+        return response.newBuilder()
+                .body(ResponseBody.create(Okio.buffer(watched), body.contentType(), body.contentLength()))
+                .build();
+    }
+
+    /**
+     * Cancels the calls that a thread is waiting for, and each call whose body is read later. OkHttp's dispatcher
+     * cannot do that, because it forgets a call once the call has a response.
+     */
+    public void close() {
+        closed = true;
+        waiting.keySet().forEach(Call::cancel);
+    }
+
+    private void enter(Call call) {
+        waiting.put(call, Thread.currentThread());
+        pollLater();
+    }
+
+    private void pollLater() {
+        if (scheduled.get() || scheduled.getAndSet(true)) {
+            return;
+        }
+        try {
+            scheduler.schedule(this::poll, POLL_NANOS, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            // Rollcall is closed, so the scheduler has stopped.
+        }
+    }
+
+    private void poll() {
+        scheduled.set(false);
+        if (!waiting.isEmpty()) {
+            pollLater();
+        }
+        waiting.forEach((call, thread) -> {
+            if (thread.isInterrupted() && waiting.remove(call, thread)) {
+                call.cancel();
+            }
+        });
+    }
+
+    private final class WatchedSource extends ForwardingSource {
+        private final Call call;
+
+        WatchedSource(Source body, Call call) {
+            super(body);
+            this.call = call;
+        }
+
+        @Override
+        public long read(Buffer sink, long byteCount) throws IOException {
+            enter(call);
+            if (closed) {
+                call.cancel();
+            }
+            try {
+                return super.read(sink, byteCount);
+            } finally {
+                waiting.remove(call);
+            }
+        }
+    }
+}

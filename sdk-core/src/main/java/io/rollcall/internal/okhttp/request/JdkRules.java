@@ -1,0 +1,39 @@
+package io.rollcall.internal.okhttp.request;
+
+import okhttp3.Request;
+
+/**
+ * The tag of a request that follows the rules of the JDK's client instead of OkHttp's. Such a request has no read or
+ * write timeout by default, and an interrupt always stops it. Its response is not decompressed, and {@link Redirects}
+ * applies the JDK's rules to it.
+ */
+public enum JdkRules {
+    TAG;
+
+    private static final String ACCEPT_ENCODING = "Accept-Encoding";
+
+    /**
+     * A placeholder that is never sent. If a request has no {@code Accept-Encoding}, OkHttp asks for gzip and
+     * decompresses the response.
+     */
+    private static final String NO_ENCODING = "identity;q=1.000";
+
+    public static boolean applyTo(Request request) {
+        return request.tag(JdkRules.class) != null;
+    }
+
+    /** Tags a request that already has the application's headers. */
+    public static Request tagged(Request.Builder builder) {
+        Request request = builder.tag(JdkRules.class, TAG).build();
+        return request.header(ACCEPT_ENCODING) == null
+                ? builder.header(ACCEPT_ENCODING, NO_ENCODING).build()
+                : request;
+    }
+
+    /** Returns {@code request} without the placeholder header. Call this method in a network interceptor. */
+    public static Request toSend(Request request) {
+        return NO_ENCODING.equals(request.header(ACCEPT_ENCODING)) && applyTo(request)
+                ? request.newBuilder().removeHeader(ACCEPT_ENCODING).build()
+                : request;
+    }
+}

@@ -1,0 +1,281 @@
+package io.rollcall;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsExchange;
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.internal.okhttp.request.OnlyInstance;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.security.Tls;
+import io.rollcall.testing.Certificate;
+import io.rollcall.testing.HttpInstance;
+import java.io.IOException;
+import java.net.URI;
+import java.net.UnknownServiceException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import okhttp3.ConnectionPool;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.Response;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the caller's TLS settings for services, against registry entries that claim otherwise. */
+class ServiceTlsTest {
+    private static final String USERS_ID = "spiffe://example.org/users";
+
+    private final List<AutoCloseable> started = new ArrayList<>();
+
+    @AfterEach
+    void stop() throws Exception {
+        for (AutoCloseable running : started) {
+            running.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void allClientsPresentCertificateOnOneConnection(boolean separateAttempts) throws Exception {
+        Certificate certificate = Certificate.of("users");
+        HttpInstance users = secure(certificate);
+        Rollcall rollcall = connect(
+                entry(users, "secure=true"),
+                builder -> builder.serviceTls(tls(certificate))
+                        .defaultPolicy(
+                                policy -> policy.attemptTimeout(separateAttempts ? Duration.ofMinutes(1) : null)));
+
+        assertThat(call(rollcall.httpClient(), "https://users/")).isEqualTo("authenticated");
+        assertThat(call(rollcall.httpClient(), "http://users/")).isEqualTo("authenticated");
+        assertThat(call(rollcall.javaHttpClient(), "https://users/")).isEqualTo("authenticated");
+        assertThat(users.requests().stream().map(HttpExchange::getRemoteAddress).distinct())
+                .hasSize(1);
+    }
+
+    @Test
+    void overridesBaseClientOnlyForServices() throws Exception {
+        Certificate ofService = Certificate.of("users");
+        Certificate ofPartner = Certificate.of("127.0.0.1");
+        Rollcall rollcall =
+                connect(entry(secure(ofService), "secure=true"), builder -> builder.serviceTls(tls(ofService)));
+        HttpClient client = rollcall.javaHttpClient(base(ofPartner).build());
+
+        assertThat(call(client, "https://users/")).isEqualTo("authenticated");
+        assertThat(call(client, "https://" + authority(secure(ofPartner)))).isEqualTo("authenticated");
+    }
+
+    @Test
+    void otherHostsDoNotTrustAuthorityOfServices() {
+        Certificate certificate = Certificate.of("127.0.0.1");
+        HttpInstance other = secure(certificate);
+        Rollcall rollcall = connect("users=127.0.0.1:1", builder -> builder.serviceTls(tls(certificate)));
+
+        assertThatThrownBy(() -> call(rollcall.httpClient(), "https://" + authority(other)))
+                .isInstanceOf(SSLHandshakeException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eitherSettingReplacesLenientVerifierOfBaseClient(boolean expectsName) {
+        Certificate billing = Certificate.of("billing");
+        Rollcall rollcall = connect(
+                entry(secure(billing), "secure=true"),
+                builder -> expectsName ? builder.expectedTlsName("{service}") : builder.serviceTls(tls(billing)));
+        OkHttpClient lenient =
+                base(billing).hostnameVerifier((host, session) -> true).build();
+
+        assertThatThrownBy(() -> call(rollcall.httpClient(lenient), "https://users/"))
+                .hasCauseInstanceOf(SSLPeerUnverifiedException.class);
+    }
+
+    @Test
+    void registryChoosesNameUnlessCallerExpectsOne() throws Exception {
+        Certificate certificate = Certificate.of("billing");
+        HttpInstance billing = secure(certificate);
+        String entry = entry(billing, "secure=true&tls.name=billing");
+        Rollcall trusting =
+                connect(entry, builder -> builder.serviceTls(tls(certificate)).expectedTlsName("orders", "orders"));
+        Rollcall expecting =
+                connect(entry, builder -> builder.serviceTls(tls(certificate)).expectedTlsName("USERS", "{service}"));
+
+        assertThatThrownBy(() -> call(expecting.httpClient(), "https://users/"))
+                .hasCauseInstanceOf(SSLPeerUnverifiedException.class);
+        assertThat(billing.requests()).isEmpty();
+        assertThat(call(trusting.httpClient(), "https://users/")).isEqualTo("authenticated");
+    }
+
+    @Test
+    void nameOfServiceTakesPrecedenceOverDefaultAndRegistry() throws Exception {
+        Certificate certificate = Certificate.of("users.prod.internal");
+        Rollcall rollcall = connect(
+                entry(secure(certificate), "secure=true&tls.name=billing"),
+                builder -> builder.serviceTls(tls(certificate))
+                        .expectedTlsName("users", "{service}.prod.internal")
+                        .expectedTlsName("{service}.test.internal"));
+
+        assertThat(call(rollcall.httpClient(), "https://users/")).isEqualTo("authenticated");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "spiffe://example.org/users, true",
+        "spiffe://example.org/users users.internal, true",
+        "spiffe://example.org/billing users, false",
+        "spiffe://example.org/users/admin, false",
+        "spiffe://example.org/Users, false",
+        "spiffe://example.org/users spiffe://example.org/billing, false",
+        "spiffe://example.org/users https://example.org/, false",
+        "users, false"
+    })
+    void spiffeIdMustBeOnlyUriOfCertificate(String names, boolean accepted) throws Exception {
+        Certificate certificate = Certificate.withNames(names.split(" "));
+        Rollcall rollcall = connect(
+                entry(secure(certificate), "secure=true&tls.name=users"),
+                builder -> builder.serviceTls(tls(certificate)).expectedTlsName("spiffe://example.org/{service}"));
+
+        if (accepted) {
+            assertThat(call(rollcall.httpClient(), "https://users/")).isEqualTo("authenticated");
+        } else {
+            assertThatThrownBy(() -> call(rollcall.httpClient(), "https://users/"))
+                    .hasCauseInstanceOf(SSLPeerUnverifiedException.class);
+        }
+    }
+
+    @Test
+    void httpUrlReachesOnlySecureInstancesIfNameIsExpected() throws Exception {
+        Certificate certificate = Certificate.of("users");
+        HttpInstance cleartext = cleartext();
+        String entries = entry(secure(certificate), "secure=true") + "," + authority(cleartext);
+        Rollcall rollcall = connect(
+                entries,
+                builder -> builder.serviceTls(tls(certificate))
+                        .expectedTlsName("{service}")
+                        .defaultPolicy(policy -> policy.strategy("round-robin")));
+
+        for (int i = 0; i < 4; i++) {
+            assertThat(call(rollcall.javaHttpClient(), "http://users/")).isEqualTo("authenticated");
+        }
+        assertThat(rollcall.service("users").instances()).hasSize(2);
+        assertThat(cleartext.requests()).isEmpty();
+    }
+
+    @Test
+    void sendsNothingIfNoInstanceIsSecure() {
+        HttpInstance cleartext = cleartext();
+        OkHttpClient client = connect("users=" + authority(cleartext), builder -> builder.expectedTlsName(USERS_ID))
+                .httpClient();
+        ServiceInstance instance = cleartext.instance().build();
+        Request poll = new Request.Builder()
+                .url("http://users/")
+                .tag(OnlyInstance.class, new OnlyInstance(instance))
+                .build();
+
+        assertThatThrownBy(() -> call(client, "http://users/"))
+                .isInstanceOfSatisfying(
+                        ServiceCallException.class,
+                        e -> assertThat(e.reason()).isEqualTo(ServiceCallException.Reason.NO_INSTANCE));
+        assertThatThrownBy(() -> client.newCall(poll).execute()).isInstanceOf(UnknownServiceException.class);
+        assertThat(cleartext.requests()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"billing", "spiffe://example.org/billing"})
+    void callsThatExpectDifferentNamesShareNoConnection(String otherName) throws Exception {
+        Certificate certificate = Certificate.withNames(USERS_ID, "users");
+        HttpInstance users = secure(certificate);
+        OkHttpClient base = base(certificate).build();
+        ConnectionPool pool = new ConnectionPool();
+        started.add(pool::evictAll);
+        List<OkHttpClient> clients = new ArrayList<>();
+        for (String name : List.of("users", USERS_ID, otherName)) {
+            Rollcall rollcall = connect(entry(users, "secure=true"), builder -> builder.expectedTlsName(name));
+            // With an explicit proxy selector, nothing but the expected name distinguishes the clients.
+            clients.add(rollcall.httpClient(base)
+                    .newBuilder()
+                    .connectionPool(pool)
+                    .proxySelector(base.proxySelector())
+                    .build());
+        }
+
+        call(clients.get(0), "https://users/");
+        call(clients.get(1), "https://users/");
+
+        assertThat(pool.connectionCount()).isEqualTo(2);
+        assertThatThrownBy(() -> call(clients.get(2), "https://users/"))
+                .hasCauseInstanceOf(SSLPeerUnverifiedException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"", "*.internal", "{name}.internal", "https://users", "spiffe://example.org", "spiffe://a/b/"})
+    void rejectsInvalidName(String name) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Rollcall.builder().expectedTlsName(name))
+                .withMessageStartingWith("expectedTlsName: \"" + name + "\" (expected: a DNS name");
+    }
+
+    private Rollcall connect(String entries, UnaryOperator<RollcallBuilder> settings) {
+        Rollcall rollcall = settings.apply(
+                        Rollcall.builder().registry("static:" + entries).outgoingCallsTimeout(Duration.ZERO))
+                .build();
+        started.add(rollcall);
+        return rollcall;
+    }
+
+    private static String entry(HttpInstance instance, String claims) {
+        return "users=" + authority(instance) + "?" + claims;
+    }
+
+    private static String authority(HttpInstance instance) {
+        return instance.instance().build().authority();
+    }
+
+    private HttpInstance secure(Certificate certificate) {
+        HttpInstance instance = HttpInstance.secure("users", "u-1", certificate, exchange -> {
+            ((HttpsExchange) exchange).getSSLSession().getPeerPrincipal();
+            HttpInstance.answer(exchange, 200, "authenticated");
+        });
+        started.add(instance);
+        return instance;
+    }
+
+    private HttpInstance cleartext() {
+        HttpInstance instance = HttpInstance.start("users", "cleartext");
+        started.add(instance);
+        return instance;
+    }
+
+    private static Tls tls(Certificate certificate) {
+        return Tls.of(certificate.context(), certificate.trust());
+    }
+
+    private static OkHttpClient.Builder base(Certificate certificate) {
+        return new OkHttpClient.Builder()
+                .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust());
+    }
+
+    private static String call(OkHttpClient client, String url) throws IOException {
+        try (Response response =
+                client.newCall(new Request.Builder().url(url).build()).execute()) {
+            return response.body().string();
+        }
+    }
+
+    private static String call(HttpClient client, String url) throws Exception {
+        return client.send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
+                .body();
+    }
+}

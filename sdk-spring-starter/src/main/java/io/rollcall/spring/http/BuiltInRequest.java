@@ -1,0 +1,180 @@
+package io.rollcall.spring.http;
+
+import io.rollcall.internal.jdkclient.JdkRequestBuilder;
+import io.rollcall.model.RequestContext;
+import io.rollcall.spring.internal.call.RequestContent;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import okhttp3.Call;
+import okhttp3.MediaType;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okio.BufferedSink;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.StreamingHttpOutputMessage;
+import org.springframework.http.client.AbstractClientHttpRequest;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.util.StringUtils;
+
+/**
+ * A RestClient request that Rollcall's OkHttp client executes on the caller's thread. It sends what Spring's default
+ * request factory would send through the JDK's client. This class is not thread-safe.
+ */
+final class BuiltInRequest extends AbstractClientHttpRequest implements StreamingHttpOutputMessage {
+    private static final Set<String> IGNORED_HEADERS = ignoredHeaders();
+
+    private final OkHttpClient client;
+    private final URI url;
+    private final HttpMethod method;
+    private final RequestContent content;
+    private @Nullable Body body;
+
+    /** Creates a request that {@code content} completes and executes. */
+    BuiltInRequest(OkHttpClient client, URI url, HttpMethod method, RequestContent content) {
+        this.client = client;
+        this.url = url;
+        this.method = method;
+        this.content = content;
+    }
+
+    /**
+     * Returns the headers that Spring drops for the JDK's client. Applications often copy them from another request.
+     */
+    private static Set<String> ignoredHeaders() {
+        Set<String> names = new HashSet<>(List.of("connection", "content-length", "expect", "host", "upgrade"));
+        String allowed = System.getProperty("jdk.httpclient.allowRestrictedHeaders", "");
+        names.removeAll(StringUtils.commaDelimitedListToSet(allowed.toLowerCase(Locale.ROOT)));
+        return names;
+    }
+
+    @Override
+    public URI getURI() {
+        return url;
+    }
+
+    @Override
+    public HttpMethod getMethod() {
+        return method;
+    }
+
+    @Override
+    public void setBody(Body body) {
+        this.body = body;
+    }
+
+    @Override
+    protected OutputStream getBodyInternal(HttpHeaders headers) {
+        throw new IllegalStateException("RequestContent passes the body to setBody.");
+    }
+
+    @Override
+    protected ClientHttpResponse executeInternal(HttpHeaders headers) throws IOException {
+        try {
+            Call call = client.newCall(request(headers));
+            return new BuiltInResponse(call, call.execute());
+        } catch (UncheckedIOException e) { // The body has failed.
+            throw Objects.requireNonNull(e.getCause());
+        }
+    }
+
+    private Request request(HttpHeaders headers) {
+        JdkRequestBuilder request = new JdkRequestBuilder(method.name(), url, requestBody(headers));
+        headers.forEach((name, values) -> {
+            if (!IGNORED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+                values.forEach(value -> request.addHeader(name, Objects.requireNonNullElse(value, "")));
+            }
+        });
+        if (headers.getFirst(HttpHeaders.ACCEPT_ENCODING) == null) {
+            BuiltInResponse.ENCODINGS.forEach(encoding -> request.addHeader(HttpHeaders.ACCEPT_ENCODING, encoding));
+        }
+        return request.build(
+                getAttributes().get(RequestContext.class.getName()) instanceof RequestContext given ? given : null);
+    }
+
+    private @Nullable RequestBody requestBody(HttpHeaders headers) {
+        if (body == null) {
+            return null;
+        }
+        byte[] buffered = content.bytes();
+        return buffered.length > 0 ? RequestBody.create(buffered) : new StreamedBody(body, headers.getContentLength());
+    }
+
+    private final class StreamedBody extends RequestBody {
+        private final Body source;
+        private final long length;
+        private volatile boolean written;
+
+        StreamedBody(Body source, long length) {
+            this.source = source;
+            this.length = length;
+        }
+
+        /** Returns null, because the content type is already in the request headers. */
+        @Override
+        public @Nullable MediaType contentType() {
+            return null;
+        }
+
+        @Override
+        public long contentLength() {
+            return length;
+        }
+
+        /** Returns false if the body is repeatable, or was small enough to be recorded while it was written. */
+        @Override
+        public boolean isOneShot() {
+            return !source.repeatable() && !(written && content.isReplayable());
+        }
+
+        @Override
+        public void writeTo(BufferedSink sink) throws IOException {
+            written = true;
+            source.writeTo(new SinkStream(sink));
+        }
+    }
+
+    /** Passes a body to OkHttp without holding much of it back. Closing the stream does not end the request. */
+    private static final class SinkStream extends OutputStream {
+        /** Okio would copy a large array as a whole before it sends the first byte. */
+        private static final int MAX_WRITE = 64 * 1024;
+
+        /** Spring passes a body to the JDK's client in pieces of this size. */
+        private static final int MAX_HELD_BACK = 1024;
+
+        private final BufferedSink sink;
+
+        SinkStream(BufferedSink sink) {
+            this.sink = sink;
+        }
+
+        @Override
+        public void write(int b) throws IOException {
+            sink.writeByte(b);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int count) throws IOException {
+            for (int done = 0; done < count; done += MAX_WRITE) {
+                sink.write(bytes, offset + done, Math.min(MAX_WRITE, count - done));
+            }
+            if (count >= MAX_HELD_BACK || sink.getBuffer().size() >= MAX_HELD_BACK) {
+                sink.flush();
+            }
+        }
+
+        @Override
+        public void flush() throws IOException {
+            sink.flush();
+        }
+    }
+}

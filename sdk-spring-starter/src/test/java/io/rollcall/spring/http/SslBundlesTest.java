@@ -1,0 +1,148 @@
+package io.rollcall.spring.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpsExchange;
+import io.rollcall.spring.InvalidSettingException;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.testing.Certificate;
+import io.rollcall.testing.HttpInstance;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.Arrays;
+import java.util.List;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.Response;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.http.client.autoconfigure.HttpClientAutoConfiguration;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.web.client.RestClient;
+
+/** Tests which SSL bundle the injected built-in clients use. */
+class SslBundlesTest {
+    private static final List<String> ALL_ANONYMOUS = List.of("anonymous", "anonymous", "anonymous");
+    private static final List<String> ALL_AUTHENTICATED = List.of("authenticated", "authenticated", "authenticated");
+
+    private final Certificate ofUsers = Certificate.of("users.prod.internal");
+    private final Certificate ofPartner = Certificate.of("127.0.0.1");
+    private final HttpInstance users = start(ofUsers);
+    private final HttpInstance partner = start(ofPartner);
+    private final DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
+    private final ApplicationContextRunner app = new ApplicationContextRunner()
+            .withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
+            .withConfiguration(AutoConfigurations.of(
+                    RollcallAutoConfiguration.class,
+                    RollcallHttpClientsAutoConfiguration.OwnClients.class,
+                    RollcallHttpClientsAutoConfiguration.BalancedRestClient.class,
+                    HttpClientAutoConfiguration.class))
+            .withBean(DefaultSslBundleRegistry.class, () -> bundles)
+            .withBean(Clients.class)
+            .withPropertyValues("rollcall.registry=static:users="
+                    + users.instance().build().authority() + "?secure=true&tls.name=billing");
+
+    record Clients(
+            @RollcallBalanced RestClient.Builder rest,
+            @RollcallBalanced OkHttpClient okHttp,
+            @RollcallBalanced HttpClient jdk) {
+
+        List<String> get(String url) throws Exception {
+            try (Response response =
+                    okHttp.newCall(new Request.Builder().url(url).build()).execute()) {
+                return Arrays.asList(
+                        response.body().string(),
+                        rest.build().get().uri(url).retrieve().body(String.class),
+                        jdk.send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
+                                .body());
+            }
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        users.close();
+        partner.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"spring.http.clients.ssl.bundle", "rollcall.service-tls.bundle"})
+    void allClientsFollowReloadOfBundle(String property) {
+        bundles.registerBundle("services", bundle(ofUsers, false));
+
+        app.withPropertyValues(property + "=services", "rollcall.service-tls.expected-name={service}.prod.internal")
+                .run(context -> {
+                    Clients clients = context.getBean(Clients.class);
+                    assertThat(clients.get("https://users/")).isEqualTo(ALL_ANONYMOUS);
+
+                    bundles.updateBundle("services", bundle(ofUsers, true));
+
+                    assertThat(clients.get("https://users/")).isEqualTo(ALL_AUTHENTICATED);
+                });
+    }
+
+    @Test
+    void serviceBundleOverridesBootsBundleOnlyForServices() {
+        bundles.registerBundle("services", bundle(ofUsers, true));
+        bundles.registerBundle("partner", bundle(ofPartner, true));
+
+        app.withPropertyValues(
+                        "spring.http.clients.ssl.bundle=partner",
+                        "rollcall.service-tls.bundle=services",
+                        "rollcall.service-tls.expected-names.users=users.prod.internal")
+                .run(context -> {
+                    Clients clients = context.getBean(Clients.class);
+
+                    assertThat(clients.get("https://users/")).isEqualTo(ALL_AUTHENTICATED);
+                    assertThat(clients.get(
+                                    "https://" + partner.instance().build().authority()))
+                            .isEqualTo(ALL_AUTHENTICATED);
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"bundle, missing", "expected-name, *.internal", "expected-names.users, spiffe://"})
+    void invalidSettingFailsStartup(String key, String value) {
+        app.withPropertyValues("rollcall.service-tls." + key + "=" + value)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining(InvalidSettingException.class.getName())
+                        .hasStackTraceContaining("rollcall.service-tls." + key));
+    }
+
+    /** Starts a server that reports whether it got a client certificate. Each connection serves one request. */
+    private static HttpInstance start(Certificate certificate) {
+        return HttpInstance.secure("users", "u-1", certificate, exchange -> {
+            exchange.getResponseHeaders().set("Connection", "close");
+            HttpInstance.answer(exchange, 200, caller((HttpsExchange) exchange));
+        });
+    }
+
+    private static String caller(HttpsExchange exchange) {
+        try {
+            exchange.getSSLSession().getPeerPrincipal();
+            return "authenticated";
+        } catch (SSLPeerUnverifiedException e) {
+            return "anonymous";
+        }
+    }
+
+    private static SslBundle bundle(Certificate certificate, boolean withKey) {
+        PemSslStoreDetails trusted =
+                PemSslStoreDetails.forCertificate(certificate.own().certificatePem());
+        return SslBundle.of(new PemSslStoreBundle(
+                withKey ? trusted.withPrivateKey(certificate.own().privateKeyPkcs8Pem()) : null, trusted));
+    }
+}

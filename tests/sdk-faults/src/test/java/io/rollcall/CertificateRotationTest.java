@@ -1,0 +1,200 @@
+package io.rollcall;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.loadbalancer.policy.RetryPolicy;
+import io.rollcall.registry.security.Tls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import mockwebserver3.Dispatcher;
+import mockwebserver3.MockResponse;
+import mockwebserver3.MockWebServer;
+import mockwebserver3.RecordedRequest;
+import okhttp3.Handshake;
+import okhttp3.Protocol;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+import okhttp3.tls.HandshakeCertificates;
+import okhttp3.tls.HeldCertificate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replaces the certificate authority and both certificates while POSTs are running over ever new connections. */
+class CertificateRotationTest {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final int CALLS_PER_STEP = 5;
+
+    @TempDir
+    Path directory = Path.of("");
+
+    private final HeldCertificate oldAuthority =
+            new HeldCertificate.Builder().certificateAuthority(0).build();
+    private final HeldCertificate newAuthority =
+            new HeldCertificate.Builder().certificateAuthority(0).build();
+    private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger okHttpCalls = new AtomicInteger();
+    private final AtomicInteger jdkCalls = new AtomicInteger();
+    private final AtomicBoolean running = new AtomicBoolean(true);
+    private volatile HandshakeCertificates ofServer = server(oldAuthority, oldAuthority);
+
+    @Test
+    void losesNoCallWhileAuthorityAndCertificatesAreReplaced() throws Exception {
+        trust(oldAuthority);
+        identify("old-orders", oldAuthority);
+        try (MockWebServer users = startServer();
+                Rollcall rollcall = connect(users)) {
+            List<CompletableFuture<Void>> load = List.of(
+                    keepCalling(() -> okHttp(rollcall), okHttpCalls), keepCalling(() -> jdk(rollcall), jdkCalls));
+            try {
+                rotate();
+            } finally {
+                running.set(false);
+            }
+
+            assertThat(load).allSatisfy(caller -> assertThat(caller).succeedsWithin(SOON));
+            assertThat(failures).isEmpty();
+            assertThat(users.getRequestCount()).isEqualTo(okHttpCalls.get() + jdkCalls.get());
+            assertThat(List.of(okHttp(rollcall), jdk(rollcall))).containsOnly("CN=new-orders");
+        }
+    }
+
+    private void rotate() throws IOException {
+        awaitCalls();
+        trust(oldAuthority, newAuthority);
+        ofServer = server(oldAuthority, oldAuthority, newAuthority);
+        awaitCalls();
+        ofServer = server(newAuthority, oldAuthority, newAuthority);
+        identify("new-orders", newAuthority);
+        awaitCalls();
+        trust(newAuthority);
+        ofServer = server(newAuthority, newAuthority);
+        awaitCalls();
+    }
+
+    /** Waits for further calls of each client. No handshake that started before the last change is then in progress. */
+    private void awaitCalls() {
+        for (AtomicInteger calls : List.of(okHttpCalls, jdkCalls)) {
+            int before = calls.get();
+            await().atMost(SOON).until(() -> calls.get() >= before + CALLS_PER_STEP);
+        }
+    }
+
+    private CompletableFuture<Void> keepCalling(Callable<String> call, AtomicInteger calls) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    while (running.get()) {
+                        try {
+                            call.call();
+                        } catch (Exception e) {
+                            failures.add(e);
+                        }
+                        calls.incrementAndGet();
+                    }
+                },
+                task -> new Thread(task).start());
+    }
+
+    private MockWebServer startServer() throws IOException {
+        MockWebServer server = new MockWebServer();
+        server.useHttps(
+                Tls.of(() -> ofServer.sslContext(), ofServer.trustManager()).socketFactory());
+        server.setProtocols(List.of(Protocol.HTTP_1_1));
+        server.requireClientAuth();
+        server.setDispatcher(new Dispatcher() {
+            @Override
+            public MockResponse dispatch(RecordedRequest request) {
+                Handshake handshake = Objects.requireNonNull(request.getHandshake());
+                return new MockResponse.Builder()
+                        .setHeader("Connection", "close")
+                        .body(String.valueOf(handshake.peerPrincipal()))
+                        .build();
+            }
+        });
+        server.start(InetAddress.getByName("127.0.0.1"), 0);
+        return server;
+    }
+
+    /** Connects without retries, which would hide a failed handshake. */
+    private Rollcall connect(MockWebServer users) {
+        return Rollcall.builder()
+                .registry("static:users=127.0.0.1:" + users.getPort() + "?secure=true")
+                .defaultPolicy(policy -> policy.retry(RetryPolicy.off()).timeout(SOON))
+                .serviceTls(Tls.builder()
+                        .trust(directory.resolve("ca.pem"))
+                        .identity(directory.resolve("orders.pem"), directory.resolve("orders-key.pem"))
+                        .build())
+                .expectedTlsName("{service}")
+                .build();
+    }
+
+    private static HandshakeCertificates server(HeldCertificate issuer, HeldCertificate... trusted) {
+        HandshakeCertificates.Builder certificates =
+                new HandshakeCertificates.Builder().heldCertificate(issued("users", issuer));
+        Stream.of(trusted).forEach(authority -> certificates.addTrustedCertificate(authority.certificate()));
+        return certificates.build();
+    }
+
+    private static HeldCertificate issued(String name, HeldCertificate issuer) {
+        return new HeldCertificate.Builder()
+                .commonName(name)
+                .addSubjectAlternativeName(name)
+                .signedBy(issuer)
+                .build();
+    }
+
+    private void trust(HeldCertificate... authorities) throws IOException {
+        replace(
+                "ca.pem",
+                Stream.of(authorities).map(HeldCertificate::certificatePem).collect(Collectors.joining()));
+    }
+
+    private void identify(String name, HeldCertificate issuer) throws IOException {
+        HeldCertificate certificate = issued(name, issuer);
+        replace("orders.pem", certificate.certificatePem());
+        replace("orders-key.pem", certificate.privateKeyPkcs8Pem());
+    }
+
+    private void replace(String file, String content) throws IOException {
+        Files.move(
+                Files.writeString(directory.resolve("next"), content),
+                directory.resolve(file),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static String okHttp(Rollcall rollcall) throws IOException {
+        Request request = new Request.Builder()
+                .url("https://users/")
+                .post(RequestBody.create(new byte[1]))
+                .build();
+        try (Response response = rollcall.httpClient().newCall(request).execute()) {
+            return response.body().string();
+        }
+    }
+
+    private static String jdk(Rollcall rollcall) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("https://users/"))
+                .POST(BodyPublishers.ofString("a"))
+                .build();
+        return rollcall.javaHttpClient().send(request, BodyHandlers.ofString()).body();
+    }
+}
