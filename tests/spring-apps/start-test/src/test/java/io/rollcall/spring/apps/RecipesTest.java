@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.openrewrite.ExecutionContext;
 import org.openrewrite.HttpSenderExecutionContextView;
 import org.openrewrite.InMemoryExecutionContext;
@@ -63,6 +64,7 @@ class RecipesTest {
 
         List<Result> changes = changes(
                 recipe(module, name),
+                "class App { org.springframework.boot.SpringApplication app; }",
                 Stream.of(parent, module("moving", dependency(CLOUD, old, "") + others), module("other", others)));
 
         assertThat(changes).hasSize(1);
@@ -75,6 +77,24 @@ class RecipesTest {
                         others);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"class Shared { org.springframework.boot.SpringApplicationBuilder app; }", "class Plain {}"})
+    void addsDependenciesToModulesThatDoNotStartAnApplication(String source) throws IOException {
+        String parent = pom("parent", "<packaging>pom</packaging>" + BOM);
+        String shared = module("shared", dependency(CLOUD, "spring-cloud-starter-netflix-eureka-client", ""));
+
+        List<Result> changes = changes(recipe(".", "FromEureka"), source, Stream.of(parent, shared));
+
+        assertThat(changes).hasSize(1);
+        assertThat(Poms.dependencies(
+                        Objects.requireNonNull(changes.get(0).getAfter()).printAll()))
+                .containsExactlyInAnyOrder(
+                        dependency("io.rollcall", "rollcall-spring-boot-starter", VERSION),
+                        dependency("io.rollcall", "rollcall-backend-eureka", VERSION),
+                        dependency(CLOUD, "spring-cloud-starter-loadbalancer", ""));
+    }
+
     private static Recipe recipe(String module, String name) throws IOException {
         Path recipes = STARTERS.resolve(module).resolve("target/classes/META-INF/rewrite/rollcall.yml");
         return Environment.builder()
@@ -83,13 +103,13 @@ class RecipesTest {
                 .activateRecipes("io.rollcall." + name);
     }
 
-    /** Runs the recipe on these poms, each with an application class, and returns the changes. */
-    private static List<Result> changes(Recipe recipe, Stream<String> poms) {
+    /** Runs the recipe on these poms, each with the given Java source, and returns the changes. */
+    private static List<Result> changes(Recipe recipe, String java, Stream<String> poms) {
         ExecutionContext context = context();
         List<SourceFile> sources = MavenParser.builder()
                 .build()
                 .parse(context, poms.toArray(String[]::new))
-                .flatMap(pom -> Stream.of(pom, application(context))
+                .flatMap(pom -> Stream.of(pom, parse(java, context))
                         .map(source -> in(new JavaProject(Tree.randomId(), "p", null), source)))
                 .toList();
         return recipe.run(new InMemoryLargeSourceSet(sources), context)
@@ -101,11 +121,13 @@ class RecipesTest {
         return source.withMarkers(source.getMarkers().add(project));
     }
 
-    private static SourceFile application(ExecutionContext context) {
+    private static SourceFile parse(String java, ExecutionContext context) {
         SourceFile parsed = JavaParser.fromJavaVersion()
-                .dependsOn("package org.springframework.boot; public class SpringApplication {}")
+                .dependsOn(
+                        "package org.springframework.boot; public class SpringApplication {}",
+                        "package org.springframework.boot; public class SpringApplicationBuilder {}")
                 .build()
-                .parse(context, "class App { org.springframework.boot.SpringApplication app; }")
+                .parse(context, java)
                 .findFirst()
                 .orElseThrow();
         return parsed.withMarkers(
