@@ -29,10 +29,13 @@ public interface RollcallRegistration extends SmartLifecycle {
 
     /**
      * Returns the registered instance. If the application is not registered, returns the instance that it would
-     * register. The result is empty if the application has no port yet.
+     * register. The result is empty if the application has no name or has no port yet.
      */
     Optional<ServiceInstance> instance();
 
-    /** Returns the service name of this application. The name is available before the application registers. */
+    /**
+     * Returns the service name of this application. The name is available before the application registers. An
+     * application that does not register needs no name, and the result is then an empty string.
+     */
     String service();
 }

@@ -32,6 +32,7 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginTrackedValue;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.mock.env.MockEnvironment;
@@ -225,22 +226,42 @@ class RollcallAutoConfigurationTest {
 
     @Test
     void aMissingRegistryIsReportedWithANextStep() {
-        app.withPropertyValues("rollcall.dev-registry.enabled=false").run(context -> {
-            FailureAnalysis analysis = analysis(context.getStartupFailure());
+        app.withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
+                .withPropertyValues("rollcall.dev-registry.enabled=false")
+                .run(context -> {
+                    FailureAnalysis analysis = analysis(context.getStartupFailure());
 
-            assertThat(analysis.getDescription())
-                    .isEqualTo("rollcall.registry: none (expected: at least one URL, such as http://localhost:8848)");
-            assertThat(analysis.getAction())
-                    .contains("Set rollcall.registry", "rollcall.dev-registry.enabled", "rollcall.enabled=false");
-        });
+                    assertThat(analysis.getDescription())
+                            .isEqualTo(
+                                    "rollcall.registry: none (expected: at least one URL, such as http://localhost:8848)");
+                    assertThat(analysis.getAction())
+                            .contains(
+                                    "Set rollcall.registry", "rollcall.dev-registry.enabled", "rollcall.enabled=false");
+                });
     }
 
     @Test
     void aMissingNameIsReported() {
         connected
-                .withPropertyValues("spring.application.name=")
+                .withPropertyValues("spring.application.name=", "rollcall.instance.port=8080")
                 .run(context ->
                         assertThat(context).getFailure().hasStackTraceContaining("spring.application.name: not set"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "Nightly report"})
+    void needsNoValidNameWithoutAPort(String name) {
+        connected
+                .withPropertyValues(
+                        "spring.application.name=" + name,
+                        "rollcall.defaults.locality=auto",
+                        "rollcall.instance.zone=a")
+                .run(context -> {
+                    RollcallRegistration registration = context.getBean(RollcallRegistration.class);
+
+                    assertThat(registration.service()).isEqualTo(name);
+                    assertThat(registration.instance()).isEmpty();
+                });
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.rollcall.spring.internal.config.UnknownPropertyReporter;
 import io.rollcall.spring.internal.dev.DevRegistry;
 import io.rollcall.spring.internal.dev.EmbeddedRegistry;
 import io.rollcall.spring.internal.diagnostics.BootVersionCheck;
+import io.rollcall.spring.internal.migration.OldClientDefaults;
 import io.rollcall.spring.internal.migration.OldSettingsPropertySource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -43,7 +44,8 @@ import org.springframework.core.io.ResourceLoader;
  * <p>A {@link RollcallConnectionDetails} bean takes precedence over the registry connection properties.
  *
  * <p>If no registry is configured and rollcall-mock-registry is on the class path, a development registry starts in
- * this process. The {@code rollcall.dev-registry.*} properties configure the development registry.
+ * this process. The {@code rollcall.dev-registry.*} properties configure the development registry. As a last resort, an
+ * application with Spring Cloud uses the default address of its Eureka, Consul or Nacos client.
  *
  * <p>Rollcall does not use the application's HTTP clients or client builders.
  *
@@ -64,6 +66,7 @@ public final class RollcallAutoConfiguration {
             ConfigurableEnvironment environment,
             RollcallProperties properties,
             PolicyManager policies,
+            OldClientDefaults defaults,
             BeanFactory beans,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<RollcallConnectionDetails> connections,
@@ -77,13 +80,17 @@ public final class RollcallAutoConfiguration {
             ConnectionConfigurer.apply(connection, builder);
             policies.applyTo(builder);
         } else {
-            if (!Boolean.TRUE.equals(properties.devRegistry().enabled())) {
+            Boolean development = properties.devRegistry().enabled();
+            if (!Boolean.TRUE.equals(development)) {
                 OldSettingsPropertySource.check(
                         environment, properties.migration().ignore());
             }
             ConnectionConfigurer.apply(properties, environment, bundles.getIfUnique(), builder);
             policies.applyTo(builder);
-            DevRegistry.apply(properties.devRegistry().enabled(), devRegistry.getIfAvailable(), builder);
+            if (development != null || !defaults.hasImportedAddress()) {
+                DevRegistry.apply(development, devRegistry.getIfAvailable(), builder);
+            }
+            defaults.applyTo(builder);
         }
         Rollcall rollcall = build(builder);
         policies.follow(rollcall);

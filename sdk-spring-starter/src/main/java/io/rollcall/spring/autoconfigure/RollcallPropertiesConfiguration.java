@@ -2,6 +2,8 @@ package io.rollcall.spring.autoconfigure;
 
 import io.rollcall.spring.RollcallProperties;
 import io.rollcall.spring.internal.config.ShorthandBindHandler;
+import io.rollcall.spring.internal.migration.OldClientDefaults;
+import io.rollcall.spring.internal.migration.OldSettings;
 import io.rollcall.spring.internal.migration.OldSettingsPropertySource;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
@@ -30,5 +32,10 @@ public final class RollcallPropertiesConfiguration {
     @Bean
     static BeanFactoryPostProcessor rollcallOldSettings(ConfigurableEnvironment environment) {
         return beans -> OldSettingsPropertySource.beforeBinding(environment);
+    }
+
+    @Bean
+    OldClientDefaults rollcallOldClientDefaults(ConfigurableEnvironment environment) {
+        return new OldClientDefaults(OldSettings.of(environment));
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.spring.autoconfigure;
 
+import io.rollcall.spring.internal.migration.OldClientDefaults;
 import io.rollcall.Rollcall;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.spring.InvalidSettingException;
@@ -109,12 +110,14 @@ public final class RollcallRegistrationAutoConfiguration {
     ApplicationInstance rollcallOwnInstance(
             RollcallProperties properties,
             Environment environment,
+            OldClientDefaults defaults,
             ObjectProvider<ListeningPorts> ports,
             ObjectProvider<BuildProperties> build,
             ObjectProvider<GitProperties> git) {
         return new ApplicationInstance(
                 properties.instance(),
                 environment.getProperty("spring.application.name"),
+                defaults,
                 ports.getIfAvailable(() -> ListeningPorts.NONE),
                 BuildMetadata.of(build.getIfUnique(), git.getIfUnique()));
     }
@@ -137,7 +140,8 @@ public final class RollcallRegistrationAutoConfiguration {
                             + " if your instances run in several zones.");
             return builder -> {};
         }
-        return builder -> builder.ownService(own.getObject().service());
+        ApplicationInstance instance = own.getObject();
+        return instance.hasValidName() ? builder -> builder.ownService(instance.service()) : builder -> {};
     }
 
     @Bean

@@ -3,11 +3,18 @@ package io.rollcall.spring.internal.migration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /** Translates the properties of spring-cloud-starter-consul-discovery. */
 final class OldConsulClient extends OldClient {
+    static final String IMPORT = "spring.config.import";
+
+    private static final Pattern LOCATION =
+            Pattern.compile("(?:optional:)?consul:(?://)?(?<host>\\[.*]|[^:/]*):?(?<port>\\d*)(?:/.*)?");
     private static final String CONSUL = "spring.cloud.consul.";
     private static final String DISCOVERY = CONSUL + "discovery.";
 
@@ -76,7 +83,12 @@ final class OldConsulClient extends OldClient {
                 "tag", from.list(DISCOVERY + "tags"),
                 "query-tag", List.of(StringUtils.tokenizeToStringArray(queryTags, ",")),
                 "consistency", from.list(DISCOVERY + "consistency-mode")));
-        to.put(PropertyTranslation.REGISTRY, registryUrls(agentUrl(from), query), CONSUL + "host");
+        String host = imported(from, "host");
+        String port = imported(from, "port");
+        to.put(
+                PropertyTranslation.REGISTRY,
+                registryUrls(agentUrl(from, host, port), query),
+                host == null && port == null ? CONSUL + "host" : IMPORT);
         to.copyCredential("rollcall.token", DISCOVERY + "acl-token", "consul.token", CONSUL + "token");
         to.copy("rollcall.discovery.order", DISCOVERY + "order");
         Stream.of(CONSUL + "tls.certificate-path", CONSUL + "tls.key-store-path")
@@ -101,12 +113,29 @@ final class OldConsulClient extends OldClient {
         });
     }
 
-    private static String agentUrl(OldSettings from) {
-        String host = from.text(CONSUL + "host", "localhost");
+    /**
+     * Returns the host or the port in {@code spring.config.import=consul:HOST:PORT}, or null if it is not given. Consul
+     * Config creates a client from the first such location, and the old starter used the same client for discovery.
+     */
+    private static @Nullable String imported(OldSettings from, String part) {
+        if (!from.flag(CONSUL + "config.enabled", true)) {
+            return null;
+        }
+        return from.listInAllSources(IMPORT)
+                .map(LOCATION::matcher)
+                .filter(Matcher::matches)
+                .findFirst()
+                .map(location -> location.group(part))
+                .filter(StringUtils::hasText)
+                .orElse(null);
+    }
+
+    private static String agentUrl(OldSettings from, @Nullable String importedHost, @Nullable String importedPort) {
+        String host = importedHost != null ? importedHost : from.text(CONSUL + "host", "localhost");
+        String port = importedPort != null ? importedPort : from.text(CONSUL + "port", "8500");
         String scheme = from.text(CONSUL + "scheme", "http").toLowerCase(Locale.ROOT);
         String path = from.text(CONSUL + "path", "").replaceAll("^/+|/+$", "");
-        return (host.contains("://") ? host : scheme + "://" + host) + ":" + from.text(CONSUL + "port", "8500")
-                + (path.isEmpty() ? "" : "/" + path);
+        return (host.contains("://") ? host : scheme + "://" + host) + ":" + port + (path.isEmpty() ? "" : "/" + path);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.util.StringUtils;
 
 /** Translates the properties of spring-cloud-starter-netflix-eureka-client. */
 final class OldEurekaClient extends OldClient {
@@ -118,9 +119,7 @@ final class OldEurekaClient extends OldClient {
 
     /** Returns the Eureka URLs of the region's zones, falling back to the URLs of the default zone. */
     private static String serviceUrls(OldSettings from) {
-        String region = OldSettings.plain(from.text(CLIENT + "region", "us-east-1"));
-        String urls = Stream.of(
-                        from.text(CLIENT + "availability-zones." + region, "").split(","))
+        String urls = zones(from)
                 .map(OldSettings::plain)
                 .filter(zone -> !zone.isEmpty())
                 .map(zone -> from.text(CLIENT + "service-url." + zone))
@@ -128,6 +127,12 @@ final class OldEurekaClient extends OldClient {
                 .collect(Collectors.joining(","));
         // Without a dash in "defaultzone", the key also matches EUREKA_CLIENT_SERVICE_URL_DEFAULTZONE.
         return urls.isEmpty() ? from.text(CLIENT + "service-url.defaultzone", "http://localhost:8761/eureka/") : urls;
+    }
+
+    private static Stream<String> zones(OldSettings from) {
+        String region = OldSettings.plain(from.text(CLIENT + "region", "us-east-1"));
+        return Stream.of(
+                StringUtils.tokenizeToStringArray(from.text(CLIENT + "availability-zones." + region, ""), ","));
     }
 
     @Override
@@ -153,6 +158,13 @@ final class OldEurekaClient extends OldClient {
         }
         to.copyMetadata(INSTANCE + "metadata-map");
         to.copy("rollcall.instance.zone", INSTANCE + "metadata-map.zone");
+        if (!from.isSet(INSTANCE + "metadata-map.zone") && !from.isSet("rollcall.instance.zone")) {
+            // Eureka's starter prefers the first availability zone for calls, but does not register that zone.
+            to.put(
+                    "spring.cloud.loadbalancer.zone",
+                    zones(from).findFirst().orElse(null),
+                    CLIENT + "availability-zones");
+        }
         to.copy("rollcall.fail-fast", CLIENT + "should-enforce-registration-at-init");
         if (!from.text(INSTANCE + "initial-status", "up").matches("(?i)up|starting")) {
             to.reject(

@@ -5,15 +5,49 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
 import org.springframework.util.StringUtils;
 
-/** Reads the properties of an {@link OldClient} without using the client's classes. A blank value counts as not set. */
-public record OldSettings(Binder binder) {
+/**
+ * Reads the properties of an {@link OldClient} without using the client's classes. A blank value counts as not set.
+ *
+ * @param sources one binder for each property source, in order of precedence
+ */
+public record OldSettings(Binder binder, List<Binder> sources) {
     private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]");
+
+    public OldSettings(Binder binder) {
+        this(binder, List.of(binder));
+    }
+
+    /** Returns the application's own properties, without the result of an earlier translation. */
+    public static OldSettings of(ConfigurableEnvironment environment) {
+        List<PropertySource<?>> own = environment.getPropertySources().stream()
+                .filter(source -> !(source instanceof OldSettingsPropertySource))
+                .toList();
+        Iterable<ConfigurationPropertySource> all = ConfigurationPropertySources.from(own);
+        PlaceholdersResolver placeholders = new PropertySourcesPlaceholdersResolver(environment);
+        return new OldSettings(
+                new Binder(all, placeholders),
+                StreamSupport.stream(all.spliterator(), false)
+                        .map(source -> new Binder(List.of(source), placeholders))
+                        .toList());
+    }
+
+    /** Returns the elements of a list from all property sources, including elements that another source overrides. */
+    Stream<String> listInAllSources(String key) {
+        return sources.stream().flatMap(source -> new OldSettings(source).list(key).stream());
+    }
 
     @Nullable
     String text(String key) {

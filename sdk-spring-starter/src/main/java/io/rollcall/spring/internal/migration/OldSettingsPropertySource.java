@@ -5,16 +5,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
-import org.springframework.core.env.MutablePropertySources;
-import org.springframework.core.env.PropertySource;
 
 /**
  * Exposes a {@link PropertyTranslation} as the property source with the lowest precedence. The source is added before
@@ -80,12 +75,7 @@ public final class OldSettingsPropertySource extends MapPropertySource implement
     }
 
     static void update(ConfigurableEnvironment environment, @Nullable Object id) {
-        MutablePropertySources sources = environment.getPropertySources();
-        List<PropertySource<?>> others = sources.stream()
-                .filter(source -> !source.getName().equals(NAME))
-                .toList();
-        PropertyTranslation translation = PropertyTranslation.of(new Binder(
-                ConfigurationPropertySources.from(others), new PropertySourcesPlaceholdersResolver(environment)));
+        PropertyTranslation translation = PropertyTranslation.of(OldSettings.of(environment));
         Map<String, Object> properties = translation.properties();
         translation.values().forEach((property, value) -> {
             if (CREDENTIALS.contains(property)) {
@@ -95,7 +85,7 @@ public final class OldSettingsPropertySource extends MapPropertySource implement
         if (id != null) {
             properties.replace(ID, id);
         }
-        sources.addLast(new OldSettingsPropertySource(translation, properties));
+        environment.getPropertySources().addLast(new OldSettingsPropertySource(translation, properties));
     }
 
     private static @Nullable OldSettingsPropertySource in(ConfigurableEnvironment environment) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.util.ClassUtils;
 
 /**
  * Translates the settings of an {@link OldClient} to {@code rollcall.*} properties. With this translation, an
@@ -32,6 +32,8 @@ public final class PropertyTranslation {
     static final String HOST = "rollcall.instance.host";
     public static final List<OldClient> CLIENTS =
             List.of(new OldEurekaClient(), new OldConsulClient(), new OldNacosClient());
+
+    public static final String DISCOVERY_CLIENT = "org.springframework.cloud.client.discovery.DiscoveryClient";
 
     private static final Logger LOG = LoggerFactory.getLogger(PropertyTranslation.class);
 
@@ -52,12 +54,27 @@ public final class PropertyTranslation {
     /**
      * Translates the settings of the configured client, if there is one.
      *
-     * @param binder a binder for the application's properties. The binder must not include the result of an earlier
-     *     translation.
+     * @param settings the application's properties, which must not include the result of an earlier translation
      */
-    public static PropertyTranslation of(Binder binder) {
-        PropertyTranslation translation = new PropertyTranslation(new OldSettings(binder));
+    public static PropertyTranslation of(OldSettings settings) {
+        PropertyTranslation translation = new PropertyTranslation(settings);
         translation.translate();
+        return translation;
+    }
+
+    /**
+     * Translates the defaults of a client that has no settings. The result is empty unless the class path identifies
+     * the client. Each old starter included Spring Cloud Commons, and is replaced by exactly one backend.
+     */
+    static PropertyTranslation ofDefaults(OldSettings settings) {
+        PropertyTranslation translation = new PropertyTranslation(settings);
+        List<OldClient> present = CLIENTS.stream().filter(OldClient::hasBackend).toList();
+        if (present.size() == 1
+                && ClassUtils.isPresent(DISCOVERY_CLIENT, null)
+                && !settings.isSet(REGISTRY)
+                && present.get(0).setKeys(settings).isEmpty()) {
+            translation.translate(present.get(0));
+        }
         return translation;
     }
 
@@ -258,7 +275,7 @@ public final class PropertyTranslation {
     }
 
     /** Returns whether {@code key} equals an entry or is nested under an entry. */
-    private static boolean isListed(String key, List<String> entries) {
+    public static boolean isListed(String key, List<String> entries) {
         return entries.stream()
                 .map(OldSettings::plain)
                 .anyMatch(entry -> !entry.isEmpty() && OldSettings.plain(key).startsWith(entry));

@@ -4,7 +4,10 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.spring.InvalidSettingException;
 import io.rollcall.spring.RollcallProperties;
 import io.rollcall.spring.internal.config.PropertyApplier;
+import io.rollcall.spring.internal.migration.OldClientDefaults;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -19,12 +22,13 @@ public final class ApplicationInstance {
 
     private volatile RollcallProperties.Instance settings;
     private final @Nullable String applicationName;
+    private final OldClientDefaults defaults;
     private final ListeningPorts ports;
     private final Map<String, String> build;
-    private final String service;
+    private final @Nullable String service;
 
     /**
-     * Validates the properties.
+     * Validates the properties. The application's name is validated later, because only a registration needs it.
      *
      * @param applicationName the value of {@code spring.application.name}
      * @param build the metadata from the build
@@ -33,13 +37,16 @@ public final class ApplicationInstance {
     public ApplicationInstance(
             RollcallProperties.Instance settings,
             @Nullable String applicationName,
+            OldClientDefaults defaults,
             ListeningPorts ports,
             Map<String, String> build) {
         this.settings = settings;
         this.applicationName = applicationName;
+        this.defaults = defaults;
         this.ports = ports;
         this.build = Map.copyOf(build);
-        this.service = stated(settings).port(1).build().service();
+        this.service = settings.service();
+        check(settings);
     }
 
     /**
@@ -48,7 +55,8 @@ public final class ApplicationInstance {
      * @throws InvalidSettingException if a property is invalid
      */
     public void check(RollcallProperties.Instance settings) {
-        stated(settings);
+        PropertyApplier.apply(PREFIX + "service", settings.service(), ServiceInstance::named);
+        metadata(settings);
     }
 
     /** Validates and applies new properties. */
@@ -59,11 +67,35 @@ public final class ApplicationInstance {
 
     /** Returns the metadata from the properties and the build, without metadata about ports. */
     public Map<String, String> metadata() {
-        return stated(settings).port(1).build().metadata();
+        return metadata(settings);
     }
 
+    private Map<String, String> metadata(RollcallProperties.Instance from) {
+        // The builder requires a name and a port, but neither affects the metadata.
+        return stated(from, ServiceInstance.named("any")).port(1).build().metadata();
+    }
+
+    /** Returns the service name, or an empty string if the application has no name. */
     public String service() {
-        return service;
+        return Stream.of(service, defaults.service(), applicationName)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Returns whether the application has a name under which it can register. */
+    public boolean hasValidName() {
+        try {
+            named();
+            return true;
+        } catch (InvalidSettingException e) {
+            return false;
+        }
+    }
+
+    /** Returns whether the old client's starter registers the application instead of Rollcall. */
+    boolean isRegisteredByOldStarter() {
+        return defaults.oldStarterRegisters();
     }
 
     /** Returns whether the application has a port that clients can call. */
@@ -79,16 +111,21 @@ public final class ApplicationInstance {
         return ports.isExternalContainer() ? Level.WARN : Level.INFO;
     }
 
-    /** Builds the instance with the ports detected so far. Requires that {@link #listens()} returns true. */
+    /**
+     * Builds the instance with the ports detected so far. Requires that {@link #listens()} returns true.
+     *
+     * @throws InvalidSettingException if the application has no valid name
+     */
     ServiceInstance describe() {
         RollcallProperties.Instance now = settings;
-        ServiceInstance.Builder instance = stated(now);
+        ServiceInstance.Builder instance = stated(now, named());
         if (now.port() == null) {
             instance.port(ports.main());
             if (now.host() == null) {
                 PropertyApplier.apply("server.address", ports.host(), instance::host);
             }
         }
+        PropertyApplier.apply("spring.cloud.inetutils", defaults.host(), instance::host);
         if (now.secure() == null) {
             instance.secure(ports.secure());
         }
@@ -100,9 +137,8 @@ public final class ApplicationInstance {
         return instance.build();
     }
 
-    /** Returns a builder with the values that are available before the web server starts. */
-    private ServiceInstance.Builder stated(RollcallProperties.Instance from) {
-        ServiceInstance.Builder to = named(from.service(), applicationName);
+    /** Adds the values that are available before the web server starts. */
+    private ServiceInstance.Builder stated(RollcallProperties.Instance from, ServiceInstance.Builder to) {
         build.forEach((key, value) ->
                 PropertyApplier.apply("build information " + key, value, known -> to.metadata(key, known)));
         PropertyApplier.apply(PREFIX + "id", from.id(), to::id);
@@ -119,10 +155,10 @@ public final class ApplicationInstance {
         return to;
     }
 
-    private static ServiceInstance.Builder named(@Nullable String service, @Nullable String applicationName) {
+    private ServiceInstance.Builder named() {
         String property = service == null ? "spring.application.name" : PREFIX + "service";
-        String name = service == null ? applicationName : service;
-        if (name == null || name.isBlank()) {
+        String name = service();
+        if (name.isBlank()) {
             throw new InvalidSettingException(
                     property,
                     "not set (expected: the name under which this application registers)",

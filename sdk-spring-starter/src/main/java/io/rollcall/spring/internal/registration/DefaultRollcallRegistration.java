@@ -68,7 +68,7 @@ public class DefaultRollcallRegistration implements RollcallRegistration {
         Registration current = registration;
         return current != null
                 ? Optional.of(current.instance())
-                : own.listens() ? Optional.of(own.describe()) : Optional.empty();
+                : own.listens() && own.hasValidName() ? Optional.of(own.describe()) : Optional.empty();
     }
 
     @Override
@@ -78,7 +78,7 @@ public class DefaultRollcallRegistration implements RollcallRegistration {
 
     @Override
     public synchronized void start() {
-        if (registration != null) {
+        if (registration != null || own.isRegisteredByOldStarter()) {
             return;
         }
         if (!rollcall.capabilities().contains(Capability.REGISTRATION)) {

@@ -8,6 +8,8 @@ import io.rollcall.spring.internal.call.BalancedInstance;
 import io.rollcall.spring.internal.config.BuilderConfigurer;
 import io.rollcall.spring.internal.config.ConnectionConfigurer;
 import io.rollcall.spring.internal.config.ShorthandBindHandler;
+import io.rollcall.spring.internal.migration.OldClientDefaults;
+import io.rollcall.spring.internal.migration.OldSettings;
 import io.rollcall.spring.internal.migration.PropertyTranslation;
 import java.util.List;
 import java.util.Map;
@@ -120,11 +122,13 @@ final class ConfigServerDiscovery implements EnvironmentPostProcessor, Ordered {
 
         private static List<ServiceInstance> registered(String service, RollcallProperties properties, Binder known) {
             RollcallBuilder builder = Rollcall.builder().closeOnShutdown(false);
+            OldSettings old = new OldSettings(known);
             Binder other = new Binder(new MapConfigurationPropertySource(
-                    PropertyTranslation.of(known).properties()));
+                    PropertyTranslation.of(old).properties()));
             for (RollcallProperties from : List.of(properties, ShorthandBindHandler.bind(other))) {
                 ConnectionConfigurer.apply(from, new PropertySourcesPropertyResolver(null), null, builder);
             }
+            new OldClientDefaults(old).applyTo(builder);
             BuilderConfigurer.lookUp(properties.discovery(), builder);
             try (Rollcall rollcall = builder.build()) {
                 return rollcall.service(service).instances().stream()

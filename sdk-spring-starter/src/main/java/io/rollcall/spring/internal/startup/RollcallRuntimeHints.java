@@ -41,6 +41,8 @@ final class RollcallRuntimeHints implements RuntimeHintsRegistrar {
                     .registerTypeIfPresent(classLoader, client.backendClass())
                     .registerTypeIfPresent(classLoader, client.starterClass());
         }
-        hints.reflection().registerTypeIfPresent(classLoader, InetUtilsSettings.INET_UTILS);
+        hints.reflection()
+                .registerTypeIfPresent(classLoader, InetUtilsSettings.INET_UTILS)
+                .registerTypeIfPresent(classLoader, PropertyTranslation.DISCOVERY_CLIENT);
     }
 }

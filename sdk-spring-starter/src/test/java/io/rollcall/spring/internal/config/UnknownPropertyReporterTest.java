@@ -20,6 +20,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -89,7 +90,7 @@ class UnknownPropertyReporterTest {
     @Test
     void reportsMisspelledKeyIfRegistryIsMissing() {
         new ApplicationContextRunner()
-                .withClassLoader(new FilteredClassLoader(MockRegistry.class))
+                .withClassLoader(new FilteredClassLoader(MockRegistry.class, DiscoveryClient.class))
                 .withConfiguration(AutoConfigurations.of(RollcallAutoConfiguration.class))
                 .withPropertyValues("rollcall.registery=http://localhost:9")
                 .run(context -> {

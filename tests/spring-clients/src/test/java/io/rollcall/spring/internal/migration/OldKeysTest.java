@@ -47,7 +47,7 @@ class OldKeysTest {
             }
         }
         PropertyTranslation translation =
-                PropertyTranslation.of(new Binder(new MapConfigurationPropertySource(defaults)));
+                PropertyTranslation.of(new OldSettings(new Binder(new MapConfigurationPropertySource(defaults))));
 
         assertThat(translation.properties()).containsKey("rollcall.registry");
         assertThatNoException().isThrownBy(() -> translation.check(List.of()));

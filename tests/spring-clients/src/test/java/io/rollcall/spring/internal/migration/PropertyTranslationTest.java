@@ -20,8 +20,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.cloud.commons.util.InetUtilsProperties;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.mock.env.MockEnvironment;
 
 class PropertyTranslationTest {
 
@@ -42,6 +44,10 @@ class PropertyTranslationTest {
             spring.cloud.consul.discovery.default-query-tag=test,blue | consul://localhost:8500?query-tag=test&query-tag=blue
             spring.cloud.consul.discovery.tags[0]=a=1,2 spring.cloud.consul.discovery.tags[1]=b&c | consul://localhost:8500?tag=a%3D1%2C2&tag=b%26c
             spring.cloud.consul.discovery.consistency-mode=STALE | consul://localhost:8500?consistency=STALE
+            spring.config.import=optional:file:a.yml,optional:consul:agent:1/a;/b,consul:other:2 spring.cloud.consul.host=h | consul://agent:1
+            spring.config.import=consul://agent spring.cloud.consul.port=1 | consul://agent:1
+            spring.config.import=consul: spring.cloud.consul.host=h | consul://h:8500
+            spring.config.import=consul:agent:1 spring.cloud.consul.host=h spring.cloud.consul.config.enabled=false | consul://h:8500
             eureka.client.enabled=false spring.cloud.consul.enabled=true | consul://localhost:8500
             rollcall.registry=http://mine eureka.instance.prefer-ip-address=true |
             spring.cloud.consul.config.enabled=true |
@@ -84,8 +90,35 @@ class PropertyTranslationTest {
                         "systemEnvironment",
                         new SystemEnvironmentPropertySource("systemEnvironment", Map.of(name, value)));
 
-        assertThat(PropertyTranslation.of(Binder.get(environment)).properties().get("rollcall.registry"))
+        assertThat(PropertyTranslation.of(OldSettings.of(environment))
+                        .properties()
+                        .get("rollcall.registry"))
                 .isEqualTo(registry);
+    }
+
+    /** Spring Boot processes the imports of every property source. */
+    @Test
+    void findsConsulImportThatAnotherImportHides() {
+        MockEnvironment environment = new MockEnvironment()
+                .withProperty("spring.config.import", "consul:${agent}:1")
+                .withProperty("spring.cloud.consul.discovery.register", "false");
+        environment
+                .getPropertySources()
+                .addFirst(new MapPropertySource("profile", Map.of("spring.config.import", "vault://", "agent", "a")));
+
+        assertThat(PropertyTranslation.of(OldSettings.of(environment)).properties())
+                .containsEntry("rollcall.registry", "consul://a:1");
+    }
+
+    @Test
+    void prefersFirstAvailabilityZoneIfInstanceHasNoZone() {
+        String zones = "eureka.client.availability-zones.us-east-1=b, a";
+
+        assertThat(read(zones))
+                .containsEntry("spring.cloud.loadbalancer.zone", "b")
+                .doesNotContainKey("rollcall.instance.zone");
+        assertThat(read(zones, "eureka.instance.metadata-map.zone=a"))
+                .doesNotContainKey("spring.cloud.loadbalancer.zone");
     }
 
     @Test
@@ -234,6 +267,6 @@ class PropertyTranslationTest {
         Map<String, String> stated = Arrays.stream(settings)
                 .map(setting -> setting.split("=", 2))
                 .collect(Collectors.toMap(setting -> setting[0], setting -> setting[1]));
-        return PropertyTranslation.of(new Binder(new MapConfigurationPropertySource(stated)));
+        return PropertyTranslation.of(new OldSettings(new Binder(new MapConfigurationPropertySource(stated))));
     }
 }
