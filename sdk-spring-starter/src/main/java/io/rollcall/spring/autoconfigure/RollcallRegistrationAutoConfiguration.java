@@ -1,6 +1,5 @@
 package io.rollcall.spring.autoconfigure;
 
-import io.rollcall.spring.internal.migration.OldClientDefaults;
 import io.rollcall.Rollcall;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.spring.InvalidSettingException;
@@ -11,6 +10,7 @@ import io.rollcall.spring.RollcallProperties;
 import io.rollcall.spring.internal.config.ConfiguredPolicies;
 import io.rollcall.spring.internal.config.PolicyManager;
 import io.rollcall.spring.internal.migration.DoubleRegistrationCheck;
+import io.rollcall.spring.internal.migration.OldClientDefaults;
 import io.rollcall.spring.internal.migration.OldSettings;
 import io.rollcall.spring.internal.registration.ApplicationInstance;
 import io.rollcall.spring.internal.registration.BuildMetadata;
@@ -36,6 +36,7 @@ import org.springframework.boot.info.BuildProperties;
 import org.springframework.boot.info.GitProperties;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
+import org.springframework.cloud.context.restart.PauseHandler;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -169,6 +170,17 @@ public final class RollcallRegistrationAutoConfiguration {
                     "rollcall.registration.health-indicators",
                     names + " (expected: none without org.springframework.boot:spring-boot-health on the class path)",
                     "Add org.springframework.boot:spring-boot-starter-actuator, or remove the property.");
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(PauseHandler.class)
+    static class PauseConfiguration {
+
+        @Bean
+        RegistrationPauseHandler rollcallPauseHandler(ObjectProvider<DefaultRollcallRegistration> registration) {
+            return new RegistrationPauseHandler(
+                    registration, PauseHandler.class.getPackage().getImplementationVersion());
         }
     }
 

@@ -20,7 +20,8 @@ import org.springframework.boot.web.server.context.WebServerApplicationContext;
  * Registers the application when the context starts and deregisters it when the context stops.
  *
  * <p><b>Concurrency.</b> This class is thread-safe. Starting and stopping are synchronized. If the readiness state
- * changes while the registration is starting, the new status is applied afterward.
+ * changes while the registration is starting, the new status is applied afterward. Pausing, resuming and readiness
+ * changes share a second lock, so they do not wait for a deregistration.
  */
 public class DefaultRollcallRegistration implements RollcallRegistration {
     /**
@@ -39,6 +40,9 @@ public class DefaultRollcallRegistration implements RollcallRegistration {
     private final ObjectProvider<RegistrationOptionsCustomizer> customizers;
     private volatile InstanceStatus ready;
     private volatile @Nullable Registration registration;
+    private final Object pauseLock = new Object();
+    /** The status to restore on resume, or null if the application is not paused. */
+    private volatile @Nullable InstanceStatus afterPause;
 
     /**
      * Creates the bean without registering the application.
@@ -66,9 +70,12 @@ public class DefaultRollcallRegistration implements RollcallRegistration {
     @Override
     public Optional<ServiceInstance> instance() {
         Registration current = registration;
-        return current != null
-                ? Optional.of(current.instance())
-                : own.listens() && own.hasValidName() ? Optional.of(own.describe()) : Optional.empty();
+        if (current != null) {
+            return Optional.of(current.instance());
+        }
+        return own.listens() && own.hasValidName() && !own.isRegisteredByOldStarter()
+                ? Optional.of(own.describe())
+                : Optional.empty();
     }
 
     @Override
@@ -114,6 +121,7 @@ public class DefaultRollcallRegistration implements RollcallRegistration {
             listeners.orderedStream().forEach(listener -> listener.beforeStop(current));
             current.close();
             registration = null;
+            afterPause = null;
             listeners.orderedStream().forEach(listener -> listener.afterStop(current));
         }
     }
@@ -138,15 +146,44 @@ public class DefaultRollcallRegistration implements RollcallRegistration {
      * traffic.
      */
     void readiness(boolean accepting) {
-        InstanceStatus before = ready;
-        if (!accepting && before == InstanceStatus.STARTING) {
-            return;
+        synchronized (pauseLock) {
+            InstanceStatus before = ready;
+            if (!accepting && before == InstanceStatus.STARTING) {
+                return;
+            }
+            InstanceStatus now = accepting ? InstanceStatus.UP : InstanceStatus.DRAINING;
+            ready = now;
+            Registration current = registration;
+            if (afterPause == before) {
+                afterPause = now;
+            } else if (afterPause == null && current != null) {
+                replace(current, before, now);
+            }
         }
-        InstanceStatus now = accepting ? InstanceStatus.UP : InstanceStatus.DRAINING;
-        ready = now;
-        Registration current = registration;
-        if (current != null) {
-            replace(current, before, now);
+    }
+
+    /** Sets the status to DRAINING until {@link #resume()} is called. Readiness changes take effect on resume. */
+    public void pause() {
+        synchronized (pauseLock) {
+            update(instance -> {
+                InstanceStatus status = instance.build().status();
+                if (afterPause == null || status != InstanceStatus.DRAINING) {
+                    afterPause = status;
+                }
+                instance.status(InstanceStatus.DRAINING);
+            });
+        }
+    }
+
+    /** Restores the status from before the pause, unless the application has set another status since then. */
+    public void resume() {
+        synchronized (pauseLock) {
+            InstanceStatus restored = afterPause;
+            afterPause = null;
+            Registration current = registration;
+            if (restored != null && current != null) {
+                replace(current, InstanceStatus.DRAINING, restored);
+            }
         }
     }
 

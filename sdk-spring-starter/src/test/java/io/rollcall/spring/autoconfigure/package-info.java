@@ -1,0 +1,2 @@
+/** Tests of the auto-configurations. */
+package io.rollcall.spring.autoconfigure;
