@@ -3,6 +3,7 @@ package io.rollcall.spring.propagation;
 import io.rollcall.call.Deadline;
 import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 import io.rollcall.spring.internal.propagation.RequestEnd;
+import io.rollcall.spring.internal.propagation.ServletCaller;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -44,6 +45,7 @@ final class CallerFilter extends OncePerRequestFilter {
         }
         request.setAttribute(ATTRIBUTE, left);
         PropagatedHeaders headers = names.of(name -> Collections.list(request.getHeaders(name)));
+        request.setAttribute(ServletCaller.ATTRIBUTE, new ServletCaller(Thread.currentThread(), left, headers));
         try (Deadline.Scope scope = left.open();
                 PropagatedHeaders.Scope propagated = headers.open()) {
             if (known == null && left != Deadline.none()) {

@@ -11,6 +11,7 @@ import io.rollcall.spring.internal.call.BalancedServices;
 import io.rollcall.spring.internal.call.SpringAttempt;
 import io.rollcall.spring.internal.call.SpringCall;
 import io.rollcall.spring.internal.propagation.PropagatedHeaders;
+import io.rollcall.spring.internal.propagation.ServletCaller;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +61,13 @@ class RollcallFeignClient extends FeignBlockingLoadBalancerClient {
     }
 
     @Override
-    public Response execute(Request given, Request.Options options) throws IOException {
+    public Response execute(Request request, Request.Options options) throws IOException {
+        try (PropagatedHeaders.Scope caller = ServletCaller.open()) {
+            return balance(request, options);
+        }
+    }
+
+    private Response balance(Request given, Request.Options options) throws IOException {
         Request request = withHeaders(PropagatedHeaders.current().values(), Map::putIfAbsent, given);
         URI url = URI.create(request.url());
         Optional<BalancedService> service = services.find(url.getHost());
