@@ -116,7 +116,8 @@ public record RollcallProperties(
     /**
      * Settings for migrating from a Eureka, Consul or Nacos client.
      *
-     * @param ignore Unsupported properties of the old client to ignore instead of failing at startup. Default: none.
+     * @param ignore Unsupported properties of the old client or of Spring Cloud LoadBalancer to ignore instead of
+     *     failing at startup. Default: none.
      */
     public record Migration(@DefaultValue List<String> ignore) {}
 

@@ -7,6 +7,7 @@ import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.model.ServiceSnapshot.Source;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.spring.internal.call.BalancedInstance;
+import io.rollcall.spring.internal.call.EurekaNames;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,7 @@ final class CloudCatalog {
 
     private final Rollcall rollcall;
     private final boolean watched;
+    private final boolean eureka;
     private final Map<String, Subscription> followed = new ConcurrentHashMap<>();
     private final AtomicLong version = new AtomicLong();
     private volatile Runnable changed = () -> {};
@@ -53,6 +55,7 @@ final class CloudCatalog {
     CloudCatalog(Rollcall rollcall, boolean watched) {
         this.rollcall = rollcall;
         this.watched = watched;
+        this.eureka = EurekaNames.areUsed(rollcall);
     }
 
     /** Sets the listener to call after each change. The listener must not block. */
@@ -120,8 +123,8 @@ final class CloudCatalog {
     }
 
     /** Returns the instances that accept traffic. */
-    private static List<ServiceInstance> eligible(ServiceSnapshot snapshot) {
-        return BalancedInstance.accepting(snapshot, CloudInstance::new);
+    private List<ServiceInstance> eligible(ServiceSnapshot snapshot) {
+        return BalancedInstance.accepting(snapshot, eureka ? CloudInstance::ofEureka : CloudInstance::new);
     }
 
     private void follow(String service) {

@@ -1,12 +1,20 @@
 package io.rollcall.spring.cloud;
 
 import io.rollcall.spring.internal.call.BalancedInstance;
+import java.util.Locale;
 
 /** A Spring Cloud instance that includes a scheme, for clients that build URLs themselves. */
 final class CloudInstance extends BalancedInstance {
 
     CloudInstance(io.rollcall.model.ServiceInstance instance) {
         super(instance);
+    }
+
+    /** Returns an instance whose service id is in upper case, as Eureka's client reports it. */
+    static CloudInstance ofEureka(io.rollcall.model.ServiceInstance registered) {
+        CloudInstance instance = new CloudInstance(registered);
+        instance.setServiceId(registered.service().toUpperCase(Locale.ROOT));
+        return instance;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.internal.call.BalancedServices;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -83,7 +84,17 @@ public final class RollcallLoadBalancerAutoConfiguration {
     }
 
     @Bean
-    IgnoredSettings rollcallIgnoredLoadBalancerSettings(Environment environment) {
-        return new IgnoredSettings(environment);
+    ZonePreference rollcallZonePreference(Environment environment) {
+        return new ZonePreference(environment);
+    }
+
+    @Bean
+    IgnoredSettings rollcallIgnoredLoadBalancerSettings(Environment environment, ZonePreference zones) {
+        return new IgnoredSettings(environment, zones);
+    }
+
+    @Bean
+    OtherDiscoveryClients rollcallOtherDiscoveryClients(ConfigurableListableBeanFactory beans) {
+        return new OtherDiscoveryClients(beans);
     }
 }

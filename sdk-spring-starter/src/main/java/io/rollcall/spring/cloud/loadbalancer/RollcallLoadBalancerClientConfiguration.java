@@ -1,6 +1,7 @@
 package io.rollcall.spring.cloud.loadbalancer;
 
 import io.rollcall.Rollcall;
+import io.rollcall.spring.internal.call.EurekaNames;
 import io.rollcall.spring.internal.call.GatewayCallStarter;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -49,7 +50,7 @@ public final class RollcallLoadBalancerClientConfiguration {
         }
         return new RollcallLoadBalancer(
                 rollcall,
-                service,
+                EurekaNames.service(rollcall, service),
                 () -> factory.getProperties(service),
                 () -> callbacks.orderedStream().toList(),
                 gateway::getIfAvailable);

@@ -1,5 +1,6 @@
 package io.rollcall.spring.internal.call;
 
+import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +26,7 @@ public final class BalancedServices {
     private final Rollcall rollcall;
     private final ReactiveLoadBalancer.Factory<ServiceInstance> factory;
     private final Map<String, Optional<LifecycleNotifier>> known = new ConcurrentHashMap<>();
+    private final Map<String, String> names = new ConcurrentHashMap<>();
 
     public BalancedServices(Rollcall rollcall, ReactiveLoadBalancer.Factory<ServiceInstance> factory) {
         this.rollcall = rollcall;
@@ -35,7 +37,13 @@ public final class BalancedServices {
     public Optional<BalancedService> find(@Nullable String name) {
         return name == null
                 ? Optional.empty()
-                : beans(name).map(beans -> new BalancedService(rollcall.service(name), beans, hint(name)));
+                : beans(name).map(beans -> new BalancedService(service(name), beans, hint(name)));
+    }
+
+    private DiscoveredService service(String id) {
+        String name = names.get(id);
+        return rollcall.service(
+                name != null ? name : names.computeIfAbsent(id, first -> EurekaNames.service(rollcall, first)));
     }
 
     private Hint hint(String service) {

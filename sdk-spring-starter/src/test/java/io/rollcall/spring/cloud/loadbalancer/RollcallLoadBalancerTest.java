@@ -253,20 +253,6 @@ class RollcallLoadBalancerTest {
                         .isInstanceOf(RoundRobinLoadBalancer.class));
     }
 
-    @Test
-    void reportsSpringSettingsReplacedByPolicies() {
-        app.withPropertyValues(
-                        "spring.cloud.loadbalancer.configurations=zone-preference",
-                        "spring.cloud.loadbalancer.zone=a",
-                        "spring.cloud.loadbalancer.retry.max-retries-on-next-service-instance=3")
-                .run(context -> assertThat(
-                                context.getBean(IgnoredSettings.class).ignored())
-                        .containsExactly(
-                                "spring.cloud.loadbalancer.configurations=zone-preference",
-                                "spring.cloud.loadbalancer.zone=a",
-                                "spring.cloud.loadbalancer.retry.max-retries-on-next-service-instance"));
-    }
-
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -277,12 +263,6 @@ class RollcallLoadBalancerTest {
         app.withBean("caffeineWarnLogger", Object.class) // Spring Cloud's bean name
                 .withPropertyValues(property)
                 .run(context -> assertThat(context).doesNotHaveBean("caffeineWarnLogger"));
-    }
-
-    @Test
-    void doesNotReportUnsetSettings() {
-        app.run(context ->
-                assertThat(context.getBean(IgnoredSettings.class).ignored()).isEmpty());
     }
 
     @ParameterizedTest

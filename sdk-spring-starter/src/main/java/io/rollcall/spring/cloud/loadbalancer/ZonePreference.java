@@ -1,0 +1,81 @@
+package io.rollcall.spring.cloud.loadbalancer;
+
+import io.rollcall.RollcallBuilder;
+import io.rollcall.loadbalancer.policy.ServicePolicies;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.Subset;
+import io.rollcall.spring.RollcallBuilderCustomizer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/**
+ * Translates {@code spring.cloud.loadbalancer.configurations=zone-preference} to a preference for the caller's zone.
+ * This customizer runs after those of the application and only adds to their policies, so the old key cannot disable a
+ * rule. A policy that already has a preference or zone-aware routing stays unchanged. This class is thread-safe.
+ */
+class ZonePreference implements RollcallBuilderCustomizer {
+    private final Environment environment;
+    private volatile boolean applied;
+
+    ZonePreference(Environment environment) {
+        this.environment = environment;
+    }
+
+    /** Returns the caller's zone, or null if the caller has no zone. */
+    static @Nullable String zone(Binder binder) {
+        return Stream.of("spring.cloud.loadbalancer.zone", "rollcall.instance.zone", "rollcall.instance.metadata.zone")
+                .map(key -> binder.bind(key, String.class).orElse(""))
+                .filter(StringUtils::hasText)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns whether the preference was added to at least one policy. */
+    boolean isApplied() {
+        return applied;
+    }
+
+    @Override
+    public void customize(RollcallBuilder builder) {
+        Binder binder = Binder.get(environment);
+        String zone = zone(binder);
+        List<ConfigurationsSetting> settings = ConfigurationsSetting.all(binder);
+        if (zone == null || settings.stream().noneMatch(ConfigurationsSetting::prefersZone)) {
+            return;
+        }
+        boolean byDefault = settings.stream().anyMatch(setting -> setting.service() == null && setting.prefersZone());
+        // Eureka's users often write a name in upper case. A second policy for that spelling would hide the first.
+        Map<String, Boolean> byService = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (ConfigurationsSetting setting : settings) {
+            if (setting.service() != null) {
+                byService.put(setting.service(), setting.prefersZone());
+            }
+        }
+        ServicePolicies before = builder.policies();
+        Map<String, ServicePolicy> named = new HashMap<>(before.services());
+        for (String service : byService.keySet()) {
+            if (named.keySet().stream().noneMatch(service::equalsIgnoreCase)) {
+                named.put(service, before.defaultPolicy());
+            }
+        }
+        named.replaceAll(
+                (service, policy) -> byService.getOrDefault(service, byDefault) ? preferring(zone, policy) : policy);
+        builder.policies(new ServicePolicies(
+                byDefault ? preferring(zone, before.defaultPolicy()) : before.defaultPolicy(), named));
+    }
+
+    private ServicePolicy preferring(String zone, ServicePolicy policy) {
+        if (!policy.preferred().isEmpty() || policy.locality().isOn()) {
+            return policy;
+        }
+        applied = true;
+        return policy.toBuilder().prefer(Subset.zone(zone)).build();
+    }
+}
