@@ -146,8 +146,9 @@ final class BalancedApps implements AutoCloseable {
 
     /** Returns the observations of calls from this kind of client to {@code service}. */
     List<Observation.Context> observations(ClientKind kind, String service) {
+        // The tag "service" names only the first 200 services, and the tests that share the application call more.
         return app(kind).getBean(Observations.class).stopped.stream()
-                .filter(context -> service.equals(value(context, "service")))
+                .filter(context -> service.equals(value(context, "server.address")))
                 .toList();
     }
 
