@@ -4,6 +4,10 @@ import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.G
 import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_REQUEST_URL_ATTR;
 
 import io.rollcall.http.ServiceCallException;
+import io.rollcall.loadbalancer.NoInstanceException;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.RegistryException;
+import io.rollcall.spring.cloud.gateway.GatewayWebSocketClient.Prepared;
 import io.rollcall.spring.internal.call.BalancedInstance;
 import io.rollcall.spring.internal.call.BalancedService;
 import io.rollcall.spring.internal.call.BalancedServices;
@@ -14,10 +18,10 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.gateway.filter.GatewayFilterChain;
@@ -32,6 +36,7 @@ import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
 import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
 /**
@@ -53,16 +58,41 @@ record GatewayExchange(
      * @param use404 whether to respond with 404 instead of 503 if no instance is available
      */
     Mono<Void> execute(boolean use404) {
-        return Mono.deferContextual(context -> execute(use404, context));
+        return isWebSocket() ? prepareWebSocket(use404) : Mono.deferContextual(context -> execute(use404, context));
+    }
+
+    private boolean isWebSocket() {
+        return "ws".equals(scheme)
+                || "wss".equals(scheme)
+                || "websocket"
+                        .equalsIgnoreCase(exchange.getRequest().getHeaders().getUpgrade());
+    }
+
+    /** Only chooses the first instance, and leaves the call to the {@link GatewayWebSocketClient}. */
+    private Mono<Void> prepareWebSocket(boolean use404) {
+        SpringCall call = call(() -> true);
+        return BalancedService.ready(service.service())
+                .map(known -> call.choose())
+                .onErrorMap(
+                        e -> e instanceof NoInstanceException || e instanceof RegistryException,
+                        e -> noInstance(e, use404))
+                .flatMap(first -> {
+                    directTo(first);
+                    return chain.filter(exchange)
+                            .contextWrite(Context.of(Prepared.class, new Prepared(call, first, scheme)));
+                });
+    }
+
+    private SpringCall call(BooleanSupplier replayable) {
+        RequestData data = new RequestData(exchange.getRequest(), exchange.getAttributes());
+        return service.call(BalancedServices.parts(data), "https".equals(scheme) || "wss".equals(scheme), replayable);
     }
 
     private Mono<Void> execute(boolean use404, ContextView context) {
-        RequestData data = new RequestData(exchange.getRequest(), exchange.getAttributes());
-        boolean secure = "https".equals(scheme) || "wss".equals(scheme);
         HttpHeaders ownHeaders = new HttpHeaders();
         exchange.getResponse().getHeaders().forEach(ownHeaders::addAll);
         AtomicBoolean attempted = new AtomicBoolean();
-        return service.call(BalancedServices.parts(data), secure, this::isReplayable)
+        return call(this::isReplayable)
                 .execute(context, attempt -> {
                     if (attempted.getAndSet(true)) {
                         discardResponse(ownHeaders);
@@ -76,13 +106,17 @@ record GatewayExchange(
 
     private Throwable error(IOException e, boolean use404) {
         if (SpringCall.hasNoInstance(e)) {
-            LOG.warn("{}", e.getMessage());
-            return NotFoundException.create(
-                    use404, "Unable to find instance for " + service.service().name());
+            return noInstance(e, use404);
         }
         return ServiceCallException.find(e)
                 .<Throwable>map(call -> SpringCall.gatewayError(call, e))
                 .orElse(e);
+    }
+
+    private Throwable noInstance(Throwable e, boolean use404) {
+        LOG.warn("{}", e.getMessage());
+        return NotFoundException.create(
+                use404, "Unable to find instance for " + service.service().name());
     }
 
     /**
@@ -108,11 +142,7 @@ record GatewayExchange(
 
     private Mono<SpringAttempt> attempt(SpringAttempt attempt) {
         AttemptEndFilter.begun(exchange, attempt);
-        ServiceInstance instance = new BalancedInstance(attempt.instance());
-        URI received = exchange.getRequest().getURI();
-        exchange.getAttributes()
-                .put(GATEWAY_REQUEST_URL_ATTR, scheme == null ? attempt.url(received) : attempt.url(scheme, received));
-        exchange.getAttributes().put(GATEWAY_LOADBALANCER_RESPONSE_ATTR, new DefaultResponse(instance));
+        directTo(attempt.instance());
         return chain.filter(tracked(withHeaders(attempt.headers()), attempt)).then(Mono.fromSupplier(() -> {
             HttpStatusCode status = exchange.getResponse().getStatusCode();
             attempt.responded(
@@ -120,6 +150,14 @@ record GatewayExchange(
                     exchange.getResponse().getHeaders());
             return attempt;
         }));
+    }
+
+    private void directTo(ServiceInstance instance) {
+        String used = scheme != null ? scheme : instance.secure() ? "https" : "http";
+        URI url = SpringAttempt.url(used, instance, exchange.getRequest().getURI());
+        exchange.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, url);
+        exchange.getAttributes()
+                .put(GATEWAY_LOADBALANCER_RESPONSE_ATTR, new DefaultResponse(new BalancedInstance(instance)));
     }
 
     /**

@@ -45,4 +45,10 @@ final class RollcallGatewayAutoConfiguration {
     AttemptEndFilter rollcallGatewayAttempt() {
         return new AttemptEndFilter();
     }
+
+    @Bean
+    @ConditionalOnBean(RollcallLoadBalancerClientFilter.class)
+    static WebSocketClientInjector rollcallGatewayWebSockets() {
+        return new WebSocketClientInjector();
+    }
 }

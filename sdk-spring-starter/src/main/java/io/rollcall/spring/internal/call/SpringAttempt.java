@@ -62,11 +62,16 @@ public final class SpringAttempt implements AutoCloseable {
 
     /** Returns {@code url} with the given scheme and the address of this attempt's instance. */
     public URI url(String scheme, URI url) {
+        return url(scheme, instance(), url);
+    }
+
+    /** Returns {@code url} with the given scheme and the address of {@code instance}. */
+    public static URI url(String scheme, ServiceInstance instance, URI url) {
         // Build the URL by hand. Spring's UriComponentsBuilder would encode the query a second time, merge repeated
         // slashes and reorder the parameters.
         return URI.create(scheme + "://"
                 + (url.getRawUserInfo() == null ? "" : url.getRawUserInfo() + "@")
-                + instance().authority()
+                + instance.authority()
                 + url.getRawPath()
                 + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()));
     }

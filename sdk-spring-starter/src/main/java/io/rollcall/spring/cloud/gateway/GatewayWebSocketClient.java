@@ -1,0 +1,125 @@
+package io.rollcall.spring.cloud.gateway;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.spring.internal.call.SpringAttempt;
+import io.rollcall.spring.internal.call.SpringCall;
+import java.io.EOFException;
+import java.net.URI;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.reactive.socket.WebSocketHandler;
+import org.springframework.web.reactive.socket.WebSocketSession;
+import org.springframework.web.reactive.socket.client.WebSocketClient;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
+import reactor.core.publisher.Sinks;
+import reactor.util.context.Context;
+
+/**
+ * Opens the WebSockets of load-balanced routes. Gateway connects to the instance only after it has accepted its own
+ * client's WebSocket, so the filter chain cannot see whether the connection failed. This client makes the call instead.
+ * The attempt counts as in flight until the WebSocket closes. This class is thread-safe.
+ */
+class GatewayWebSocketClient implements WebSocketClient {
+    private final WebSocketClient client;
+
+    /**
+     * A call that the filter has prepared. The filter passes the call in Reactor's context.
+     *
+     * @param first the instance whose address the filter has put into the request URL
+     * @param scheme the route's scheme, or null if each instance determines the scheme
+     */
+    record Prepared(
+            SpringCall call,
+            ServiceInstance first,
+            @Nullable String scheme) {
+        URI url(SpringAttempt attempt, URI url) {
+            boolean secure = scheme == null ? attempt.instance().secure() : "wss".equals(url.getScheme());
+            return attempt.url(secure ? "wss" : "ws", url);
+        }
+
+        /** Returns false if a later filter has directed the request somewhere else. */
+        boolean isFor(URI url) {
+            return first.authority().equals(url.getHost() + ":" + url.getPort());
+        }
+    }
+
+    /** The parameter has the same name as in Gateway's configuration, so Spring injects the same bean. */
+    GatewayWebSocketClient(WebSocketClient webSocketClient) {
+        this.client = webSocketClient;
+    }
+
+    @Override
+    public Mono<Void> execute(URI url, WebSocketHandler handler) {
+        return execute(url, new HttpHeaders(), handler);
+    }
+
+    @Override
+    public Mono<Void> execute(URI url, HttpHeaders headers, WebSocketHandler handler) {
+        return Mono.deferContextual(context -> {
+            Prepared prepared = context.getOrDefault(Prepared.class, null);
+            if (prepared == null || !prepared.isFor(url)) {
+                return client.execute(url, headers, handler);
+            }
+            // The handler can read from the gateway's client only once, so it gets only the final session.
+            return prepared.call()
+                    .execute(context, attempt -> open(attempt, prepared.url(attempt, url), headers, handler))
+                    .flatMap(open -> Mono.using(() -> open, same -> handler.handle(open.session), Open::close));
+        });
+    }
+
+    private Mono<Open> open(SpringAttempt attempt, URI url, HttpHeaders headers, WebSocketHandler handler) {
+        return Mono.create(result -> {
+            Opening opening = new Opening(attempt, handler.getSubProtocols(), result);
+            result.onCancel(client.execute(url, headers, opening)
+                    .subscribe(null, opening::ended, () -> opening.ended(null), Context.of(result.contextView())));
+        });
+    }
+
+    /** Passes the session to {@code result}, and keeps the session open until the receiver closes it. */
+    private static final class Opening implements WebSocketHandler {
+        private final SpringAttempt attempt;
+        private final List<String> subProtocols;
+        private final MonoSink<Open> result;
+        private volatile boolean opened;
+
+        Opening(SpringAttempt attempt, List<String> subProtocols, MonoSink<Open> result) {
+            this.attempt = attempt;
+            this.subProtocols = subProtocols;
+            this.result = result;
+        }
+
+        @Override
+        public List<String> getSubProtocols() {
+            return subProtocols;
+        }
+
+        @Override
+        public Mono<Void> handle(WebSocketSession session) {
+            opened = true;
+            Open open = new Open(session, attempt, Sinks.empty());
+            attempt.responded(HttpStatus.SWITCHING_PROTOCOLS.value(), new HttpHeaders());
+            result.success(open);
+            return open.closed.asMono();
+        }
+
+        /** Fails the attempt if the WebSocket never opened. Gateway's handler sees later failures in the session. */
+        void ended(@Nullable Throwable failure) {
+            if (!opened) {
+                result.error(failure != null ? failure : new EOFException("The WebSocket closed before it opened."));
+            }
+        }
+    }
+
+    /** An open WebSocket. If the call discards this result, Rollcall closes it. */
+    private record Open(WebSocketSession session, SpringAttempt attempt, Sinks.Empty<Void> closed)
+            implements AutoCloseable {
+        @Override
+        public void close() {
+            attempt.close();
+            closed.tryEmitEmpty();
+        }
+    }
+}
