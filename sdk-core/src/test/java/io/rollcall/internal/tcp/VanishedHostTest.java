@@ -27,12 +27,14 @@ import java.util.function.UnaryOperator;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
 import mockwebserver3.SocketEffect;
+import okhttp3.ConnectionSpec;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
+import okhttp3.TlsVersion;
 import okio.BufferedSink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,11 +58,16 @@ class VanishedHostTest {
         users.close();
     }
 
-    @ParameterizedTest(name = "secure: {0}")
+    @ParameterizedTest(name = "F90 secure: {0}")
     @ValueSource(booleans = {false, true})
     void movesGetAfterThreeRetransmissions(boolean secure) throws Exception {
         Certificate certificate = Certificate.of("users");
+        // With TLS 1.3, the client reads a session ticket after the request, at an unknown point in virtual time.
+        ConnectionSpec tls12 = new ConnectionSpec.Builder(ConnectionSpec.MODERN_TLS)
+                .tlsVersions(TlsVersion.TLS_1_2)
+                .build();
         client = client.newBuilder()
+                .connectionSpecs(List.of(tls12, ConnectionSpec.CLEARTEXT))
                 .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust())
                 .build();
         HttpInstance first = secure
