@@ -3,4 +3,4 @@ services:
     routes:
       - to: any
         stickyBy: user-id
-#! 5:9: services.user-service.routes[0].stickyBy: has no effect (expected: only next to split)
+#! 5:9: services.user-service.routes[0].stickyBy: this key applies only to a route with split

@@ -2,4 +2,4 @@ services:
   user-service:
     routes:
       - when: {x-user: a}
-#! 4:9: services.user-service.routes[0]: has neither to nor split (expected: one of them)
+#! 4:9: services.user-service.routes[0]: exactly one of the keys to and split is required

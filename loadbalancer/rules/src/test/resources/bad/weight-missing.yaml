@@ -2,4 +2,4 @@ services:
   user-service:
     routes:
       - split: [{to: any}]
-#! 4:17: services.user-service.routes[0].split[0]: has no weight (expected: weight)
+#! 4:17: services.user-service.routes[0].split[0]: the key weight is required

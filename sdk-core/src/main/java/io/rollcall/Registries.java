@@ -13,6 +13,7 @@ import io.rollcall.internal.lease.Registrars;
 import io.rollcall.internal.registry.guard.AllowedInstances;
 import io.rollcall.internal.registry.guard.GuardedRegistry;
 import io.rollcall.internal.registry.guard.ReadRetry;
+import io.rollcall.internal.registry.list.ListRegistryProvider;
 import io.rollcall.internal.runtime.SdkThreads;
 import io.rollcall.registry.Capability;
 import io.rollcall.registry.RegistryBackend;
@@ -71,7 +72,8 @@ final class Registries implements AutoCloseable {
                             allowed,
                             service -> new SnapshotFile(
                                     directory, service, from.time, threads.scheduler(), threads.disk()),
-                            one.role().isFallback())));
+                            one.role().isFallback(),
+                            endpoints.stream().allMatch(ListRegistryProvider::isStatic))));
         }
     }
 

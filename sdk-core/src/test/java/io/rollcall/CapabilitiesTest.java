@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.health.HealthCheck.Result;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.registry.Capability;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.testing.HttpInstance;
@@ -15,9 +16,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the behavior with a registry that lacks some capabilities. */
 class CapabilitiesTest {
@@ -39,8 +43,18 @@ class CapabilitiesTest {
     }
 
     @Test
-    void explainsWhetherInstancesArePolled() {
+    void reportsStaticListAsSource() {
         try (Rollcall rollcall = Rollcall.connect(USERS)) {
+            assertThat(rollcall.service("user-service").snapshot().source()).isEqualTo(ServiceSnapshot.Source.STATIC);
+        }
+    }
+
+    @Test
+    void explainsWhetherInstancesArePolled(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("services.json"), """
+                {"services": {"user-service": ["10.0.0.1:8080", "10.0.0.2:8080"]}}
+                """);
+        try (Rollcall rollcall = Rollcall.connect(file.toUri())) {
             assertThat(rollcall.service("user-service").explain().toString())
                     .startsWith("user-service: 2 instances at revision 1 (polled, since the registry does not push, ");
         }

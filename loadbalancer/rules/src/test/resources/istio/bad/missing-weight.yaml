@@ -7,4 +7,4 @@ spec:
     - route:
         - {destination: {host: user-service}, weight: 1}
         - {destination: {host: user-service}}
-#! 9:11: VirtualService/users.spec.http[0].route[1]: has no weight (expected: a weight for each of several destinations)
+#! 9:11: VirtualService/users.spec.http[0].route[1]: the key weight is required if a route has several destinations

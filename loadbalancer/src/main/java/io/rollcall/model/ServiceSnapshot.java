@@ -28,7 +28,7 @@ public final class ServiceSnapshot {
         POLL,
         /** The snapshot was read from a cache file that an earlier run wrote. */
         DISK,
-        /** The application supplied the instances. */
+        /** The application supplied the instances, for example in a {@code static:} URL. */
         STATIC
     }
 

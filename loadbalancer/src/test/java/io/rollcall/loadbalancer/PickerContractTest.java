@@ -36,7 +36,7 @@ class PickerContractTest {
         LoadBalancer balancer = Balancers.of(strategy(candidates -> null), TWO);
 
         assertThat(balancer.explain(RequestContext.empty()).toString())
-                .contains("strategy own for users: compile returned null (expected: a picker)");
+                .contains("strategy own for users: compile returned null instead of a picker");
     }
 
     @Test

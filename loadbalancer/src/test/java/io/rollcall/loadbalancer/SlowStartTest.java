@@ -1,6 +1,7 @@
 package io.rollcall.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
 
 import io.rollcall.Balancers;
@@ -75,6 +76,18 @@ class SlowStartTest {
                 Fleet.instance("i1").metadata("color", "blue").build()));
 
         assertThat(Balancers.shares(balancer, 100)).containsEntry("i1", 50);
+    }
+
+    @Test
+    void rejectsMinShareAndAggressionWithoutWindow() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SlowStart.builder().minShare(0.5).build())
+                .withMessageContaining("Next: set window");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SlowStart.earned().toBuilder().aggression(2).build());
+
+        SlowStart.Builder withWindow = SlowStart.over(Duration.ofSeconds(30)).toBuilder();
+        assertThat(withWindow.minShare(0.5).build().factor(0)).isEqualTo(0.5);
     }
 
     @Test

@@ -131,8 +131,9 @@ public record ServiceProperties(
      * @param enabled Whether to ramp up traffic to new instances gradually. Default: true.
      * @param window Time until a new instance reaches its full weight. Default: until the instance responds as fast as
      *     its peers.
-     * @param aggression How fast the weight increases. A value of 1 gives a linear increase. Default: 1.
-     * @param minShare Fraction of its full weight that a new instance starts with. Default: 0.1.
+     * @param aggression How fast the weight increases. A value of 1 gives a linear increase. Requires a window.
+     *     Default: 1.
+     * @param minShare Fraction of its full weight that a new instance starts with. Requires a window. Default: 0.1.
      */
     public record SlowStart(
             @Nullable Boolean enabled,
@@ -186,8 +187,6 @@ public record ServiceProperties(
      *     the X-Rollcall-Refused header. Default: false.
      * @param backoff Backoff before a retry that a status code triggered.
      * @param maxRetryAfter Longest Retry-After delay that Rollcall waits for. Default: 1s.
-     * @param perAttemptTimeout Replaced by attempt-timeout. Startup fails if this property is set.
-     * @param totalTimeout Replaced by timeout. Startup fails if this property is set.
      */
     public record Retry(
             @Nullable Boolean enabled,
@@ -198,9 +197,7 @@ public record ServiceProperties(
             @Nullable Boolean onTimeout,
             @Nullable Boolean nonIdempotentOnTooManyRequests,
             @Nullable Backoff backoff,
-            @Nullable Duration maxRetryAfter,
-            @Nullable Duration perAttemptTimeout,
-            @Nullable Duration totalTimeout) {}
+            @Nullable Duration maxRetryAfter) {}
 
     /**
      * The backoff before a retry that a status code triggered.

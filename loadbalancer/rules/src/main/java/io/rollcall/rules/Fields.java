@@ -64,7 +64,7 @@ final class Fields {
     /** Reads {@code key}, and reports a problem if it is missing. */
     Fields need(String key, Consumer<Value> reader) {
         if (!has(key)) {
-            owner.problem("has no " + key + " (expected: " + key + ")");
+            owner.problem("the key " + key + " is required");
         }
         return read(key, reader);
     }
@@ -72,8 +72,7 @@ final class Fields {
     /** Reports a problem unless exactly one of the two keys exists. */
     Fields needEither(String one, String other) {
         if (has(one) == has(other)) {
-            owner.problem("has " + (has(one) ? "both " + one + " and " : "neither " + one + " nor ") + other
-                    + " (expected: one of them)");
+            owner.problem("exactly one of the keys " + one + " and " + other + " is required");
         }
         return this;
     }

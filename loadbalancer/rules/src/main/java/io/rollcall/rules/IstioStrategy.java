@@ -39,7 +39,8 @@ final class IstioStrategy {
 
     private static void consistentHash(Fields hash, ServicePolicy.Builder to) {
         if (KEYS.stream().filter(hash::has).count() != 1) {
-            hash.owner().problem("has none or several of " + KEYS + " (expected: one of the first two)");
+            hash.owner()
+                    .problem("exactly one of the keys " + KEYS + " is required, and only the first two are supported");
         }
         hash.read("httpHeaderName", v -> v.text(to::hashKey))
                 .read("httpQueryParameterName", v -> v.text(name -> to.hashKey(RequestContext.QUERY_PREFIX + name)))

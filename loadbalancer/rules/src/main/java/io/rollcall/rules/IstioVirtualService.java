@@ -123,7 +123,7 @@ record IstioVirtualService(IstioHosts hosts, BiFunction<String, Value, IstioServ
     private void destination(Fields fields, IstioService service, boolean only, Consumer<Destination> consumer) {
         fields.refuse("headers", "a route only chooses instances; remove it");
         if (!only && !fields.has("weight")) {
-            fields.owner().problem("has no weight (expected: a weight for each of several destinations)");
+            fields.owner().problem("the key weight is required if a route has several destinations");
         }
         int[] weight = {100};
         fields.read("weight", value -> value.integer(0, Destination.MAX_WEIGHT, w -> weight[0] = w));

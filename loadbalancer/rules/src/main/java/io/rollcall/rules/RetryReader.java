@@ -28,8 +28,6 @@ final class RetryReader {
                         .read("onStatus", v -> statuses(v, retry))
                         .read("onTimeout", v -> v.flag(retry::onTimeout))
                         .read("nonIdempotentOnTooManyRequests", v -> v.flag(retry::nonIdempotentOnTooManyRequests))
-                        .refuse("perAttemptTimeout", "use attemptTimeout, next to retry")
-                        .refuse("totalTimeout", "use timeout, next to retry")
                         .read("backoff", v -> backoff(v, retry))
                         .read("maxRetryAfter", v -> v.duration(retry::maxRetryAfter))));
     }

@@ -35,7 +35,7 @@ final class RouteReader {
                 .read("stickyBy", value -> value.text(name -> route = route.stickyBy(AttributeName.of(name))))
                 .read("strict", value -> value.flag(strict -> route = strict ? route.strict() : route));
         if (fields.has("stickyBy") && !fields.has("split")) {
-            fields.problemAt("stickyBy", "has no effect (expected: only next to split)");
+            fields.problemAt("stickyBy", "this key applies only to a route with split");
         }
     }
 

@@ -143,7 +143,7 @@ public final class RuleDocument {
     public static String schema() {
         try (InputStream in = RuleDocument.class.getResourceAsStream("rules.schema.json")) {
             if (in == null) {
-                throw new IllegalStateException("rules.schema.json: missing (expected: next to RuleDocument.class)");
+                throw new IllegalStateException("rules.schema.json is missing from the jar of rollcall-rules.");
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

@@ -96,9 +96,7 @@ record ServiceReader(CallerIdentity caller) {
     private static @Nullable String named(Fields fields, String key, @Nullable String known, String how) {
         if (!fields.has(key)) {
             if (known == null) {
-                fields.owner()
-                        .problem("has no " + key + " (expected: " + key + ", or a document that is loaded for a " + how
-                                + ")");
+                fields.owner().problem("the key " + key + " is required, unless the document is loaded for a " + how);
             }
             return known;
         }

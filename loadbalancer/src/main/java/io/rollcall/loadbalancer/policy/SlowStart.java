@@ -112,6 +112,8 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
         private Duration window = Duration.ZERO;
         private double aggression = 1;
         private double minShare = 0.1;
+        private boolean hasWindow;
+        private boolean needsWindow;
 
         private Builder(boolean earned) {
             this.earned = earned;
@@ -124,31 +126,43 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
          */
         public Builder window(Duration window) {
             this.window = PolicyChecks.notNegative("window", window);
+            this.hasWindow = true;
             return this;
         }
 
         /**
-         * Sets the shape of the ramp-up. A value of 1 is linear, and higher values rise faster at first. Default: 1.
+         * Sets the shape of the ramp-up. A value of 1 is linear, and higher values rise faster at first. Requires a
+         * {@link #window}. Default: 1.
          *
          * @throws IllegalArgumentException if {@code aggression} is not positive
          */
         public Builder aggression(double aggression) {
             this.aggression = PolicyChecks.above("aggression", aggression, 0);
+            this.needsWindow = true;
             return this;
         }
 
         /**
-         * Sets the minimum weight factor. Default: 0.1.
+         * Sets the fraction of its weight that a new instance starts with. Requires a {@link #window}. Default: 0.1.
          *
          * @throws IllegalArgumentException if {@code share} is not between 0 and 1
          */
         public Builder minShare(double share) {
             this.minShare = PolicyChecks.share("minShare", share);
+            this.needsWindow = true;
             return this;
         }
 
-        /** Creates the slow start settings. */
+        /**
+         * Creates the slow start settings.
+         *
+         * @throws IllegalArgumentException if {@link #minShare} or {@link #aggression} was set without a window
+         */
         public SlowStart build() {
+            if (needsWindow && !hasWindow && window.isZero()) {
+                throw new IllegalArgumentException("minShare and aggression apply only to a slow start with a window."
+                        + " Next: set window, or remove them.");
+            }
             return new SlowStart(earned && window.isZero(), window, aggression, minShare);
         }
     }

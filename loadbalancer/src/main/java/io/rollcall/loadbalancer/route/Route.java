@@ -110,7 +110,7 @@ public record Route(
     public Route validated() {
         if (destinations.stream().mapToInt(Destination::weight).sum() == 0) {
             throw new IllegalArgumentException(
-                    "route " + this + ": no destination with a weight (expected: add(weight, subset) at least once)");
+                    "route " + this + ": the split has no destination with a weight. Next: call add(weight, subset).");
         }
         return this;
     }

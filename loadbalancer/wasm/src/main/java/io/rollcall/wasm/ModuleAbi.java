@@ -54,7 +54,8 @@ final class ModuleAbi {
                     + PICK + "(random: i64, key: i64) -> i32");
         }
         if (!memory) {
-            problems.add("exports: no memory (expected: memory, for the table of candidates). Next: export it");
+            problems.add(
+                    "exports: the module does not export its memory, which holds the table of candidates. Next: export it");
         }
         Map<String, Integer> metadata = new LinkedHashMap<>();
         for (String name : functions.keySet()) {

@@ -45,7 +45,7 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
         JsonNode registered = json.path("Service");
         String name = registered.path("Service").stringValue("");
         if (!name.equalsIgnoreCase(service)) {
-            throw new IllegalArgumentException("Service: another service (expected: the requested service)");
+            throw new IllegalArgumentException("Service: the entry belongs to a different service");
         }
         String address = registered.path("Address").stringValue("");
         ServiceInstance.Builder builder = ServiceInstance.named(service)
@@ -85,7 +85,7 @@ record CatalogEntry(ServiceInstance instance, int foreignWeight, boolean suspect
         String prefix = ServiceDefinition.id(service, "");
         String id = registered.path("ID").stringValue("");
         if (!id.startsWith(prefix)) {
-            throw new IllegalArgumentException("ID: no service prefix (expected: " + prefix + "…)");
+            throw new IllegalArgumentException("ID: the id does not start with " + prefix);
         }
         JsonNode meta = registered.path("Meta");
         builder.id(id.substring(prefix.length()))

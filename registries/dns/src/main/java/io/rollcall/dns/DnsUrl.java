@@ -34,7 +34,7 @@ record DnsUrl(RegistryUrl url, @Nullable String domain, int port, boolean isTcp,
         RegistryUrl url = RegistryUrl.parse(uri, FORM);
         if (!url.base().getPath().equals("/")) {
             throw new IllegalArgumentException(
-                    "registry: a path (expected: none in a URL of DNS, but ?domain=example.com)");
+                    "registry: a DNS URL must not have a path. Next: set the domain with ?domain=example.com.");
         }
         return new DnsUrl(
                 url,

@@ -54,8 +54,7 @@ final class Entry {
         if (metadata.path("serviceName").isString()
                 && metadata.path("instanceId").isString()) {
             if (!metadata.path("instanceId").stringValue().equals(id)) {
-                throw new IllegalArgumentException(
-                        "instanceId: differs from the key (expected: the last segment of the key)");
+                throw new IllegalArgumentException("instanceId: the id differs from the last segment of the key");
             }
             return InstanceJson.read(service, metadata);
         }
@@ -80,7 +79,7 @@ final class Entry {
     private static ServiceInstance.Builder foreign(String service, String id, String address) {
         Matcher matcher = ADDRESS.matcher(address);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("Addr: no address (expected: host:port)");
+            throw new IllegalArgumentException("Addr: the entry has no address of the form host:port");
         }
         String host = matcher.group(1) == null ? matcher.group(2) : matcher.group(1);
         return ServiceInstance.named(service)

@@ -54,7 +54,8 @@ final class GossipRegistry implements RegistryBackend {
 
     GossipRegistry(GossipUrl url, BackendContext context) {
         if (context.credentials() != Credentials.none()) {
-            throw new IllegalArgumentException("registry: credentials (expected: none, and keyFile in the URL)");
+            throw new IllegalArgumentException(
+                    "registry: gossip does not use credentials. Next: remove them, and set keyFile in the URL.");
         }
         this.url = url;
         this.context = context;

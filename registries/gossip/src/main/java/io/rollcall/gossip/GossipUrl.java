@@ -83,7 +83,8 @@ record GossipUrl(
         List<RegistryUrl> urls = RegistryUrl.parseEach(uri, FORM);
         RegistryUrl first = urls.get(0);
         if (!first.base().getPath().equals("/")) {
-            throw new IllegalArgumentException("registry: a path (expected: gossip://host:7946,host:7946)");
+            throw new IllegalArgumentException(
+                    "registry: a gossip URL must not have a path. Next: use the form gossip://host:7946,host:7946.");
         }
         List<InetSocketAddress> seeds =
                 first.hasHost() ? urls.stream().flatMap(GossipUrl::seeds).toList() : local("127.0.0.1");
@@ -144,13 +145,14 @@ record GossipUrl(
     private static GossipTiming timing(RegistryUrl url) {
         GossipTiming usual = PROFILES.get(Objects.requireNonNullElse(url.parameter("profile"), "lan"));
         if (usual == null) {
-            throw new IllegalArgumentException("registry: query profile (expected: lan, wan or local)");
+            throw new IllegalArgumentException("registry: the query parameter profile must be lan, wan or local");
         }
         Duration probe = duration(url, "probe", usual.probe());
         Duration probeTimeout = duration(url, "probeTimeout", usual.probeTimeout());
         if (probeTimeout.compareTo(probe) >= 0) {
             throw new IllegalArgumentException(
-                    "registry: query probeTimeout (expected: less than probe, " + probe.toMillis() + "ms)");
+                    "registry: the query parameter probeTimeout must be less than probe, which is " + probe.toMillis()
+                            + "ms");
         }
         return new GossipTiming(
                 probe,

@@ -84,7 +84,7 @@ final class Keyring {
 
     void remove(String key) {
         if (keys.get(0).equals(key)) {
-            throw new IllegalArgumentException("gossip key: in use (expected: a key other than the primary key)");
+            throw new IllegalArgumentException("The primary gossip key is in use and cannot be removed.");
         }
         keys.remove(key);
     }

@@ -179,7 +179,7 @@ final class SerfLayer {
 
     private void change(String operation, byte[] payload) {
         if (keys.isEmpty()) {
-            throw new IllegalStateException("this member has no keys (expected: keys on all members or on none)");
+            throw new IllegalStateException("this member has no keys, but either all members or none must have keys");
         }
         if (operation.equals("_serf_list-keys")) {
             return;

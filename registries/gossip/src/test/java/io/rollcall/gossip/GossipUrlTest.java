@@ -82,7 +82,7 @@ class GossipUrlTest {
         assertThatThrownBy(() -> url(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("registry: ")
-                .hasMessageContaining("expected: ");
+                .hasMessageFindingMatch("expected: | must ");
     }
 
     @Test

@@ -76,7 +76,7 @@ record SliceReader(RefusedEntries refused, @Nullable String port, NamespaceServi
         // Use only the first address, because the Kubernetes API defines no meaning for further addresses.
         String address = endpoint.path("addresses").path(0).asString("");
         if (address.isEmpty()) {
-            throw new IllegalArgumentException("addresses: none (expected: at least one)");
+            throw new IllegalArgumentException("addresses: the endpoint has no address");
         }
         ServiceInstance.Builder instance =
                 ServiceInstance.named(service).host(address).status(status(endpoint.path("conditions")));

@@ -109,7 +109,7 @@ final class ServiceEntries {
     private Supplier<ServiceInstance> instance(Node node) {
         try {
             if (node.isHidden()) {
-                throw new IllegalArgumentException("acl: read access denied (expected: permission to read the node)");
+                throw new IllegalArgumentException("acl: read access denied for this node");
             }
             ServiceInstance instance = ZookeeperEntry.read(service, node.id(), node.data());
             return () -> instance;

@@ -86,7 +86,7 @@ final class ZookeeperEntry {
             return foreign(service, id, json);
         }
         if (!own.path("instanceId").stringValue("").equals(id)) {
-            throw new IllegalArgumentException("instanceId: differs from the node name (expected: the node name)");
+            throw new IllegalArgumentException("instanceId: the id differs from the node name");
         }
         return InstanceJson.read(service, own);
     }

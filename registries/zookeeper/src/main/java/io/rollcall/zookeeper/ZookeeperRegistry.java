@@ -49,7 +49,7 @@ final class ZookeeperRegistry implements RegistryBackend {
         Credentials credentials = context.credentials();
         if (credentials != Credentials.none() && !credentials.isBasic()) {
             throw new IllegalArgumentException(
-                    "token: not supported by ZooKeeper (expected: basic(user, password), or no credentials)");
+                    "token: ZooKeeper does not support tokens. Next: use basic(user, password), or no credentials.");
         }
         if (context.tls() != null) {
             throw new IllegalArgumentException(

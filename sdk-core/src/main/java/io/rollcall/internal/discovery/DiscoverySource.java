@@ -16,10 +16,12 @@ import java.util.function.UnaryOperator;
  * @param restriction a thread-safe filter that removes disallowed instances from each view
  * @param files returns the snapshot file of a service
  * @param isFallback whether the instances from this registry are used only while another registry is unreachable
+ * @param isStatic whether the registry is a {@code static:} list, which never changes
  */
 public record DiscoverySource(
         RegistryBackend registry,
         Executor io,
         UnaryOperator<ServiceView> restriction,
         Function<String, SnapshotFile> files,
-        boolean isFallback) {}
+        boolean isFallback,
+        boolean isStatic) {}

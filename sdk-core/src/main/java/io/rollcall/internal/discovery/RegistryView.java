@@ -184,9 +184,12 @@ final class RegistryView {
         }
     }
 
-    /** Returns {@code source}, or {@code POLL} if this registry does not support push. */
-    Source actual(Source source) {
-        return pushes ? source : Source.POLL;
+    /** Returns {@code update}, unless this registry is a static list or does not support push. */
+    Source actual(Source update) {
+        if (source.isStatic()) {
+            return Source.STATIC;
+        }
+        return pushes ? update : Source.POLL;
     }
 
     /** Records a failed fetch. Returns true if the registry has never responded for this service. */

@@ -73,6 +73,7 @@ final class DiscoveryFixture implements AutoCloseable {
                         task -> io.execute(task),
                         view -> view,
                         service -> new SnapshotFile(directory, service, time, time, time),
+                        false,
                         false)),
                 new SdkRuntime(time, Randomness.seeded(seed), time, task -> io.execute(task), time),
                 DiscoveryConfig.of(Duration.ofSeconds(30), Duration.ofMillis(50), protection),

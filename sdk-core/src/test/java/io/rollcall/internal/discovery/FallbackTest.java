@@ -36,13 +36,15 @@ class FallbackTest {
                             time,
                             view -> view,
                             service -> new SnapshotFile(null, service, time, time, time),
+                            false,
                             false),
                     new DiscoverySource(
                             site,
                             time,
                             view -> view,
                             service -> new SnapshotFile(null, service, time, time, time),
-                            true)),
+                            true,
+                            false)),
             new SdkRuntime(time, Randomness.seeded(1), time, time, time),
             DiscoveryConfig.of(ofSeconds(30), ofSeconds(2), ofSeconds(30)),
             service -> LoadBalancer.builder(service)

@@ -153,7 +153,7 @@ class RegistryCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "service: {}|it has no services (expected: services",
+                "service: {}|it lacks the key services",
                 "services: {a: {prot: 1}}|a: {\"prot\":\"1\"}: prot: unknown (expected: one of [instanceId",
                 "services: {a: ['10.0.0.1:x']}|a: \"10.0.0.1:x\": address: \"10.0.0.1:x\" (expected: host:port",
                 "services: {a: [{port: 1, ip: 0.0.0.0}]}|0.0.0.0",

@@ -204,7 +204,7 @@ public final class PlanCompiler {
                 return picker;
             }
             failure = new IllegalStateException("strategy " + strategy.name() + " for "
-                    + inputs.snapshot().service() + ": compile returned null (expected: a picker)");
+                    + inputs.snapshot().service() + ": compile returned null instead of a picker");
         } catch (RuntimeException e) {
             failure = e;
         } catch (Error e) { // for example, a LinkageError from a library version conflict

@@ -84,8 +84,8 @@ public final class MockRegistryExtension implements BeforeAllCallback, BeforeEac
         MockRegistry ofTest = own.get();
         MockRegistry started = ofTest == null ? latest : ofTest;
         if (started == null) {
-            throw new IllegalStateException("registry: not started (expected: only used by tests)."
-                    + " Next: add @RegisterExtension to the field.");
+            throw new IllegalStateException(
+                    "The registry has not been started by JUnit." + " Next: add @RegisterExtension to the field.");
         }
         return started;
     }

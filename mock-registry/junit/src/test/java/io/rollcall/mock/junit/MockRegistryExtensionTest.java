@@ -69,8 +69,8 @@ class MockRegistryExtensionTest {
         MockRegistryExtension extension = MockRegistryExtension.create(registry -> registry.ttl(Duration.ofSeconds(6)));
 
         assertThatThrownBy(extension::registry)
-                .hasMessage("registry: not started (expected: only used by tests)."
-                        + " Next: add @RegisterExtension to the field.");
+                .hasMessage(
+                        "The registry has not been started by JUnit." + " Next: add @RegisterExtension to the field.");
     }
 
     @Test

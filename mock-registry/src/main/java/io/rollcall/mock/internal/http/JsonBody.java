@@ -50,7 +50,7 @@ public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadl
                 () -> errors.run(exchange, () -> {
                     throw new ProblemException(
                                     Kind.BODY_TOO_SLOW,
-                                    "body: timed out (expected: as long as Content-Length, or chunks of HTTP/1.1)",
+                                    "body: timed out before the whole body had arrived",
                                     "Retry with a complete request.")
                             .closing();
                 }));
@@ -99,7 +99,7 @@ public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadl
         } catch (IOException brokenFraming) {
             throw new ProblemException(
                             Kind.MALFORMED_BODY,
-                            "body: cut off, or in broken chunks (expected: as long as Content-Length, or chunks of HTTP/1.1)",
+                            "body: cut off before its end, or its chunked encoding is invalid",
                             "Retry with a complete request.")
                     .closing();
         }

@@ -33,7 +33,7 @@ class InstanceTextTest {
             value = {
                 "entry: the content is not JSON           | no JSON",
                 "entry: the content is ARRAY              | []",
-                "serviceName: a different service | {\"serviceName\": \"users\"}",
+                "serviceName: the entry belongs to a different service | {\"serviceName\": \"users\"}",
                 "status: unknown                 | {\"instanceId\": \"o-1\", \"ip\": \"10.0.0.1\", \"port\": 80}",
             })
     void reportsReasonForInvalidString(String message, String text) {

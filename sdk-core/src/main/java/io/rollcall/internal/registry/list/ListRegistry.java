@@ -42,6 +42,10 @@ final class ListRegistry implements RegistryBackend {
         return EnumSet.noneOf(Capability.class);
     }
 
+    boolean readsFile() {
+        return list instanceof ServicesFile;
+    }
+
     private ServiceList list() {
         if (closed) {
             throw closed();

@@ -10,6 +10,11 @@ import java.util.Set;
 /** Provides the {@code static:} and {@code file:} backends for manually maintained lists. This class is thread-safe. */
 public final class ListRegistryProvider implements RegistryBackendProvider {
 
+    /** Returns whether {@code backend} was created from a {@code static:} URL. */
+    public static boolean isStatic(RegistryBackend backend) {
+        return backend instanceof ListRegistry list && !list.readsFile();
+    }
+
     @Override
     public Set<String> schemes() {
         return Set.of("static", "file");

@@ -111,7 +111,7 @@ final class ServicesFile implements Supplier<ServiceList> {
         }
         JsonNode services = document(content).path("services");
         if (!services.isObject()) {
-            throw new UnreadableException("it has no services (expected: services, with a list of instances for each)");
+            throw new UnreadableException("it lacks the key services, which lists the instances of each service");
         }
         return services;
     }

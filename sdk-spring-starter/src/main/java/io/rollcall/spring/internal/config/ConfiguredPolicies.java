@@ -43,37 +43,19 @@ public record ConfiguredPolicies(
                 properties.instance().zone(), properties.instance().id());
         ServicePolicy base =
                 ServicePolicy.builder().laneHeader(properties.lanes().header()).build();
-        Map<String, Object> defaults = properties.defaults() == null ? Map.of() : keys(DEFAULTS, properties.defaults());
+        Map<String, Object> defaults = properties.defaults() == null ? Map.of() : RuleTree.of(properties.defaults());
         ServicePolicy others = policy(DEFAULTS, defaults, caller, base);
         Map<String, ServicePolicy> named = new LinkedHashMap<>();
         boolean usesAutoLocality = isAuto(defaults);
         for (Map.Entry<String, ServiceProperties> service :
                 properties.services().entrySet()) {
             String property = SERVICES + service.getKey();
-            Map<String, Object> keys = keys(property, service.getValue());
+            Map<String, Object> keys = RuleTree.of(service.getValue());
             PropertyApplier.apply(property, service.getKey(), ServiceInstance::named);
             named.put(service.getKey(), policy(property, keys, caller, others));
             usesAutoLocality |= isAuto(keys);
         }
         return new ConfiguredPolicies(new ServicePolicies(others, named), caller, properties.rules(), usesAutoLocality);
-    }
-
-    private static Map<String, Object> keys(String property, ServiceProperties service) {
-        ServiceProperties.Retry retry = service.retry();
-        if (retry != null && retry.totalTimeout() != null) {
-            throw moved(property, "total-timeout", "timeout");
-        }
-        if (retry != null && retry.perAttemptTimeout() != null) {
-            throw moved(property, "per-attempt-timeout", "attempt-timeout");
-        }
-        return RuleTree.of(service);
-    }
-
-    private static InvalidSettingException moved(String property, String oldKey, String newKey) {
-        return new InvalidSettingException(
-                property + ".retry." + oldKey,
-                "no longer supported (expected: " + property + "." + newKey + ")",
-                "Rename it to " + property + "." + newKey + ".");
     }
 
     private static boolean isAuto(Map<String, Object> keys) {

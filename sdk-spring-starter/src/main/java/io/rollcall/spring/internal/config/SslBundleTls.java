@@ -33,7 +33,7 @@ public final class SslBundleTls implements Supplier<SSLContext> {
                 .filter(X509TrustManager.class::isInstance)
                 .map(X509TrustManager.class::cast)
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("bundle: no X.509 (expected: X.509)"));
+                .orElseThrow(() -> new IllegalArgumentException("bundle: the SSL bundle has no X.509 trust manager"));
     }
 
     /** Creates the TLS context. Spring Boot throws IllegalStateException if it cannot read the bundle. */

@@ -232,11 +232,9 @@ class ConfiguredPoliciesTest {
     @CsvSource(delimiter = '|', textBlock = """
             strategy: {name: random, decay: 3s} | rollcall.services.users.strategy.decay: unknown key
             outlier-detection: {max-ejected: 7} | rollcall.services.users.outlier-detection.max-ejected: 7.0 (expected: a share
-            retry: {backoff: {max: 3s}}         | rollcall.services.users.retry.backoff: has no base (expected: base)
-            retry: {enabled: false, total-timeout: 1s} | rollcall.services.users.retry.total-timeout: no longer supported (expected: rollcall.services.users.timeout)
-            retry: {per-attempt-timeout: 1s}    | rollcall.services.users.retry.per-attempt-timeout: no longer supported (expected: rollcall.services.users.attempt-timeout)
-            hedging: {enabled: true}            | rollcall.services.users.hedging: has neither after nor percentile
-            routes: [{strict: true}]            | rollcall.services.users.routes[0]: has neither to nor split
+            retry: {backoff: {max: 3s}}         | rollcall.services.users.retry.backoff: the key base is required
+            hedging: {enabled: true}            | rollcall.services.users.hedging: exactly one of the keys after and percentile is required
+            routes: [{strict: true}]            | rollcall.services.users.routes[0]: exactly one of the keys to and split is required
             require: {version: two}             | rollcall.services.users.require.version: "two" (expected: a SemVer range
             """)
     void validationErrorNamesPropertyValueAndRule(String yaml, String message) throws IOException {
@@ -260,8 +258,7 @@ class ConfiguredPoliciesTest {
     private static TreeSet<String> keys(Class<? extends Record> type) {
         return Arrays.stream(type.getRecordComponents())
                 .map(RecordComponent::getName)
-                .filter(name ->
-                        !List.of("enabled", "totalTimeout", "perAttemptTimeout").contains(name))
+                .filter(name -> !name.equals("enabled"))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

@@ -45,7 +45,7 @@ public final class Samples {
      */
     public synchronized long percentile(double share) {
         if (count == 0) {
-            throw new IllegalStateException("samples: none (expected: at least one)");
+            throw new IllegalStateException("No samples were recorded.");
         }
         Arrays.sort(nanos, 0, count); // Sorting on every call is cheap, because the samples are usually sorted already.
         return nanos[Math.max(0, (int) Math.ceil(share * count) - 1)];

@@ -34,7 +34,7 @@ public final class InstanceJson {
      */
     public static ServiceInstance read(String service, JsonNode json) {
         if (!json.path("serviceName").stringValue(service).equals(service)) {
-            throw new IllegalArgumentException("serviceName: a different service (expected: the requested service)");
+            throw new IllegalArgumentException("serviceName: the entry belongs to a different service");
         }
         ServiceInstance.Builder builder = ServiceInstance.named(service)
                 .id(json.path("instanceId").stringValue(""))
