@@ -47,3 +47,30 @@ jobs:
         with:
           name: surefire-reports-${{ matrix.jdk }}
           path: '**/target/surefire-reports/'
+
+  other-systems:
+    name: ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    defaults:
+      run:
+        shell: bash # This is Git Bash on Windows.
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ./rollcall demo
+      - run: mvn -B verify
+      - name: Reports of the tests
+        if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: surefire-reports-${{ matrix.os }}
+          path: '**/target/surefire-reports/'

@@ -40,7 +40,7 @@ class IncompatibleLibraryTest {
 
         assertThat(message)
                 .startsWith(IncompatibleLibraryException.class.getName() + ": " + problem)
-                .contains(" in " + TOO_OLD.resolve(jar).toAbsolutePath())
+                .contains(" in " + TOO_OLD.resolve(jar).toUri().getRawPath())
                 .contains(
                         "(expected: ",
                         expected,

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Rules that change while an application runs. */
@@ -154,6 +156,7 @@ class RuleWatcherTest {
     @Tag("process")
     @Timeout(30)
     @DisplayName("F70 a named pipe is refused without waiting for its content")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no mkfifo.")
     void rejectsNamedPipe() throws Exception {
         watcher();
         Files.delete(file);

@@ -1,8 +1,11 @@
 package io.rollcall.mock.net;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A port that is bound but does not accept connections. The operating system refuses connections to the port. Programs
@@ -14,10 +17,15 @@ import java.net.Socket;
  * @since 0.1
  */
 public final class HeldPort implements AutoCloseable {
-    private final Socket bound;
+    /** macOS ignores connection attempts to a port that is only bound. It refuses them if the socket is connected. */
+    private static final boolean NEEDS_PEER = System.getProperty("os.name", "").startsWith("Mac");
 
-    private HeldPort(Socket bound) {
+    private final Socket bound;
+    private final @Nullable Socket peer;
+
+    private HeldPort(Socket bound, @Nullable Socket peer) {
         this.bound = bound;
+        this.peer = peer;
     }
 
     /**
@@ -27,14 +35,28 @@ public final class HeldPort implements AutoCloseable {
      * @throws IOException if a server is listening on the address, or the address is not local
      */
     public static HeldPort at(InetSocketAddress address) throws IOException {
+        return at(address, NEEDS_PEER);
+    }
+
+    static HeldPort at(InetSocketAddress address, boolean needsPeer) throws IOException {
         Socket socket = new Socket();
         try {
             socket.setReuseAddress(true);
             socket.bind(address);
-            return new HeldPort(socket);
+            return new HeldPort(socket, needsPeer ? connectToPeer(socket) : null);
         } catch (IOException e) {
             socket.close();
             throw e;
+        }
+    }
+
+    private static Socket connectToPeer(Socket socket) throws IOException {
+        InetAddress local = socket.getLocalAddress();
+        InetAddress host = local.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : local;
+        try (ServerSocket listener = new ServerSocket(0, 1, host)) {
+            socket.setSoLinger(true, 0); // Closing must free the port immediately.
+            socket.connect(listener.getLocalSocketAddress());
+            return listener.accept();
         }
     }
 
@@ -46,6 +68,8 @@ public final class HeldPort implements AutoCloseable {
     /** Releases the port. */
     @Override
     public void close() throws IOException {
-        bound.close();
+        try (peer) {
+            bound.close();
+        }
     }
 }

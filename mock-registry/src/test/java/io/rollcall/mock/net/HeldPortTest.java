@@ -23,6 +23,19 @@ class HeldPortTest {
     }
 
     @Test
+    void refusesConnectionsAndReleasesPortIfConnectedAsOnMacOs() throws IOException {
+        int port;
+        try (HeldPort held = HeldPort.at(new InetSocketAddress(LOOPBACK, 0), true)) {
+            port = held.port();
+            assertThatThrownBy(() -> new Socket(LOOPBACK, held.port())).isInstanceOf(ConnectException.class);
+        }
+
+        try (ServerSocket server = new ServerSocket(port, 1, LOOPBACK)) {
+            assertThat(server.getLocalPort()).isEqualTo(port);
+        }
+    }
+
+    @Test
     void isNotAssignedAsFreePort() throws IOException {
         try (HeldPort held = HeldPort.at(new InetSocketAddress(LOOPBACK, 0));
                 Socket other = new Socket()) {

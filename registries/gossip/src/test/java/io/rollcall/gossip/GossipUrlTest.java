@@ -47,17 +47,18 @@ class GossipUrlTest {
         assertThatThrownBy(() -> url(seeds)).hasMessageContaining("keyFile=FILE");
         assertThatThrownBy(() -> url("gossip:///?advertise=eth0")).hasMessageContaining("keyFile=FILE");
         assertThat(url(seeds + "?unencrypted=true").keys()).isNull();
-        assertThat(url(seeds + "?keyFile=" + file)).hasToString("gossip://10.0.0.1:7946,seeds.example:8000");
+        assertThat(url(seeds + "?keyFile=" + UrlPaths.encoded(file)))
+                .hasToString("gossip://10.0.0.1:7946,seeds.example:8000");
     }
 
     @Test
     void rejectsInvalidKey(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("key"), "c2hvcnQ=");
 
-        assertThatThrownBy(() -> url("gossip://10.0.0.1?keyFile=" + file))
+        assertThatThrownBy(() -> url("gossip://10.0.0.1?keyFile=" + UrlPaths.encoded(file)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("expected: 16, 24 or 32 bytes in Base64");
-        assertThatThrownBy(() -> url("gossip://10.0.0.1?keyFile=" + folder.resolve("missing")))
+        assertThatThrownBy(() -> url("gossip://10.0.0.1?keyFile=" + UrlPaths.encoded(folder.resolve("missing"))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("cannot be read");
     }

@@ -80,7 +80,7 @@ class MembersOnSocketsTest {
         try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> first("").services())
                     .isInstanceOf(RegistryException.class)
-                    .hasMessageContaining("port " + other.getLocalPort() + ": Address already in use")
+                    .hasMessageContaining("port " + other.getLocalPort() + ": ")
                     .hasMessageContaining(
                             "(expected: a port that is free for both UDP and TCP). Next: Stop the process");
         }
@@ -102,10 +102,10 @@ class MembersOnSocketsTest {
     void memberWithoutTheKeyLearnsAndChangesNothing(@TempDir Path folder) throws IOException {
         Path key = Files.writeString(folder.resolve("key"), "MDEyMzQ1Njc4OWFiY2RlZg==");
         Path other = Files.writeString(folder.resolve("other"), "ZmVkY2JhOTg3NjU0MzIxMA==");
-        RegistryBackend first = first("&keyFile=" + key);
+        RegistryBackend first = first("&keyFile=" + UrlPaths.encoded(key));
         first.register(ORDERS);
 
-        for (String options : List.of("", "?keyFile=" + other)) {
+        for (String options : List.of("", "?keyFile=" + UrlPaths.encoded(other))) {
             RegistryBackend outsider = member("gossip://127.0.0.1:" + port + options);
             assertThatThrownBy(() -> outsider.fetch("orders", null)).hasMessageContaining("no other member responds");
         }
@@ -120,12 +120,12 @@ class MembersOnSocketsTest {
         RegistryBackend first = member(url + "?port=" + port);
         first.services();
 
-        member(url + "?peers=" + peers).register(ORDERS.toBuilder().host("::1").build());
+        member(url + "?peers=" + UrlPaths.encoded(peers))
+                .register(ORDERS.toBuilder().host("::1").build());
 
         await().atMost(AWAIT_TIMEOUT).until(() -> !orders(first).isEmpty());
         assertThat(orders(first).get(0).authority()).isEqualTo("[::1]:8080");
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(peers).content().isEqualTo("0:0:0:0:0:0:0:1 " + port + "\n"));
+        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(peers).hasContent("0:0:0:0:0:0:0:1 " + port));
     }
 
     @Test
@@ -133,7 +133,8 @@ class MembersOnSocketsTest {
         Path peers = Files.writeString(folder.resolve("peers"), "127.0.0.1 " + port + "\n");
         first("").register(ORDERS);
 
-        RegistryBackend back = member("gossip://127.0.0.1:" + ServerProcess.freePort() + "?peers=" + peers);
+        RegistryBackend back =
+                member("gossip://127.0.0.1:" + ServerProcess.freePort() + "?peers=" + UrlPaths.encoded(peers));
 
         assertThat(orders(back)).containsExactly(ORDERS);
     }

@@ -106,7 +106,7 @@ class SerfTest {
         Path ring = Files.writeString(folder.resolve("ring"), "[\"" + KEY + "\"]");
         Path keyFile = Files.writeString(folder.resolve("key"), KEY + "\n");
         SerfAgent seed = agent("seed", "-keyring-file=" + ring);
-        RegistryBackend ours = joining(seed, "?keyFile=" + keyFile);
+        RegistryBackend ours = joining(seed, "?keyFile=" + UrlPaths.encoded(keyFile));
         ours.register(ORDERS);
         seed.awaitMember("alive", "service=orders");
 

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,6 +125,7 @@ class KubeconfigTest {
 
     @Test
     @Tag("process")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command is a shell script.")
     void aCommandIssuesATokenUntilThatExpires() throws IOException {
         serve(false);
         server.authenticate("issued");
@@ -147,6 +150,7 @@ class KubeconfigTest {
 
     @Test
     @Tag("process")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command is a shell script.")
     void aCommandRunsAgainWhenItsTokenIsRefused() throws IOException {
         serve(false);
         Path answer = home.resolve("answer");
@@ -164,6 +168,7 @@ class KubeconfigTest {
 
     @Test
     @Tag("process")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command is a shell script.")
     void aTokenThatACommandPrintsAloneIsNotShown() throws IOException {
         serve(false);
         configure("certificate-authority: ca.crt", "exec: {command: echo, args: [s3cret]}");
@@ -178,6 +183,7 @@ class KubeconfigTest {
 
     @Test
     @Tag("process")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command is a shell script.")
     void reportsFailingExecCommand() throws IOException {
         serve(false);
         configure("certificate-authority: ca.crt", "exec: {command: \"false\"}");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.internal.address.AllowedNetworks;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.Certificate;
+import io.rollcall.testing.SecondLoopback;
 import io.rollcall.testing.VirtualScheduler;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -114,7 +115,7 @@ class EarlyConnectionsTest {
             call(client);
             users.balancer.update(List.of(
                     first,
-                    started("forbidden", forbidden, "127.0.0.2", false),
+                    started("forbidden", forbidden, SecondLoopback.address(), false),
                     started("new", allowed, "127.0.0.1", false)));
             call(client);
 

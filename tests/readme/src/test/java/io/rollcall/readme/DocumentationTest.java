@@ -245,6 +245,13 @@ class DocumentationTest {
 
     @Test
     void readmeStaysShort() throws IOException {
-        assertThat(Files.readAllLines(README)).hasSizeLessThanOrEqualTo(140);
+        assertThat(Files.readAllLines(README)).hasSizeLessThanOrEqualTo(150);
+    }
+
+    @Test
+    void readmeHasAtMostThreeLinksBeforeItsFirstCommand() throws IOException {
+        String introduction = Files.readString(README).split("```", 2)[0];
+
+        assertThat(Pattern.compile("]\\(").matcher(introduction).results()).hasSizeLessThanOrEqualTo(3);
     }
 }

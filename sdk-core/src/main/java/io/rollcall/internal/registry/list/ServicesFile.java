@@ -8,6 +8,7 @@ import io.rollcall.registry.internal.json.Untrusted;
 import io.rollcall.registry.internal.json.Yaml;
 import io.rollcall.registry.support.RefusedEntries;
 import io.rollcall.time.TimeSource;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -58,7 +59,8 @@ final class ServicesFile implements Supplier<ServiceList> {
             throw new IllegalArgumentException("registry: \"" + url
                     + "\" (expected: a file with services, as in file:/etc/rollcall/services.yaml)");
         }
-        return new ServicesFile(Path.of(path), context);
+        // Unlike Path.of, File accepts the path /C:/services.yaml that a file URL has on Windows.
+        return new ServicesFile(new File(path).toPath(), context);
     }
 
     @Override

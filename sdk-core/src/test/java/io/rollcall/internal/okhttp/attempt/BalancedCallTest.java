@@ -156,7 +156,7 @@ class BalancedCallTest {
                 .isInstanceOf(ServiceCallException.class)
                 .hasMessageMatching(
                         "GET http://user-service/... got no response from user-service: the limit of attempts \\(3\\) is"
-                                + " reached. Tried (u-\\d \\S+ Connection refused[;.] ?){3}")
+                                + " reached. Tried (u-\\d \\S+: [^;]+[;.] ?){3}")
                 .satisfies(e -> assertThat(e.getSuppressed()).hasSize(2));
     }
 

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.internal.okhttp.TestedService;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.testing.SecondLoopback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -28,11 +29,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AddressesTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
+    private final String deadAddress = SecondLoopback.address();
     private final TestedService users = TestedService.onRealTime();
     private final MockWebServer server = new MockWebServer();
     private final Dns dns = host -> {
         assertThat(host).isEqualTo("node.example");
-        return List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getByName("127.0.0.1"));
+        return List.of(InetAddress.getByName(deadAddress), InetAddress.getByName("127.0.0.1"));
     };
 
     @AfterEach

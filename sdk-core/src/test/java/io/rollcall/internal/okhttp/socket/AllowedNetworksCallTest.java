@@ -11,6 +11,7 @@ import io.rollcall.internal.okhttp.TestedService;
 import io.rollcall.loadbalancer.policy.Hedging;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.testing.SecondLoopback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -27,16 +28,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Tests an instance whose host resolves to 127.0.0.2 while only 127.0.0.1 is allowed. */
+/** Tests an instance whose host resolves to another loopback address while only 127.0.0.1 is allowed. */
 class AllowedNetworksCallTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
+    private final String otherAddress = SecondLoopback.address();
     private final MockWebServer forbidden = new MockWebServer();
     private final TestedService users = TestedService.on(
             CallRuntime.real(),
             CallRuntime.config().withNetworks(AllowedNetworks.DEFAULT.and("127.0.0.1/32")),
             policy -> policy);
-    private volatile List<String> addresses = List.of("127.0.0.2");
+    private volatile List<String> addresses = List.of(otherAddress);
 
     @AfterEach
     void end() {
@@ -63,26 +65,27 @@ class AllowedNetworksCallTest {
 
         assertThatThrownBy(() -> text(TestedService.request().build()))
                 .isInstanceOf(ServiceCallException.class)
-                .hasMessageContaining("host: \"node.example\", which is at 127.0.0.2 (expected: an address in"
-                        + " allowedNetworks [127.0.0.1/32]). Next: correct the name's address, or add that"
-                        + " network to allowedNetworks.");
+                .hasMessageContaining(
+                        "host: \"node.example\", which is at " + otherAddress + " (expected: an address in"
+                                + " allowedNetworks [127.0.0.1/32]). Next: correct the name's address, or add that"
+                                + " network to allowedNetworks.");
         assertThat(forbidden.getRequestCount()).isZero();
     }
 
     @Test
     @DisplayName("F43 an address in the instance itself is checked too")
     void literalAddressIsChecked() throws IOException {
-        forbidden.start(InetAddress.getByName("127.0.0.2"), 0);
-        users.offer(instance("127.0.0.2", forbidden.getPort()));
+        forbidden.start(InetAddress.getByName(otherAddress), 0);
+        users.offer(instance(otherAddress, forbidden.getPort()));
 
-        assertThatThrownBy(() -> text(TestedService.request().build())).hasMessageContaining("127.0.0.2");
+        assertThatThrownBy(() -> text(TestedService.request().build())).hasMessageContaining(otherAddress);
         assertThat(forbidden.getRequestCount()).isZero();
     }
 
     @Test
     @DisplayName("F43 of several addresses of a name the allowed one is called")
     void theAllowedAddressIsCalled() throws IOException {
-        addresses = List.of("127.0.0.2", "127.0.0.1");
+        addresses = List.of(otherAddress, "127.0.0.1");
         try (MockWebServer allowed = new MockWebServer()) {
             allowed.enqueue(new MockResponse.Builder().body("allowed").build());
             allowed.start(InetAddress.getByName("127.0.0.1"), 0);
@@ -101,7 +104,7 @@ class AllowedNetworksCallTest {
                 CallRuntime.config().withNetworks(AllowedNetworks.DEFAULT.and("127.0.0.1/32")),
                 policy -> policy.hedging(Hedging.after(SOON)));
         try (hedging) {
-            forbidden.start(InetAddress.getByName("127.0.0.2"), 0);
+            forbidden.start(InetAddress.getByName(otherAddress), 0);
             hedging.offer(instance("node.example", forbidden.getPort()));
             hedging.start();
 
@@ -127,7 +130,7 @@ class AllowedNetworksCallTest {
             offerForbidden(allowed.getPort());
             OkHttpClient client = users.clients.like(base());
             status(client, TestedService.request().build());
-            addresses = List.of("127.0.0.2");
+            addresses = List.of(otherAddress);
 
             assertThatThrownBy(() -> status(client, TestedService.post("order")))
                     .isInstanceOf(IOException.class);
@@ -144,7 +147,7 @@ class AllowedNetworksCallTest {
      * @param port the port to listen on, or 0 for any free port
      */
     private void offerForbidden(int port) throws IOException {
-        forbidden.start(InetAddress.getByName("127.0.0.2"), port);
+        forbidden.start(InetAddress.getByName(otherAddress), port);
         users.offer(instance("node.example", forbidden.getPort()));
     }
 

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a services file that users or platforms modify while Rollcall reads it. */
@@ -149,6 +151,7 @@ class ServicesFileTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Creating a symbolic link needs a privilege.")
     void followsSymlinkSwapOfKubernetesConfigMap() throws IOException {
         for (String version : List.of("..1", "..2")) {
             Files.createDirectory(folder.resolve(version));
