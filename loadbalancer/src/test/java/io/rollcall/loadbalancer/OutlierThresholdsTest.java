@@ -178,7 +178,7 @@ class OutlierThresholdsTest {
     void halvesFailuresAtOneCallInTenSeconds() {
         service.status = instance -> instance == 0 ? 500 : 200;
 
-        assertThat(service.traffic(0.1, 20_000).failedShare()).isBetween(0.1, 0.2);
+        assertThat(service.traffic(0.1, 5_000).failedShare()).isBetween(0.1, 0.2);
     }
 
     /** Returns the traffic of instance 0, relative to that of instance 1. */

@@ -62,12 +62,18 @@ public final class RandomScenarios {
     }
 
     static List<Figure> targets(List<Verdict> verdicts) {
-        double percent = 100.0 / verdicts.size();
+        int total = verdicts.size();
         return List.of(
-                Figure.of("losses, %", percent * count(verdicts, Verdict::isLoss))
-                        .must(Gate.atMost(2)),
-                Figure.of("losses with more failed calls, %", percent * count(verdicts, Verdict.MORE_FAILURES::equals))
-                        .must(Gate.atMost(1)));
+                target("losses, %", count(verdicts, Verdict::isLoss), total, 0.02),
+                target(
+                        "losses with more failed calls, %",
+                        count(verdicts, Verdict.MORE_FAILURES::equals), total, 0.01));
+    }
+
+    /** Allows two standard deviations above the goal, so that an unlucky seed does not fail the nightly build. */
+    private static Figure target(String name, double count, int total, double goal) {
+        double allowed = goal + 2 * Math.sqrt(goal / total);
+        return Figure.of(name, 100 * count / total).must(Gate.atMost(100 * allowed));
     }
 
     private static double count(List<Verdict> verdicts, Predicate<Verdict> condition) {

@@ -73,8 +73,8 @@ class RandomScenariosTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10, 10, true", "11, 10, false", "0, 11, false"})
-    void allowsTwoPercentLossesAndOnePercentWithMoreFailures(int slower, int moreFailures, boolean passes) {
+    @CsvSource({"12, 16, true", "13, 16, false", "0, 17, false"})
+    void failsIfLossesExceedGoalsByMoreThanChance(int slower, int moreFailures, boolean passes) {
         List<Verdict> verdicts = new ArrayList<>(Collections.nCopies(1000 - slower - moreFailures, Verdict.TIE));
         verdicts.addAll(Collections.nCopies(slower, Verdict.SLOWER));
         verdicts.addAll(Collections.nCopies(moreFailures, Verdict.MORE_FAILURES));
