@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,8 +52,7 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @DisplayName(
-            "F43 an instance outside of the allowed networks is left out, counted and explained, pushed or fetched")
+    @Tag("F43")
     void excludesInstancesOutsideAllowedNetworks() {
         try (Rollcall owner = Rollcall.connect(registry.uri());
                 Rollcall caller = builder().allowedNetworks("10.0.0.0/8").build()) {
@@ -81,7 +80,7 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @DisplayName("F43 link-local addresses are refused by default, and allowed where their network is named")
+    @Tag("F43")
     void allowsLinkLocalAddressOnlyIfListed() {
         lists("{\"instanceId\":\"a\",\"ip\":\"169.254.169.254\",\"port\":80,\"status\":\"UP\"}");
         try (Rollcall caller = builder().build();
@@ -99,7 +98,7 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @DisplayName("F43 entries that are not valid instances are explained as well")
+    @Tag("F43")
     void illegalEntriesAreExplained() {
         lists("{\"instanceId\":\"a\",\"ip\":\"0.0.0.0\",\"port\":80,\"status\":\"UP\"},"
                 + "{\"instanceId\":\"b\\u0000/\",\"ip\":\"10.0.0.1\",\"port\":0,\"status\":\"UP\"},"
@@ -120,7 +119,7 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @DisplayName("F43 of a thousand refused entries the first are kept")
+    @Tag("F43")
     void limitsNumberOfRejectedEntries() {
         lists("{},".repeat(1_000) + "{\"instanceId\":\"c\",\"ip\":\"10.0.0.1\",\"port\":80,\"status\":\"UP\"}");
         try (Rollcall caller = builder().build()) {
@@ -130,7 +129,7 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @DisplayName("F43 a snapshot from disk has no instance outside of networks that were restricted since")
+    @Tag("F43")
     void storedInstancesAreChecked(@TempDir Path directory) {
         lists("{\"instanceId\":\"in\",\"ip\":\"10.0.0.1\",\"port\":80,\"status\":\"UP\"},"
                 + "{\"instanceId\":\"out\",\"ip\":\"192.0.2.1\",\"port\":80,\"status\":\"UP\"}");
@@ -152,7 +151,7 @@ class AllowedInstancesTest {
     }
 
     @Test
-    @DisplayName("F43 no process registers itself at a link-local address, unless its network is named")
+    @Tag("F43")
     void ownAddressIsChecked() {
         try (Rollcall owner = builder().build()) {
             assertThatIllegalArgumentException()

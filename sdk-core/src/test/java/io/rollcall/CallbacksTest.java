@@ -24,7 +24,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests what application callbacks may do when the SDK invokes them. */
@@ -44,7 +44,7 @@ class CallbacksTest {
     }
 
     @Test
-    @DisplayName("F11 stages that hang delay no heartbeat")
+    @Tag("F11")
     void hangingStagesDelayNoHeartbeat() {
         Rollcall rollcall = connected(new RollcallListener() {});
         CountDownLatch hanging = new CountDownLatch(2);

@@ -26,7 +26,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -67,7 +67,8 @@ class ClosingTest {
         registry.close();
     }
 
-    @ParameterizedTest(name = "F62 calls go on while the process ends, and new ones are made: {0}")
+    @ParameterizedTest(name = "calls go on while the process ends, and new ones are made: {0}")
+    @Tag("F62")
     @EnumSource(Client.class)
     void closeWaitsForCallsInFlight(Client client) throws Exception {
         Rollcall rollcall = connected(SOON);
@@ -86,7 +87,7 @@ class ClosingTest {
     }
 
     @Test
-    @DisplayName("F62 a response that arrived is handed over though the client's threads have ended")
+    @Tag("F62")
     void deliversJdkClientResponseAfterClientThreadsExit() {
         Rollcall rollcall = connected(SOON);
         Executor threads = rollcall.javaHttpClient().executor().orElseThrow();
@@ -108,7 +109,7 @@ class ClosingTest {
     }
 
     @Test
-    @DisplayName("F63 an interrupted thread returns at once from close(), and the instance is removed all the same")
+    @Tag("F63")
     void interruptedCloseReturnsImmediatelyAndStillDeregisters() {
         Rollcall rollcall = Rollcall.connect(registry.uri());
         Registration registration = rollcall.register(

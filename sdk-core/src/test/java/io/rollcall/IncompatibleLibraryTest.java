@@ -18,7 +18,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,8 +28,7 @@ class IncompatibleLibraryTest {
     private static final Path TOO_OLD = Path.of("target", "too-old");
 
     @ParameterizedTest
-    @DisplayName(
-            "F35 a library that is too old is named at start: jar, version, what is expected and lines for the pom")
+    @Tag("F35")
     @CsvSource(delimiter = '|', textBlock = """
             okio-jvm-3.9.0.jar                    | okio: 3.9.0          | okio-jvm 3.13 or newer        | okio-jvm
             resilience4j-circuitbreaker-1.7.1.jar | resilience4j: 1.7.1  | -retry 2.2 or newer           | resilience4j-bom
@@ -50,7 +49,7 @@ class IncompatibleLibraryTest {
     }
 
     @Test
-    @DisplayName("F35 all libraries that are too old are named at once")
+    @Tag("F35")
     void reportsAllOutdatedLibrariesTogether() throws Exception {
         assertThat(startWith("okio-jvm-3.9.0.jar", "resilience4j-circuitbreaker-1.7.1.jar"))
                 .contains("okio: 3.9.0", "okio-jvm</artifactId>", "\nresilience4j: ", "resilience4j-bom</artifactId>")
@@ -58,7 +57,7 @@ class IncompatibleLibraryTest {
     }
 
     @ParameterizedTest
-    @DisplayName("F35 with an older OkHttp, an instance is registered and found; only httpClient() asks for OkHttp 5")
+    @Tag("F35")
     @CsvSource(delimiter = '|', textBlock = """
             okhttp-4.12.0.jar                     | okhttp: 4.12.0
             okhttp-jvm-5.3.2.jar                  | okhttp: 5.3.2

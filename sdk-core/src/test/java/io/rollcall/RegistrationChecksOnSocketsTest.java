@@ -24,7 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Health checks of one of several services, with a registry, probes, metrics and real threads. */
@@ -57,7 +57,7 @@ class RegistrationChecksOnSocketsTest {
     }
 
     @Test
-    @DisplayName("F11 checks of one service that hang and ignore interrupts take out that service and no other")
+    @Tag("F11")
     void hungChecksAffectOnlyTheirService() {
         Registration users = register("users", own -> own.healthCheck("ldap", () -> true));
         users.awaitUp(SOON);

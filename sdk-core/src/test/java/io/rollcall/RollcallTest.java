@@ -33,7 +33,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RollcallTest {
@@ -96,7 +96,7 @@ class RollcallTest {
     }
 
     @Test
-    @DisplayName("F78 the first call waits for a look-up that takes long, as in a small container")
+    @Tag("F78")
     void firstCallWaitsForSlowLookup() {
         connected().register(instance("u-1")).awaitUp(SOON);
         Duration slow = Duration.ofMillis(2_100);
@@ -129,7 +129,7 @@ class RollcallTest {
     }
 
     @Test
-    @DisplayName("F11 listeners that hang delay no heartbeat")
+    @Tag("F11")
     void hangingListenersDelayNoHeartbeat() {
         MockRegistry quick = started(MockRegistry.builder()
                 .refreshCallers(false)
@@ -158,7 +158,8 @@ class RollcallTest {
     }
 
     @Test
-    @DisplayName("F26 F32 killed instances and a registry that is down fail no call")
+    @Tag("F26")
+    @Tag("F32")
     void noCallFailsWhileInstancesAndTheRegistryDie() throws IOException {
         HttpInstance killed = serve("u-1");
         Rollcall provider = connected();
@@ -177,7 +178,8 @@ class RollcallTest {
     }
 
     @Test
-    @DisplayName("F08 F12 a registry restarted empty gets all registrations back, and no call fails meanwhile")
+    @Tag("F08")
+    @Tag("F12")
     void losesNoInstanceOrCallWhenRegistryRestartsEmpty() throws Exception {
         MockRegistry quick = started(MockRegistry.builder()
                 .refreshCallers(false)
@@ -272,7 +274,7 @@ class RollcallTest {
     }
 
     @Test
-    @DisplayName("F24 close() ends every thread of the SDK")
+    @Tag("F24")
     void closeStopsEveryThread() {
         StartedThreads threads = new StartedThreads();
         threads.by(() -> registerCallAndClose(threads));

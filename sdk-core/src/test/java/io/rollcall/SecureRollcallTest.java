@@ -24,7 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,7 +74,7 @@ class SecureRollcallTest {
     }
 
     @Test
-    @DisplayName("F34 an app that starts while the registry is down calls the instances that an earlier run knew")
+    @Tag("F34")
     void startsFromDiskSnapshotIfRegistryIsDown() {
         Rollcall provider = Rollcall.connect(registry.uri());
         provider.register(instance("u-1"));

@@ -28,7 +28,6 @@ import okhttp3.Request;
 import okhttp3.Response;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -131,7 +130,6 @@ class SilentRegistryTest {
     }
 
     @Test
-    @DisplayName("a host that is not in DNS may be a service that only the registry knows")
     void callTimeoutEndsWaitForServiceNames() {
         OkHttpClient client = rollcall.httpClient()
                 .newBuilder()

@@ -23,7 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks over real sockets that unusable events for one service do not affect other services. */
@@ -96,7 +96,7 @@ class UnusablePushesOnSocketsTest {
     }
 
     @Test
-    @DisplayName("F37 one service's unusable events cost neither the watch nor another service a change")
+    @Tag("F37")
     void unusableEventsDoNotAffectOtherServices() {
         RollcallListener listener = new RollcallListener() {
             @Override

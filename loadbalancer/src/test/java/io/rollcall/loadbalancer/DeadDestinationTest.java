@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests calls whose route destination or preferred zone does not respond. */
@@ -44,7 +44,7 @@ class DeadDestinationTest {
     private final Map<String, Integer> attempts = new HashMap<>();
 
     @Test
-    @DisplayName("F45 a dead destination gives way to its fallback")
+    @Tag("F45")
     void usesFallbackIfDestinationIsDead() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH);
 
@@ -54,7 +54,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 so it does without a retry, once it is ejected")
+    @Tag("F45")
     void usesFallbackWithoutRetryAfterEjection() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH);
 
@@ -63,7 +63,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 the dead share of a split goes to the live one")
+    @Tag("F45")
     void movesShareOfDeadSplitDestinationToLiveDestination() {
         ServiceInstance v1 = THREE_V1.get(0);
         LoadBalancer balancer =
@@ -73,7 +73,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 users that stick to a dead destination go to the live one, and the others stay")
+    @Tag("F45")
     void movesStickyUsersOfDeadDestination() {
         Route sticky =
                 Route.split().add(50, version("1.x")).add(50, version("2.x")).stickyBy("user-id");
@@ -84,7 +84,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 of three sticky destinations, only users of the dead one move")
+    @Tag("F45")
     void onlyUsersOfTheDeadDestinationMove() {
         Route sticky = Route.split()
                 .add(30, version("1.x"))
@@ -109,7 +109,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 a retry goes to the fallback though nothing is ejected")
+    @Tag("F45")
     void aRetryGoesToTheFallback() {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
@@ -123,7 +123,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 without a fallback, a retry goes to the next route that matches, then to any instance")
+    @Tag("F45")
     void retriesOnNextRouteAndThenOnAnyInstance() {
         List<ServiceInstance> three = List.of(
                 V2, THREE_V1.get(0), Fleet.instance("v3").version("3.0.0").build());
@@ -139,7 +139,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 a strict route stays strict")
+    @Tag("F45")
     void strictRouteNeverLeavesItsDestination() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).strict(), BOTH);
 
@@ -149,7 +149,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 a strict route uses its own fallbacks, and nothing else")
+    @Tag("F45")
     void aStrictRouteUsesItsOwnFallbacks() {
         Route strict = Route.split()
                 .add(50, version("2.x"))
@@ -178,7 +178,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 a dead canary costs no more than its share")
+    @Tag("F45")
     void deadCanaryAffectsOnlyItsShare() {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
@@ -192,7 +192,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 only when no destination is healthy are ejected instances used")
+    @Tag("F45")
     void usesEjectedInstancesOnlyIfNoDestinationIsHealthy() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH);
         eject(balancer, "v2");
@@ -207,7 +207,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 a dead preferred zone gives way to a live one, without outlier detection")
+    @Tag("F45")
     void leavesDeadPreferredZone() {
         List<ServiceInstance> fleet = with(Fleet.in("b", 2), Fleet.in("a", 1).get(0));
         LoadBalancer balancer = Balancers.of(
@@ -221,7 +221,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 a preferred zone without a healthy instance gives way even in panic")
+    @Tag("F45")
     void leavesUnhealthyPreferredZoneInPanicMode() {
         List<ServiceInstance> fleet = with(Fleet.in("a", 3), Fleet.in("b", 1).get(0));
         LoadBalancer balancer = balancer(
@@ -236,7 +236,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 explain names the destination that gave way")
+    @Tag("F45")
     void explainNamesSkippedDestination() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH);
         eject(balancer, "v2");
@@ -247,7 +247,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 a route that gave way altogether is named too")
+    @Tag("F45")
     void explainNamesSkippedRoute() {
         LoadBalancer balancer = balancer(Route.to(version("2.x")), BOTH);
         eject(balancer, "v2");
@@ -258,7 +258,7 @@ class DeadDestinationTest {
     }
 
     @Test
-    @DisplayName("F45 a strict route without any instance still fails")
+    @Tag("F45")
     void aStrictRouteWithoutAnInstanceFails() {
         LoadBalancer balancer = balancer(Route.to(version("9.x")).strict(), BOTH);
 

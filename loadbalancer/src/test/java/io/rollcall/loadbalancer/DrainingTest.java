@@ -12,7 +12,7 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests selection when only draining and starting instances are left. */
@@ -27,7 +27,7 @@ class DrainingTest {
             Fleet.instance("up").version("1.0.0").build();
 
     @Test
-    @DisplayName("F53 a draining instance beats none")
+    @Tag("F53")
     void usesDrainingInstanceIfNoneIsUp() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(DRAINING, STARTING));
 
@@ -38,7 +38,7 @@ class DrainingTest {
     }
 
     @Test
-    @DisplayName("F53 an instance that is up beats a draining one")
+    @Tag("F53")
     void prefersUpInstanceToDrainingInstance() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(DRAINING, UP));
 
@@ -46,7 +46,7 @@ class DrainingTest {
     }
 
     @Test
-    @DisplayName("F53 as soon as one is up, it takes all calls")
+    @Tag("F53")
     void stopsUsingDrainingInstancesOnceOneIsUp() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(DRAINING, STARTING));
 
@@ -57,7 +57,7 @@ class DrainingTest {
     }
 
     @Test
-    @DisplayName("F53 a route gives way to another destination before it uses a draining instance")
+    @Tag("F53")
     void prefersOtherDestinationToDrainingInstance() {
         Route route = Route.to(version("2.x"));
 
@@ -72,7 +72,7 @@ class DrainingTest {
     }
 
     @Test
-    @DisplayName("F53 a policy can do without")
+    @Tag("F53")
     void policyCanDisableUseOfDrainingInstances() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder().drainingAsLastResort(false), List.of(DRAINING));
 
@@ -82,7 +82,7 @@ class DrainingTest {
     }
 
     @Test
-    @DisplayName("F53 weight 0 means no new traffic, draining or not")
+    @Tag("F53")
     void skipsDrainingInstanceWithWeightZero() {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder(), List.of(DRAINING.toBuilder().weight(0).build()));

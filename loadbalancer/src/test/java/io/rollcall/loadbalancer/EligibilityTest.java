@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,7 +29,7 @@ class EligibilityTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("F25 weight 0 gets no traffic")
+    @Tag("F25")
     void skipsInstanceWithWeightZero(String strategy) {
         List<ServiceInstance> fleet = Fleet.weights(0, 1, 0, 1);
         LoadBalancer balancer = Balancers.of(Strategies.named(strategy), fleet);
@@ -40,7 +40,7 @@ class EligibilityTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("F25 if all weights are 0, no instance is eligible")
+    @Tag("F25")
     void findsNoInstanceIfAllWeightsAreZero(String strategy) {
         LoadBalancer balancer = Balancers.of(Strategies.named(strategy), Fleet.weights(0, 0, 0));
 

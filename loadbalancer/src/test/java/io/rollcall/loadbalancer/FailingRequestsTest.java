@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,7 +49,7 @@ class FailingRequestsTest {
         "GET /users/@ x-tenant=1, GET /users/@ x-tenant=7",
         "GET /users/# x-tenant=7 | GET /report/# x-tenant=1, GET /report/# x-tenant=7"
     })
-    @DisplayName("F89 retries of requests that fail everywhere stop, and those of others go on")
+    @Tag("F89")
     void suppressesRetriesOfRequestThatFailsEverywhere(String healthy, String broken) {
         String[] others = healthy.split(" \\| ");
         int sentForBroken = 0;

@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,7 +34,7 @@ class FailureRatesTest {
 
     @ParameterizedTest(name = "{0} instances, {1} calls/s")
     @CsvSource({"2, 120", "3, 120", "4, 120", "5, 120", "10, 120", "2, 12", "3, 12", "4, 12", "3, 2000"})
-    @DisplayName("F57 an instance that fails two of three calls is ejected after about twenty calls")
+    @Tag("F57")
     void ejectsInstanceThatFailsTwoOfThreeCalls(int instances, int perSecond) {
         int failed = failedInAMinute(
                 instances,
@@ -48,7 +48,7 @@ class FailureRatesTest {
 
     @ParameterizedTest(name = "{0} instances")
     @ValueSource(ints = {2, 3, 4, 10})
-    @DisplayName("F57 while all instances fail alike, none is ejected")
+    @Tag("F57")
     void ejectsNoInstanceIfAllFailEqually(int instances) {
         for (double share : new double[] {0.01, 0.1, 0.3, 0.5, 0.9}) {
             int failed =
@@ -61,7 +61,7 @@ class FailureRatesTest {
 
     @ParameterizedTest(name = "{0} instances")
     @ValueSource(ints = {2, 3, 4})
-    @DisplayName("F57 an instance that fails a little more often than the others is kept")
+    @Tag("F57")
     void keepsInstanceWithSlightlyHigherFailureRate(int instances) {
         failedInAMinute(
                 instances,
@@ -74,7 +74,7 @@ class FailureRatesTest {
 
     @ParameterizedTest(name = "{0} instances")
     @ValueSource(ints = {2, 3, 4, 10})
-    @DisplayName("F57 after a common dependency failed for 20 s, no instance is ejected")
+    @Tag("F57")
     void ejectsNoInstanceAfterSharedDependencyFails(int instances) {
         failedInAMinute(instances, 500, (instance, call) -> tens() / 2 == 1, Duration.ofMillis(250));
 
@@ -83,7 +83,7 @@ class FailureRatesTest {
 
     @ParameterizedTest(name = "{0} instances, {1} calls/s")
     @CsvSource({"2, 100", "3, 100", "5, 100", "10, 100", "3, 5", "3, 1000"})
-    @DisplayName("F57 when errors move to another instance, that one is ejected, and the first one returns")
+    @Tag("F57")
     void movesEjectionWhenErrorsMoveToAnotherInstance(int instances, int perSecond) {
         int failed = failedInAMinute(
                 instances, perSecond, (instance, call) -> instance.equals("i" + tens() % 2), Duration.ofMillis(250));
@@ -94,7 +94,7 @@ class FailureRatesTest {
 
     @ParameterizedTest(name = "{1} of {0} instances")
     @CsvSource({"3, 2", "5, 2", "10, 9", "200, 100"})
-    @DisplayName("F57 any number of failing instances is avoided")
+    @Tag("F57")
     void avoidsAnyNumberOfFailingInstances(int instances, int failing) {
         int perSecond = 30 * instances;
 
@@ -108,7 +108,7 @@ class FailureRatesTest {
     }
 
     @Test
-    @DisplayName("F57 two instances that fail alike are not ejected in turns")
+    @Tag("F57")
     void doesNotAlternateEjectionsOfEquallyFailingInstances() {
         LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
                 .randomness(Randomness.seeded(1))

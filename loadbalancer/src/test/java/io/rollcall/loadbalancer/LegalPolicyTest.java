@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +45,7 @@ class LegalPolicyTest {
     }
 
     @Seeds(400)
-    @DisplayName("F48 a legal policy always compiles")
+    @Tag("F48")
     @Tag("extended")
     void aLegalPolicyAlwaysCompiles(Seeds.Case it) {
         List<String> names = List.copyOf(Strategies.names());
@@ -96,7 +95,7 @@ class LegalPolicyTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("F48 a lone newcomer takes what there is, though its share is 0")
+    @Tag("F48")
     void selectsOnlyInstanceDespiteZeroSlowStartShare(String strategy) {
         LoadBalancer balancer = balancer(fromNothing(strategy));
         balancer.update(List.of(Fleet.instance("old").build()));
@@ -108,7 +107,7 @@ class LegalPolicyTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("F48 a newcomer beside others gets nothing at a share of 0, and its part later")
+    @Tag("F48")
     void startsNewInstanceAtZeroShareIfOthersExist(String strategy) {
         LoadBalancer balancer = balancer(fromNothing(strategy));
         balancer.update(List.of(Fleet.instance("old").build()));
@@ -124,7 +123,7 @@ class LegalPolicyTest {
     }
 
     @Test
-    @DisplayName("F48 a strategy that fails is replaced by chance, named in explain, and the vanished instance leaves")
+    @Tag("F48")
     void fallsBackToRandomIfStrategyFails() {
         LoadBalancer balancer =
                 balancer(ServicePolicy.builder().strategy(new Failing()).build());

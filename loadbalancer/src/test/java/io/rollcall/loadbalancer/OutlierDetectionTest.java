@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -180,7 +180,7 @@ class OutlierDetectionTest {
     }
 
     @Test
-    @DisplayName("F49 ejections end when outlier detection is switched off")
+    @Tag("F49")
     void endsEjectionsWhenOutlierDetectionIsDisabled() {
         LoadBalancer balancer = balancer(4, defaults -> {});
         report(balancer, "i0", Outcome.SERVER_ERROR, 4);
@@ -194,7 +194,7 @@ class OutlierDetectionTest {
     }
 
     @Test
-    @DisplayName("F49 ejections are shortened with their policy")
+    @Tag("F49")
     void shortensEjectionsWhenPolicyChanges() {
         LoadBalancer balancer = balancer(4, defaults -> {});
         report(balancer, "i0", Outcome.SERVER_ERROR, 4);
@@ -209,7 +209,7 @@ class OutlierDetectionTest {
     }
 
     @Test
-    @DisplayName("F49 when fewer may be ejected at once, some return")
+    @Tag("F49")
     void restoresInstancesWhenMaxEjectedIsLowered() {
         LoadBalancer balancer = balancer(10, defaults -> {});
         reportUntilEjected(balancer, "i0");
@@ -223,7 +223,7 @@ class OutlierDetectionTest {
     }
 
     @Test
-    @DisplayName("F49 what the client ejected stays ejected when outlier detection is switched off")
+    @Tag("F49")
     void keepsManualEjectionWhenOutlierDetectionIsDisabled() {
         LoadBalancer balancer = balancer(4, defaults -> {});
         Selection selection = balancer.select(RequestContext.empty());

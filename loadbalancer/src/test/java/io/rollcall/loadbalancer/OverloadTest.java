@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -41,7 +41,7 @@ class OverloadTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("F82 a full instance gets hardly a call, and no call ends there while others have room")
+    @Tag("F82")
     void sendsFewCallsToOverloadedInstance(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
 
@@ -120,7 +120,7 @@ class OverloadTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("F82 a quota of the caller changes no share, and hardly a call is sent twice")
+    @Tag("F82")
     void keepsSharesIfCallerExceedsQuota(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
         retryAfter = Duration.ofSeconds(60);
@@ -134,7 +134,7 @@ class OverloadTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("F82 a quota of one user changes no share, though one instance has all of the user's calls")
+    @Tag("F82")
     void keepsSharesIfUserExceedsQuota(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
 

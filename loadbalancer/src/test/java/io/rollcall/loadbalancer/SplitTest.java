@@ -13,7 +13,7 @@ import io.rollcall.model.ServiceInstance;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,7 +81,7 @@ class SplitTest {
     }
 
     @Test
-    @DisplayName("F30 shares stay exact over updates")
+    @Tag("F30")
     void keepsSharesExactAcrossUpdates() {
         LoadBalancer balancer = balancer(split(90, 10));
         int[] counts = new int[2];

@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -52,7 +52,7 @@ class UnreachableInstancesTest {
 
     @ParameterizedTest(name = "{0}, {1} of 10")
     @MethodSource("strategiesAndDead")
-    @DisplayName("F55 an instance that refuses a connection gets only one call, however many refuse")
+    @Tag("F55")
     void skipsInstanceAfterOneRefusedConnection(String strategy, int count) {
         LoadBalancer balancer = balancer(10, ServicePolicy.builder().strategy(strategy));
         kill(count);
@@ -64,7 +64,7 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @DisplayName("F55 if all refuse, the caller's own network is in doubt, and all are used")
+    @Tag("F55")
     void usesAllInstancesIfAllRefuseConnections() {
         LoadBalancer balancer = balancer(4, roundRobin());
         kill(4);
@@ -76,7 +76,7 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @DisplayName("F55 when the network is back, all return together")
+    @Tag("F55")
     void restoresAllInstancesWhenNetworkRecovers() {
         LoadBalancer balancer = balancer(4, roundRobin());
         kill(4);
@@ -122,7 +122,7 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @DisplayName("F55 it returns when a probe can connect to it, and no caller had to try")
+    @Tag("F55")
     void restoresInstanceWhenProbeConnects() {
         LoadBalancer balancer = balancer(4, roundRobin());
         kill(2);
@@ -142,7 +142,7 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @DisplayName("F55 it begins anew, since another process may listen there now")
+    @Tag("F55")
     void resetsStateOfRestoredInstance() {
         LoadBalancer balancer = balancer(2, ServicePolicy.builder().strategy("peak-ewma"));
         kill(1);
@@ -157,7 +157,7 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @DisplayName("F55 a failing instance can still be ejected although half of the instances are dead")
+    @Tag("F55")
     void appliesEjectionLimitOnlyToReachableInstances() {
         LoadBalancer balancer = balancer(10, roundRobin());
         kill(5);
@@ -174,7 +174,7 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @DisplayName("F55 an ejected instance that responds is preferred to instances that refuse connections")
+    @Tag("F55")
     void prefersEjectedInstanceToUnreachableInstances() {
         LoadBalancer balancer = balancer(3, roundRobin());
         balancer.select(RequestContext.empty(), Fleet.of(3).get(2))
@@ -188,7 +188,7 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @DisplayName("F55 a draining instance that responds is preferred to instances that refuse connections")
+    @Tag("F55")
     void prefersDrainingInstanceToUnreachableInstances() {
         LoadBalancer balancer = balancer(2, roundRobin());
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(2));
@@ -202,7 +202,7 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @DisplayName("F55 a destination that refuses gives way to its fallback")
+    @Tag("F55")
     void usesFallbackIfDestinationRefusesConnections() {
         LoadBalancer balancer =
                 balancer(0, roundRobin().route(Route.to(version("2.x")).orElse(version("1.x"))));
@@ -218,7 +218,7 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @DisplayName("F55 without outlier detection it stays, and retries find the others")
+    @Tag("F55")
     void keepsUnreachableInstanceWithoutOutlierDetection() {
         LoadBalancer balancer = balancer(4, roundRobin().outlierDetection(OutlierDetection.off()));
         kill(3);
@@ -228,7 +228,7 @@ class UnreachableInstancesTest {
     }
 
     @Test
-    @DisplayName("F55 it returns at once when outlier detection is switched off")
+    @Tag("F55")
     void restoresInstanceWhenOutlierDetectionIsDisabled() {
         LoadBalancer balancer = balancer(4, roundRobin());
         kill(1);

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,7 +49,7 @@ class UpdateTest {
     }
 
     @Test
-    @DisplayName("F28 another process or another address under the same id starts without statistics")
+    @Tag("F28")
     void resetsStatisticsForNewProcessOrAddress() {
         assertThat(figuresAfter(b -> b.generation(2))).isEqualTo("cost unknown, 0 in flight");
         assertThat(figuresAfter(b -> b.port(9090))).isEqualTo("cost unknown, 0 in flight");
@@ -58,7 +57,7 @@ class UpdateTest {
     }
 
     @Test
-    @DisplayName("F28 the new address of a restarted instance replaces the old at once")
+    @Tag("F28")
     void theNewAddressIsCalled() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(ONE));
         ServiceInstance restarted = ONE.toBuilder().port(9090).generation(2).build();
@@ -68,7 +67,7 @@ class UpdateTest {
     }
 
     @Test
-    @DisplayName("F27 new tags on a known address are seen")
+    @Tag("F27")
     void changedMetadataIsSeen() {
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(ONE));
         balancer.update(List.of(ONE.toBuilder().metadata("tag", "new").build()));
@@ -100,7 +99,7 @@ class UpdateTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("F29 ten thousand instances come and go and nothing of them stays")
+    @Tag("F29")
     @Tag("extended")
     void retainsNoStateOfRemovedInstances(String strategy) {
         LoadBalancer balancer = Balancers.of(Strategies.named(strategy), List.of());

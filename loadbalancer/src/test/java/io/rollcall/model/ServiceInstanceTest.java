@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -153,7 +153,7 @@ class ServiceInstanceTest {
     }
 
     @Test
-    @DisplayName("F37 a refused entry is not in the builder, and an existing entry can be replaced")
+    @Tag("F37")
     void doesNotStoreRejectedEntry() {
         ServiceInstance.Builder full = users();
         for (int i = 0; i < 64; i++) {
@@ -189,7 +189,7 @@ class ServiceInstanceTest {
 
     @ParameterizedTest
     @MethodSource("changes")
-    @DisplayName("F27 any change is a change, also at the same address")
+    @Tag("F27")
     void equalsDetectsAnyChange(UnaryOperator<ServiceInstance.Builder> change) {
         ServiceInstance before = users().metadata("tag", "a").build();
 

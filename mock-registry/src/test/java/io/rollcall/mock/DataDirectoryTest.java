@@ -18,7 +18,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,7 +96,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    @DisplayName("F63 an interrupted thread stops the registry with all that it has")
+    @Tag("F63")
     void anInterruptedStopSavesAll() {
         MockRegistry stopped = start();
         RegisteredInstance before = register(stopped, "o-1");
@@ -178,7 +178,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    @DisplayName("F71 a file that says null, or a folder in its place, stops no start")
+    @Tag("F71")
     void otherDamageIsKeptAsideToo() throws IOException {
         start().close();
         Files.writeString(file(), "null");

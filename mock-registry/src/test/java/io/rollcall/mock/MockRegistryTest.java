@@ -21,7 +21,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +41,7 @@ class MockRegistryTest {
     }
 
     @Test
-    @DisplayName("F24 close ends every thread and connection that it owns")
+    @Tag("F24")
     void closeEndsEveryThreadAndConnection() throws IOException {
         List<String> before = ownThreads();
         MockRegistry registry = MockRegistry.start();
@@ -83,7 +83,7 @@ class MockRegistryTest {
     }
 
     @Test
-    @DisplayName("F08 a registry that was emptied says so to every heartbeat")
+    @Tag("F08")
     void restartEmptyForgetsEverything() {
         try (MockRegistry registry = MockRegistry.start()) {
             Api api = Api.of(registry);
@@ -98,7 +98,6 @@ class MockRegistryTest {
     }
 
     @Test
-    @DisplayName("an instance that an operator drains stays so when the registry restarts, whatever it reports")
     void restartKeepsDrains() {
         try (MockRegistry registry = MockRegistry.start()) {
             registry.register(orders());
@@ -128,7 +127,7 @@ class MockRegistryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @DisplayName("F12 clients serve what a restart has lost, so a reset tells them that it was removed")
+    @Tag("F12")
     void resetReportsInstancesLostInRestart(boolean restarts) {
         try (MockRegistry registry = MockRegistry.start()) {
             registry.register(orders());
@@ -160,7 +159,6 @@ class MockRegistryTest {
     }
 
     @Test
-    @DisplayName("while it is stopped, connections are refused and no other server is given its port")
     void reservesPortWhileStopped() throws IOException {
         try (MockRegistry registry = MockRegistry.start()) {
             registry.stop();
@@ -206,7 +204,7 @@ class MockRegistryTest {
     }
 
     @Test
-    @DisplayName("F15 on the machine's own clock, too, a silent instance goes and its subscribers hear of it")
+    @Tag("F15")
     void leasesRunOutInRealTime() throws IOException {
         try (MockRegistry registry = MockRegistry.builder()
                         .ttl(Duration.ofMillis(400))
@@ -282,7 +280,7 @@ class MockRegistryTest {
     }
 
     @Test
-    @DisplayName("F22 an IPv6 address is in brackets inside the URL and nowhere else")
+    @Tag("F22")
     void listensOnIpv6() {
         try (MockRegistry registry = MockRegistry.builder().host("::1").start()) {
             assertThat(registry.uri().toString()).isEqualTo("http://[::1]:" + registry.port());

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -39,7 +38,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 a fleet whose heartbeats stand still for 16 s is kept and listed as suspect, until they are back")
+    @Tag("F36")
     void aFleetThatIsNotHeardIsKept() throws IOException {
         register("orders", 6);
         live("orders", 6, 5);
@@ -57,8 +56,8 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName(
-            "F18 F36 an instance that is kept though its lease is overdue gives way to any other process of its id")
+    @Tag("F18")
+    @Tag("F36")
     void overdueInstanceCanBeReplaced() {
         register("orders", 6);
         registry.register(RegistrationRequest.of("orders", "10.0.0.1", 8080)
@@ -79,7 +78,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 a single death is believed as soon as its lease is over")
+    @Tag("F36")
     void aSingleDeathIsBelieved() {
         register("orders", 6);
 
@@ -90,7 +89,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 an instance that is really dead is removed when the others are back")
+    @Tag("F36")
     void expiresDeadInstanceWhenOthersRecover() {
         register("orders", 6);
         clock.advance(Duration.ofSeconds(16));
@@ -102,7 +101,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 half of a small service is kept, whatever the fleet's size; others expire as always")
+    @Tag("F36")
     void preservesServiceWhenMostHeartbeatsAreLost() {
         register("orders", 3);
         register("users", 100);
@@ -115,7 +114,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 the bound is hard")
+    @Tag("F36")
     void theBoundIsHard() {
         register("orders", 6);
 
@@ -127,7 +126,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 a service of one or two instances is believed to have ended while others live")
+    @Tag("F36")
     void expiresInstancesOfSmallServices() {
         register("orders", 1);
         register("bills", 2);
@@ -140,7 +139,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 less than half of a service is believed to have ended while others live")
+    @Tag("F36")
     void expiresMinorityOfAService() {
         register("orders", 6);
         register("users", 40);
@@ -151,7 +150,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 leases of one service that run out one by one are preserved once they are more than half")
+    @Tag("F36")
     @Tag("extended")
     void leasesOfAServiceThatRunOutOneByOneArePreserved() {
         register("orders", 3);
@@ -166,7 +165,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 leases that run out one by one are preserved from the second one on")
+    @Tag("F36")
     void leasesThatRunOutOneByOneArePreserved() {
         register("orders", 6);
 
@@ -180,7 +179,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 deaths that are further apart than a ttl are each believed")
+    @Tag("F36")
     void expiresEachIsolatedFailure() {
         register("orders", 6);
 
@@ -191,7 +190,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 what expires at the bound does not make the next single death doubtful, in a fleet or a service")
+    @Tag("F36")
     void expiresNormallyAfterServicePreservationEnds() {
         registry.close();
         registry = builder().preservation(Duration.ofSeconds(20)).start();
@@ -208,7 +207,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 the same where the whole fleet was preserved, and not one service of it")
+    @Tag("F36")
     void expiresNormallyAfterGlobalPreservationEnds() {
         registry.close();
         registry = builder().preservation(Duration.ofSeconds(20)).start();
@@ -225,7 +224,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 a test's registry has none: leases end when they are over")
+    @Tag("F36")
     void isDisabledByDefault() {
         registry.close();
         registry = MockRegistry.builder()
@@ -241,7 +240,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 a list says who has left, and why, until it is back")
+    @Tag("F36")
     void departuresHaveAReason() {
         register("orders", 3);
         registry.deregister("orders", "i-0");
@@ -257,7 +256,7 @@ class PreservationTest {
     }
 
     @Test
-    @DisplayName("F36 departures are listed for two ttl, and the newest 32 at most")
+    @Tag("F36")
     void departuresAreBounded() {
         register("orders", 42);
         for (int i = 2; i < 42; i++) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ServiceChangedEventTest {
@@ -24,7 +24,7 @@ class ServiceChangedEventTest {
     }
 
     @Test
-    @DisplayName("F27 new metadata alone is a change")
+    @Tag("F27")
     void detectsMetadataChange() {
         ServiceInstance tagged = at("a", 1).toBuilder().zone("eu-1b").build();
 

@@ -43,7 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which meters exist, and when they are removed. */
@@ -66,7 +66,7 @@ class MeterLifetimesTest {
     }
 
     @Test
-    @DisplayName("F29 the gauge of an ejected instance is removed when it returns, and when it disappears")
+    @Tag("F29")
     void gaugesAreRemovedWithTheInstance() {
         follow("user-service");
         metrics.onEjected(new InstanceEjectedEvent(ONE, "5 failures", Duration.ofMillis(30_000)));
@@ -81,7 +81,7 @@ class MeterLifetimesTest {
     }
 
     @Test
-    @DisplayName("F29 a service that is forgotten leaves no meter")
+    @Tag("F29")
     void metersAreRemovedWithTheService() {
         follow("order-service");
         List<Meter.Id> before = ids();
@@ -94,7 +94,7 @@ class MeterLifetimesTest {
     }
 
     @Test
-    @DisplayName("F29 events of a service that was forgotten create no meter")
+    @Tag("F29")
     void lateEventsCreateNoMeter() {
         follow("user-service");
         metrics.onServiceForgotten(new ServiceForgottenEvent("user-service"));

@@ -13,7 +13,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RegistrationMetricsTest {
@@ -52,7 +52,7 @@ class RegistrationMetricsTest {
     }
 
     @Test
-    @DisplayName("F34 a registry that is down at the start shows as an instance that is not registered")
+    @Tag("F34")
     void aRegistrationThatNeverSucceededHasMetersToo() {
         registry.stop();
 
@@ -63,7 +63,7 @@ class RegistrationMetricsTest {
     }
 
     @Test
-    @DisplayName("F29 late events of a registration that has ended do not affect the next one of its id")
+    @Tag("F29")
     void theNextRegistrationOfTheSameIdHasMeters() {
         Registration before = register();
         before.awaitUp(SOON);
@@ -79,7 +79,7 @@ class RegistrationMetricsTest {
     }
 
     @Test
-    @DisplayName("F11 a heartbeat that is overdue is counted")
+    @Tag("F11")
     void overdueHeartbeatsAreCounted() {
         metrics.onHeartbeatOverdue(new HeartbeatOverdueEvent(register(), Duration.ofSeconds(11)));
 

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RollcallMetricsTest {
@@ -63,7 +63,7 @@ class RollcallMetricsTest {
     }
 
     @Test
-    @DisplayName("F36 instances that the registry has not heard from are counted, and those of them that were dropped")
+    @Tag("F36")
     void countsUnconfirmedInstances() {
         assertThat(gauge("rollcall.discovery.retained", "service", "user-service"))
                 .isZero();

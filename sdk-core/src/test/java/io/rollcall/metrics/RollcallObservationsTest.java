@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import okhttp3.Request;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Observations of calls of Rollcall's own client, over real sockets. */
@@ -88,7 +88,7 @@ class RollcallObservationsTest {
     }
 
     @Test
-    @DisplayName("F64 a trace continues at each instance from its own request, not from an earlier one")
+    @Tag("F64")
     void aTraceContinuesFromEachRequest() throws IOException {
         start(exchange -> HttpInstance.answer(exchange, 503, open(exchange)));
         start(exchange -> HttpInstance.answer(exchange, 503, open(exchange)));

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +38,7 @@ class LoadShedderTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    @DisplayName("F84 a server that is not overloaded refuses nothing, however slow some requests are")
+    @Tag("F84")
     void slowRequestsAreNoOverload(String name, double perSecond, Function<Random, Need> requests) {
         SimulatedServer server = new SimulatedServer(0, perSecond, requests);
 
@@ -74,7 +73,7 @@ class LoadShedderTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {0, 0.02, 0.2})
-    @DisplayName("F84 twice the load that a server can carry does not make the requests slow that it serves")
+    @Tag("F84")
     void twiceTheLoadCostsNeitherThroughputNorTime(double wait) {
         SimulatedServer server = new SimulatedServer(2, 400, Need.about(wait, 0.005));
         server.run(60, 0.8);

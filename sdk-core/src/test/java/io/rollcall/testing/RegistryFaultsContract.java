@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -127,7 +126,10 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @DisplayName("F01 F02 F04 F07 an instance that closes is shown to drain, leaves, and nothing brings it back")
+    @Tag("F01")
+    @Tag("F02")
+    @Tag("F04")
+    @Tag("F07")
     void closedInstanceIsRemovedPermanently() {
         TcpProxy network = network();
         // On a busy machine, a caller may see a change one second late.
@@ -153,7 +155,7 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @DisplayName("F05 a removal that finds no registry is repeated until the registry is back")
+    @Tag("F05")
     void retriesRemovalUntilRegistryReturns() {
         needsItsServer();
         TcpProxy network = network();
@@ -172,7 +174,10 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @DisplayName("F06 F10 F27 F28 new metadata and a new process at another port reach callers, and the old one yields")
+    @Tag("F06")
+    @Tag("F10")
+    @Tag("F27")
+    @Tag("F28")
     void callersUseNewestInstance() {
         DiscoveredService changing = connected().service("changing");
         Registration before = connected()
@@ -194,7 +199,7 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @DisplayName("F79 replicas behind one address stay UP, and the address stays in use after the newest has left")
+    @Tag("F79")
     void replicasWithOneDefaultIdOutliveTheNewest() {
         ServiceInstance replica =
                 ServiceInstance.named("replicated").host("127.0.0.1").port(8080).build();
@@ -215,7 +220,7 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @DisplayName("F79 a replica that starts behind the only address does not take the address out")
+    @Tag("F79")
     void startingReplicaLeavesTheAddressInUse() {
         assumeTrue(server().holdsSeveralEntriesPerAddress(), "a newer replica replaces the entry");
         assumeTrue(connected().capabilities().contains(Capability.STATUS), "it lists only instances that are UP");
@@ -256,7 +261,11 @@ public abstract class RegistryFaultsContract {
 
     @ParameterizedTest(name = "with its data: {0}")
     @ValueSource(booleans = {false, true})
-    @DisplayName("F08 F09 F12 F20 F26 a killed server that comes back has the instances again, and no call fails")
+    @Tag("F08")
+    @Tag("F09")
+    @Tag("F12")
+    @Tag("F20")
+    @Tag("F26")
     void recoversAfterRegistryIsKilled(boolean withData) {
         assumeTrue(server().keepsData() || !withData, "it keeps no data");
         Fleet fleet = opened(new Fleet(withData ? "kept" : "emptied", FLEET, () -> to(server().uri())));
@@ -280,7 +289,8 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @DisplayName("F08 F12 a registry that is empty learns of its instances one by one, and callers keep all of them")
+    @Tag("F08")
+    @Tag("F12")
     void emptiedRegistryLosesNoInstance() {
         needsItsServer();
         DiscoveredService returning = connected().service("returning");
@@ -316,8 +326,8 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @DisplayName("F15 F18 a process that fell silent is gone with its lease, and its successor takes over"
-            + " though the clock of the first ran ahead")
+    @Tag("F15")
+    @Tag("F18")
     void silentInstanceIsGone() {
         needsItsServer();
         TcpProxy network = network();
@@ -337,8 +347,10 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @DisplayName(
-            "F03 F16 F17 F36 a fleet whose way to the registry stands still for longer than its leases is called on")
+    @Tag("F03")
+    @Tag("F16")
+    @Tag("F17")
+    @Tag("F36")
     void keepsCallingInstancesCutOffFromRegistry() {
         needsItsServer();
         TcpProxy network = network();
@@ -357,7 +369,7 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @DisplayName("F80 a change is seen within 30 s though the connection of the watch died in silence")
+    @Tag("F80")
     void replacesWatchWithHalfOpenConnection() {
         TcpProxy network = network();
         DiscoveredService followed = opened(to(through(network)).build()).service("stranded");
@@ -390,7 +402,7 @@ public abstract class RegistryFaultsContract {
     }
 
     @Test
-    @DisplayName("F37 an invalid entry of another tool affects neither its service nor others")
+    @Tag("F37")
     void skipsOnlyInvalidEntry() {
         Rollcall caller = connected();
         caller.service("other").ready();

@@ -36,7 +36,6 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -73,7 +72,7 @@ class DeadInstancesTest {
 
     @ParameterizedTest(name = "{0} of 10, {1}")
     @CsvSource({"1, GET", "5, GET", "9, GET", "1, POST", "5, POST", "9, POST"})
-    @DisplayName("F55 no call fails, however many instances refuse connections")
+    @Tag("F55")
     void noCallFails(int dead, String method) throws Exception {
         OkHttpClient http = client(listed(), "least-request");
 
@@ -88,7 +87,7 @@ class DeadInstancesTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("F55 no call fails with any strategy")
+    @Tag("F55")
     void noCallFailsWithAnyStrategy(String strategy) throws Exception {
         OkHttpClient http = client(listed(), strategy);
 
@@ -99,7 +98,7 @@ class DeadInstancesTest {
 
     @Test
     @EnabledOnOs(OS.LINUX) // Linux ignores connection attempts if the backlog is full.
-    @DisplayName("F55 hosts that are gone without refusing cost seconds, but no call, and are then left alone")
+    @Tag("F55")
     void noCallFailsIfHostsAreUnreachable() throws Exception {
         String sockets = silentHost() + "," + silentHost() + ","
                 + instances.get(0).instance().build().authority();
@@ -114,7 +113,7 @@ class DeadInstancesTest {
     }
 
     @Test
-    @DisplayName("F55 an instance returns whose host only the client's own Dns knows")
+    @Tag("F55")
     void restoresInstanceResolvedByCustomDns() {
         AtomicReference<String> address = new AtomicReference<>("127.0.0.2"); // Nothing listens at this address.
         Dns dns = host -> List.of(InetAddress.getByName(address.get()));
@@ -123,7 +122,7 @@ class DeadInstancesTest {
     }
 
     @Test
-    @DisplayName("F55 an instance returns though the process has a SOCKS proxy, which no balanced call uses")
+    @Tag("F55")
     void restoresInstanceDespiteSocksProxy() {
         AtomicReference<String> address = new AtomicReference<>("127.0.0.2");
         Dns dns = host -> List.of(InetAddress.getByName(address.get()));
@@ -202,7 +201,7 @@ class DeadInstancesTest {
     @Tag("slow")
     @ParameterizedTest(name = "{0}, {1}, {2} of 10, {3} calls/s")
     @MethodSource("loads")
-    @DisplayName("F55 no call fails when instances die under load")
+    @Tag("F55")
     void noCallFailsUnderLoad(String registry, String strategy, int dead, int perSecond) throws Exception {
         OkHttpClient http = client(registry.equals("leases") ? leased() : listed(), strategy);
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();

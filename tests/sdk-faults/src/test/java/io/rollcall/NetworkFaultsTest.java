@@ -23,7 +23,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Injects network faults between the SDK and a real registry. Each test asserts what callers see. */
@@ -46,7 +46,7 @@ class NetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("F19 an endpoint that accepts and never responds costs the time of a request, and no call")
+    @Tag("F19")
     void anEndpointThatNeverRespondsIsSkipped() throws IOException {
         TcpProxy silent = opened(TcpProxy.to(registry.uri()));
         silent.stall();
@@ -63,7 +63,7 @@ class NetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("F21 this process's address is found while all requests to the registry hang")
+    @Tag("F21")
     void resolvesLocalAddressWhileRegistryRequestsHang() {
         TcpProxy silent = opened(TcpProxy.to(registry.uri()));
         silent.stall();
@@ -77,7 +77,7 @@ class NetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("F26 a watch whose connection was forgotten by a firewall is opened again after 45 s of silence")
+    @Tag("F26")
     void aHalfOpenWatchIsReplaced() {
         ShiftedTime time = new ShiftedTime();
         TcpProxy link = opened(TcpProxy.to(registry.uri()));
@@ -109,7 +109,7 @@ class NetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("F10 connections that break again and again lose no registration, and no call fails")
+    @Tag("F10")
     void brokenConnectionsLoseNoRegistration() throws IOException {
         TcpProxy link = opened(TcpProxy.to(registry.uri()));
         Rollcall rollcall = opened(Rollcall.connect(link.uri()));
@@ -131,8 +131,7 @@ class NetworkFaultsTest {
     }
 
     @Test
-    @DisplayName(
-            "F08 an instance that was cut off for longer than its lease is missing until it is reached again, once")
+    @Tag("F08")
     void registersAgainAfterNetworkPartition() {
         TcpProxy link = opened(TcpProxy.to(registry.uri()));
         Rollcall provider = opened(Rollcall.builder()
@@ -159,7 +158,7 @@ class NetworkFaultsTest {
     }
 
     @Test
-    @DisplayName("F01 a removal that is stalled on its way does not remove the replacement")
+    @Tag("F01")
     void delayedDeregistrationDoesNotRemoveReplacement() {
         TcpProxy link = opened(TcpProxy.to(registry.uri()));
         Rollcall old = opened(Rollcall.builder()

@@ -27,7 +27,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -62,7 +62,7 @@ class ProcessFaultsTest {
     }
 
     @Test
-    @DisplayName("F07 SIGTERM: callers see DRAINING, then no instance, before the process has exited")
+    @Tag("F07")
     void terminatedProcessDrainsAndDeregistersFirst() {
         DiscoveredService orders = caller().service("orders");
         List<String> views = new CopyOnWriteArrayList<>();
@@ -80,7 +80,7 @@ class ProcessFaultsTest {
     }
 
     @Test
-    @DisplayName("F07 SIGTERM during close(): the process exits when that is done, not before")
+    @Tag("F07")
     void finishesCloseIfTerminatedWhileClosing() {
         ChildProcess child = opened(ChildProcess.start(ChildInstance.class, url, "orders", "o-1", "close"));
         child.awaitLine("state DRAINING");
@@ -93,7 +93,7 @@ class ProcessFaultsTest {
     }
 
     @Test
-    @DisplayName("F07 System.exit: as SIGTERM")
+    @Tag("F07")
     void exitingProcessDeregistersFirst() {
         ChildProcess child = opened(ChildProcess.start(ChildInstance.class, url, "orders", "o-1", "exit"));
 
@@ -118,7 +118,7 @@ class ProcessFaultsTest {
     }
 
     @Test
-    @DisplayName("F15 kill -9: gone within TTL and one sweep, and no call fails meanwhile")
+    @Tag("F15")
     void killedProcessIsGoneWithinItsLease() {
         Rollcall caller = caller();
         ChildProcess child = childBesideAnother(caller);
@@ -138,7 +138,8 @@ class ProcessFaultsTest {
     }
 
     @Test
-    @DisplayName("F08 F15 SIGSTOP beyond the TTL: no call fails once the lease has expired; back within a heartbeat")
+    @Tag("F08")
+    @Tag("F15")
     void suspendedProcessExpiresAndRegistersAgainByItself() {
         Rollcall caller = caller();
         ChildProcess child = childBesideAnother(caller);
@@ -181,7 +182,7 @@ class ProcessFaultsTest {
     }
 
     @Test
-    @DisplayName("F10 SIGCONT: a process that was replaced meanwhile does not affect its replacement")
+    @Tag("F10")
     void replacedProcessDoesNotAffectItsReplacement() {
         ChildProcess child = child("o-1");
         child.suspend();

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stalls the network between instances and the registry for longer than a lease. Callers stay connected. */
@@ -40,7 +40,7 @@ class StandstillTest {
     }
 
     @Test
-    @DisplayName("F36 callers keep a fleet whose leases ran out one by one, though its registry does not preserve them")
+    @Tag("F36")
     void callersRetainInstancesAfterMassLeaseExpiry() {
         try (MockRegistry registry = registry(Duration.ZERO);
                 TcpProxy network = TcpProxy.to(registry.uri());
@@ -67,7 +67,7 @@ class StandstillTest {
     }
 
     @Test
-    @DisplayName("F36 a dead instance of a retained fleet is dropped by the first call that it refuses")
+    @Tag("F36")
     void dropsRetainedInstanceThatRefusesConnection() {
         try (MockRegistry registry = registry(Duration.ZERO);
                 TcpProxy network = TcpProxy.to(registry.uri());
@@ -90,7 +90,7 @@ class StandstillTest {
     }
 
     @Test
-    @DisplayName("F36 so is a dead one that the registry lists as a suspect, until the registry hears from it")
+    @Tag("F36")
     void deadSuspectIsDropped() {
         try (MockRegistry registry = registry(Duration.ofMinutes(5));
                 TcpProxy network = TcpProxy.to(registry.uri());

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -116,7 +115,7 @@ class RuleWatcherTest {
     }
 
     @Test
-    @DisplayName("F70 an Error of a consumer does not end the watch")
+    @Tag("F70")
     void keepsWatchingAfterConsumerThrowsError() throws IOException {
         startWithConsumerThat(() -> {
             throw new AssertionError("not today");
@@ -128,7 +127,7 @@ class RuleWatcherTest {
     }
 
     @Test
-    @DisplayName("F70 a file that ends in the middle of a line is read only later")
+    @Tag("F70")
     void delaysReadingFileThatEndsMidLine() throws IOException {
         watcher();
         String whole = "services:\n  a:\n    strategy: round-robin\n  b:\n    strategy: random\n";
@@ -155,7 +154,7 @@ class RuleWatcherTest {
     @Test
     @Tag("process")
     @Timeout(30)
-    @DisplayName("F70 a named pipe is refused without waiting for its content")
+    @Tag("F70")
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no mkfifo.")
     void rejectsNamedPipe() throws Exception {
         watcher();

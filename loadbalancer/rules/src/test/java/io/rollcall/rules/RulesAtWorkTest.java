@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,7 +43,7 @@ class RulesAtWorkTest {
     }
 
     @Test
-    @DisplayName("F50 a query parameter without a value is present, and empty")
+    @Tag("F50")
     void aQueryParameterWithoutAValueIsEmpty() {
         LoadBalancer ours = balancer("good/flag-query.yaml", "2.0.0", "3.0.0");
         LoadBalancer istios = balancer("istio/good/flag-query.yaml", "2.0.0", "3.0.0");

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.model.RequestContext;
 import java.util.List;
 import java.util.regex.PatternSyntaxException;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RequestMatchTest {
@@ -56,7 +56,7 @@ class RequestMatchTest {
     }
 
     @Test
-    @DisplayName("F50 an attribute without a value is present, and empty")
+    @Tag("F50")
     void anAttributeWithoutAValueIsEmpty() {
         RequestContext flag = RequestContext.of("?debug", "");
 

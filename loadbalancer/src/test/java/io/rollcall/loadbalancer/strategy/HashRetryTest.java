@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,7 +46,7 @@ class HashRetryTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("F52 retries of one key go to one other instance")
+    @Tag("F52")
     void retriesOfOneKeyGoToOneInstance(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, TEN);
         Set<String> seconds = new HashSet<>();
@@ -59,7 +59,7 @@ class HashRetryTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("F52 retries of many keys of one instance spread over the others")
+    @Tag("F52")
     void retriesOfManyKeysSpread(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, TEN);
         Map<String, Long> seconds = IntStream.range(0, 4_000)
@@ -74,7 +74,7 @@ class HashRetryTest {
 
     @ParameterizedTest
     @MethodSource("exact")
-    @DisplayName("F52 a retry goes where the key would belong without its first choice")
+    @Tag("F52")
     void retriesOnNextInstanceForKey(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, TEN);
         for (int i = 0; i < 200; i++) {
@@ -93,7 +93,7 @@ class HashRetryTest {
     }
 
     @Test
-    @DisplayName("F52 a retry prefers an instance within its bound of the load")
+    @Tag("F52")
     void retryPrefersInstanceWithinLoadBound() {
         LoadBalancer balancer = Balancers.of(Strategies.ringHash(o -> o.boundedLoad(1.1)), TEN);
         String busy = second(balancer, "k");

@@ -15,7 +15,7 @@ import io.rollcall.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,7 +53,6 @@ class PeakEwmaTest {
 
     @ParameterizedTest(name = "{0} ms between calls")
     @ValueSource(ints = {50, 1})
-    @DisplayName("an instance that was slow for a minute has its share again a minute later")
     void anInstanceThatRecoversHasItsShareAgain(int pause) {
         LoadBalancer balancer = balancer(Fleet.of(10));
         calls(balancer, pause, Duration.ofMinutes(1), 1_000);
@@ -127,7 +126,7 @@ class PeakEwmaTest {
 
     @ParameterizedTest(name = "others respond in {0} ms")
     @ValueSource(ints = {1, 10, 50, 200})
-    @DisplayName("F56 a newcomer that hangs gets few calls, though all of them are given up")
+    @Tag("F56")
     void avoidsNewInstanceThatHangs(int millis) {
         LoadBalancer balancer = balancer(Fleet.of(2).subList(1, 2));
         shareOfI0(balancer, 10, id -> millis, Outcome.SUCCESS);
@@ -138,7 +137,7 @@ class PeakEwmaTest {
     }
 
     @Test
-    @DisplayName("F56 calls that are given up soon make no instance look faster")
+    @Tag("F56")
     void callsCancelledEarlyDoNotLowerLatency() {
         LoadBalancer balancer = balancer(Fleet.of(9).subList(1, 9));
         shareOfI0(balancer, 2_000, id -> 10, Outcome.SUCCESS);

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,7 +29,6 @@ class RetryTurnTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("if every call at one of two instances is retried, half of the calls begin there")
     void retryDoesNotAdvanceRotation(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(2));
 
@@ -38,7 +36,6 @@ class RetryTurnTest {
     }
 
     @Test
-    @DisplayName("nor does it take the turn of a split, or of the instances in its parts")
     void retryDoesNotAdvanceSplit() {
         Route split = Route.split().add(50, Subset.env("1")).add(50, Subset.env("2"));
         List<ServiceInstance> fleet = IntStream.range(0, 4)
@@ -52,7 +49,6 @@ class RetryTurnTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    @DisplayName("retries of one instance spread over all others")
     void spreadsRetriesOverOtherInstances(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(5));
         Map<String, Integer> seconds = new HashMap<>();

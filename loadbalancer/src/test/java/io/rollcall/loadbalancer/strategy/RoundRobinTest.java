@@ -11,7 +11,7 @@ import io.rollcall.random.Randomness;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +37,7 @@ class RoundRobinTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"round-robin", "smooth-weighted-round-robin"})
-    @DisplayName("F30 an update between any two picks changes no share")
+    @Tag("F30")
     void positionSurvivesUpdates(String name) {
         List<ServiceInstance> fleet = Fleet.of(5);
         LoadBalancer balancer = Balancers.of(Strategies.named(name), fleet);
@@ -57,7 +57,7 @@ class RoundRobinTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"round-robin", "smooth-weighted-round-robin"})
-    @DisplayName("F30 callers that start together do not walk in step")
+    @Tag("F30")
     void startsAtRandomPosition(String name) {
         Randomness chance = Randomness.seeded(3);
         Set<String> first = new HashSet<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import java.util.HexFormat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,7 +14,8 @@ class ModuleSectionsTest {
     private static final String MILLION = "c0843d";
     private static final String PREAMBLE = "0061736d01000000";
 
-    @ParameterizedTest(name = "F86 {0}")
+    @ParameterizedTest(name = "{0}")
+    @Tag("F86")
     @CsvSource({
         "a section of a million bytes,       01 MILLION",
         "a million types,                    01 03 MILLION",

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClockTest {
@@ -64,7 +64,7 @@ class ClockTest {
     }
 
     @Test
-    @DisplayName("F11 a task that throws runs again")
+    @Tag("F11")
     void aTaskThatThrowsRunsAgain() {
         AtomicInteger attempts = new AtomicInteger();
         Repeating task = RegistryClock.system().every("rollcall-mock-test", Duration.ofMillis(5), () -> {

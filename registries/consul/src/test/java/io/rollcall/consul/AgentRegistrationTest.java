@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.RegistryException.Kind;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -47,7 +47,7 @@ class AgentRegistrationTest {
     }
 
     @Test
-    @DisplayName("F10 a newer generation is neither replaced nor renewed nor removed")
+    @Tag("F10")
     void doesNotOverwriteNewerGeneration() {
         has(6, "passing");
 
@@ -59,7 +59,7 @@ class AgentRegistrationTest {
     }
 
     @Test
-    @DisplayName("F18 a newer generation whose lease has expired is replaced")
+    @Tag("F18")
     void expiredNewerGenerationIsReplaced() {
         has(6, "critical");
 
@@ -69,7 +69,7 @@ class AgentRegistrationTest {
     }
 
     @Test
-    @DisplayName("F10 the lease of an older generation is replaced")
+    @Tag("F10")
     void olderGenerationIsReplaced() {
         has(4, "passing");
 
@@ -80,7 +80,7 @@ class AgentRegistrationTest {
     }
 
     @Test
-    @DisplayName("F08 a renewal of what the agent does not know fails, and writes nothing")
+    @Tag("F08")
     void unknownInstanceIsNotFound() {
         AGENT.every(aResponse().withBody("{}"));
         AGENT.server()
@@ -93,7 +93,7 @@ class AgentRegistrationTest {
     }
 
     @Test
-    @DisplayName("F08 a list without the instance means a loss, a failing agent does not")
+    @Tag("F08")
     void silenceIsNoLoss() {
         AGENT.every(PlayedAgent.list(7, "[]"));
         assertThat(backend.holds(ORDERS)).isFalse();

@@ -30,7 +30,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,7 +107,7 @@ class ConsulAclTest {
     }
 
     @Test
-    @DisplayName("F08 a token that is replaced and deleted costs no registration, and no change is missed")
+    @Tag("F08")
     void tokensRotate(@TempDir Path directory) throws IOException {
         JsonNode old = newToken();
         Path file = Files.writeString(directory.resolve("token"), secret(old));
@@ -142,7 +141,8 @@ class ConsulAclTest {
     }
 
     @Test
-    @DisplayName("F12 F37 a service that an ACL hides keeps its view, and others are watched on")
+    @Tag("F12")
+    @Tag("F37")
     void aServiceThatAnAclHidesHarmsNoOther() {
         registerSecret(80);
         agent.registerForeign("{\"ID\":\"o\",\"Name\":\"open\",\"Port\":80}");
@@ -200,7 +200,7 @@ class ConsulAclTest {
     }
 
     @Test
-    @DisplayName("F05 an instance can be removed after the token that registered it is gone")
+    @Tag("F05")
     void deregistersAfterTokenRotation() {
         JsonNode old = newToken();
         AtomicReference<String> token = new AtomicReference<>(secret(old));
@@ -218,7 +218,7 @@ class ConsulAclTest {
     }
 
     @Test
-    @DisplayName("F15 an instance falls silent after its token was replaced, and the servers hear of it")
+    @Tag("F15")
     void leaseExpiryIsReportedAfterTokenRotation() {
         JsonNode old = newToken();
         AtomicReference<String> token = new AtomicReference<>(secret(old));

@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -63,7 +62,7 @@ class ConsulClusterTest {
     }
 
     @Test
-    @DisplayName("F26 servers that lose their leader, and then their majority, cost no call and no registration")
+    @Tag("F26")
     void leaderAndMajorityAreLost() {
         fleet.register();
         fleet.keepCalling();

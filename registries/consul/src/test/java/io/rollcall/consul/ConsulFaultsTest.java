@@ -31,7 +31,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,7 +81,7 @@ class ConsulFaultsTest {
         "404, Unknown check ID \"x\"",
         "500, Unknown check ID \"x\""
     })
-    @DisplayName("F08 every version's way to say that a check is unknown means: register again")
+    @Tag("F08")
     void unknownCheckIsNotFound(int status, String body) {
         AGENT.every(aResponse().withStatus(status).withBody(body));
         AGENT.server()
@@ -96,7 +96,7 @@ class ConsulFaultsTest {
     @CsvSource(
             delimiter = '|',
             value = {"''", "<html>", "{}", "null", "[{\"Node\"", "[] []", "[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[["})
-    @DisplayName("F26 an unreadable response does not count as an empty list")
+    @Tag("F26")
     void unreadableListIsUnavailable(String body) {
         AGENT.every(list(7, body));
 
@@ -104,7 +104,7 @@ class ConsulFaultsTest {
     }
 
     @Test
-    @DisplayName("F26 a list without an index does not count as Consul's")
+    @Tag("F26")
     void listWithoutAnIndexIsUnavailable() {
         AGENT.every(aResponse().withBody("[]"));
 
@@ -112,7 +112,7 @@ class ConsulFaultsTest {
     }
 
     @Test
-    @DisplayName("F12 a list that is empty because the token may not read it is refused")
+    @Tag("F12")
     void listHiddenFromTheTokenIsUnauthorized() {
         AGENT.every(list(7, "[]").withHeader("X-Consul-Results-Filtered-By-ACLs", "true"));
 
@@ -120,7 +120,7 @@ class ConsulFaultsTest {
     }
 
     @Test
-    @DisplayName("F12 hidden names are refused, and an instance in a hidden list is not lost")
+    @Tag("F12")
     void filteredListDoesNotCountAsLostRegistration() {
         AGENT.every(list(7, "{}").withHeader("X-Consul-Results-Filtered-By-ACLs", "true"));
         AGENT.server()
@@ -132,7 +132,7 @@ class ConsulFaultsTest {
     }
 
     @Test
-    @DisplayName("F24 a closed backend leaves no connection open")
+    @Tag("F24")
     void closedBackendLeavesNoConnection() throws IOException {
         try (KeptConnection agent = KeptConnection.answering("[]", "X-Consul-Index: 7")) {
             ConsulRegistry closing = Backend.of(URI.create("consul://" + agent.authority()), WatchConfig.of(1));
@@ -262,8 +262,8 @@ class ConsulFaultsTest {
     }
 
     @Test
-    @DisplayName(
-            "F14 F20 a lagging server's lower index is asked about, and an older list is not taken for a newer one")
+    @Tag("F14")
+    @Tag("F20")
     void confirmsLowerIndexWithConsistentQuery() {
         AGENT.every(list(9, "[" + entry("orders", 80) + "]"));
         var before = backend.fetch("orders", null).orElseThrow();

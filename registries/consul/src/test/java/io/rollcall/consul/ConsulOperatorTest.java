@@ -13,7 +13,6 @@ import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.security.Credentials;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -40,7 +39,7 @@ class ConsulOperatorTest {
     }
 
     @Test
-    @DisplayName("F75 maintenance mode and others' checks stay when the instance or its token changes")
+    @Tag("F75")
     void othersChecksStay() {
         AtomicReference<String> token = new AtomicReference<>("first");
         try (ConsulRegistry backend = Backend.with(AGENT.get().uri(""), Credentials.token(token::get), null)) {
@@ -66,7 +65,7 @@ class ConsulOperatorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"service/maintenance/orders:o-1", "maintenance"})
-    @DisplayName("F75 an instance that an operator takes out knows why, and returns when maintenance ends")
+    @Tag("F75")
     void instanceKnowsOfMaintenance(String what) {
         try (Rollcall rollcall = Connected.to(AGENT.get().uri("ttl=3s")).build()) {
             Registration orders = rollcall.register(ORDERS);
@@ -91,7 +90,7 @@ class ConsulOperatorTest {
     }
 
     @Test
-    @DisplayName("F75 an instance knows that a check which others added takes it out")
+    @Tag("F75")
     void instanceKnowsOfAFailingCheck() {
         try (Rollcall rollcall = Connected.to(AGENT.get().uri("ttl=3s")).build()) {
             Registration orders = rollcall.register(ORDERS);
@@ -108,7 +107,7 @@ class ConsulOperatorTest {
     }
 
     @Test
-    @DisplayName("F79 an instance that Nomad registers, too, goes with Rollcall's own, and comes back with a new one")
+    @Tag("F79")
     void thirdPartyDuplicateSharesStatusOfInstance() {
         try (Rollcall caller = Connected.to(AGENT.get().uri("")).build();
                 Rollcall rollcall = Connected.to(AGENT.get().uri("ttl=3s")).build()) {

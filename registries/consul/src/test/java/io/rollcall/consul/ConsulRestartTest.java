@@ -12,7 +12,6 @@ import io.rollcall.registry.ServiceView;
 import io.rollcall.testing.process.ConsulAgent;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ConsulRestartTest {
 
     @Test
-    @DisplayName("F26 an agent that was killed and comes back with its data goes on where it was")
+    @Tag("F26")
     void continuesAfterAgentRestartsWithItsData() {
         try (ConsulAgent agent = ConsulAgent.withData();
                 ConsulRegistry backend = Backend.of(agent, "")) {
@@ -42,7 +41,7 @@ class ConsulRestartTest {
     }
 
     @Test
-    @DisplayName("F20 an index that falls is another life of the registry, found also by a backend that is new to it")
+    @Tag("F20")
     void lowerIndexStartsNewIncarnation() {
         try (ConsulAgent agent = ConsulAgent.inMemory();
                 ConsulRegistry backend = Backend.of(agent, "");
@@ -68,7 +67,7 @@ class ConsulRestartTest {
     }
 
     @Test
-    @DisplayName("F26 without a leader reads are UNAVAILABLE, never an empty list")
+    @Tag("F26")
     void reportsNoEmptyListWithoutLeader() {
         try (ConsulAgent agent = ConsulAgent.withoutLeader();
                 ConsulRegistry patient = Backend.within(agent.uri(""), Duration.ofSeconds(15));

@@ -14,7 +14,6 @@ import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,7 +25,7 @@ class ConsulRollcallTest {
     static final SharedAgent AGENT = new SharedAgent();
 
     @Test
-    @DisplayName("F18 the lease of a process whose clock ran ahead locks its successor out no longer than it lasts")
+    @Tag("F18")
     void expiredLeaseDoesNotBlockRegistration() {
         ServiceInstance killed =
                 orders(8080).toBuilder().id("o-1").generation(9).build();
@@ -44,7 +43,8 @@ class ConsulRollcallTest {
     }
 
     @Test
-    @DisplayName("F06 F27 a change of metadata reaches callers, and only the newest is kept")
+    @Tag("F06")
+    @Tag("F27")
     void changeOfMetadataReachesCallers() {
         try (Rollcall rollcall = Connected.to(AGENT.get().uri("")).build()) {
             Registration registration =
@@ -77,7 +77,7 @@ class ConsulRollcallTest {
     }
 
     @Test
-    @DisplayName("F15 an instance that falls silent gets no traffic once its TTL is over")
+    @Tag("F15")
     void instanceWithoutHeartbeatsGetsNoTraffic() {
         try (ConsulRegistry silent = backend("ttl=3s");
                 Rollcall caller = Connected.to(AGENT.get().uri("")).build()) {
@@ -95,7 +95,7 @@ class ConsulRollcallTest {
     }
 
     @Test
-    @DisplayName("F08 an instance that was lost unnoticed is not held, and registered again with the next renewal")
+    @Tag("F08")
     void lostInstanceIsNotHeld() {
         try (ConsulRegistry backend = backend("")) {
             backend.register(orders(8080));
@@ -108,7 +108,7 @@ class ConsulRollcallTest {
     }
 
     @Test
-    @DisplayName("F23 two services may have an instance of one id at one agent")
+    @Tag("F23")
     void sameIdInTwoServicesDoesNotCollide() {
         ServiceInstance users = ServiceInstance.named("users")
                 .id("host-1")
@@ -146,7 +146,7 @@ class ConsulRollcallTest {
     }
 
     @Test
-    @DisplayName("F24 nothing of a closed client is left running")
+    @Tag("F24")
     void closedClientLeavesNoThread() {
         try (Rollcall rollcall = Connected.to(AGENT.get().uri("")).build()) {
             rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);

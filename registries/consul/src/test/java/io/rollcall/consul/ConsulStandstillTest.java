@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -57,7 +56,7 @@ class ConsulStandstillTest {
     }
 
     @Test
-    @DisplayName("F36 a fleet whose leases ran out one by one at Consul is called on, until it is heard from again")
+    @Tag("F36")
     void fleetIsCalledOn() {
         register();
 
@@ -75,7 +74,7 @@ class ConsulStandstillTest {
     }
 
     @Test
-    @DisplayName("F36 a dead instance of such a fleet is DOWN from the first connection that it refuses")
+    @Tag("F36")
     void deadInstanceIsDropped() {
         register();
         network.stall();
@@ -92,7 +91,7 @@ class ConsulStandstillTest {
     }
 
     @Test
-    @DisplayName("F36 what is removed at Consul, or fails a check there, is believed: only silence is doubted")
+    @Tag("F36")
     void removalIsBelieved() {
         try (ConsulRegistry backend = Backend.of(AGENT.get(), "")) {
             instances.forEach(one -> backend.register(one.instance().build()));

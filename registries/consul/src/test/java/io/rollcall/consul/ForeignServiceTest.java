@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,7 +101,7 @@ class ForeignServiceTest {
     }
 
     @Test
-    @DisplayName("F25 weights of Consul count where one was chosen, and warnings have their own")
+    @Tag("F25")
     void usesConsulWeightsIfAnyIsNotDefault() {
         agent.registerForeign("{\"ID\":\"a\",\"Name\":\"web\",\"Port\":80}");
         agent.registerForeign("{\"ID\":\"b\",\"Name\":\"web\",\"Port\":81}");
@@ -115,7 +114,7 @@ class ForeignServiceTest {
     }
 
     @Test
-    @DisplayName("F23 ids of any form become legal ones, each its own")
+    @Tag("F23")
     void convertsAnyConsulIdToValidId() {
         for (String id : List.of("web:80", "web 80", "web/80", "web")) {
             agent.registerForeign("{\"ID\":\"" + id + "\",\"Name\":\"web\",\"Port\":80}");
@@ -138,7 +137,7 @@ class ForeignServiceTest {
     }
 
     @Test
-    @DisplayName("F37 an instance with too many tags and metadata is listed with the first ones")
+    @Tag("F37")
     void moreTagsThanFitAreLeftOut() {
         String tags = IntStream.range(0, 73).mapToObj(i -> "\"t" + i + "\"").collect(Collectors.joining(","));
         agent.registerForeign(
@@ -158,7 +157,7 @@ class ForeignServiceTest {
     }
 
     @Test
-    @DisplayName("F37 a service with such an instance ends no watch, of its own or of others")
+    @Tag("F37")
     void moreTagsThanFitEndNoWatch() {
         String meta =
                 IntStream.range(0, 64).mapToObj(i -> "\"k" + i + "\":\"v\"").collect(Collectors.joining(","));

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +50,7 @@ class LargeFleetTest {
     }
 
     @Test
-    @DisplayName("F67 10,000 instances with 20 metadata entries each are read with a heap of 512 MB")
+    @Tag("F67")
     void largeFleetIsRead() throws Exception {
         byte[] list = list();
         HttpServer agent = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

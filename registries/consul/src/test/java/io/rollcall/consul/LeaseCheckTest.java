@@ -7,7 +7,7 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.ServiceView;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +28,7 @@ class LeaseCheckTest {
     }
 
     @Test
-    @DisplayName("F36 an instance whose lease has expired is DOWN and a suspect")
+    @Tag("F36")
     void expiredLeaseIsSuspect() {
         ServiceView view = listed("UP", LEASE);
 
@@ -37,7 +37,7 @@ class LeaseCheckTest {
     }
 
     @Test
-    @DisplayName("F36 one whose lease is renewed is neither")
+    @Tag("F36")
     void renewedLeaseIsNoSuspect() {
         ServiceView view = listed("UP");
 
@@ -58,7 +58,7 @@ class LeaseCheckTest {
         "STARTING, rollcall-lease:orders:o-1 rollcall-status:orders:o-1",
         "DOWN, rollcall-lease:orders:o-1 rollcall-status:orders:o-1"
     })
-    @DisplayName("F36 an instance that fails a check, is in maintenance, or did not say that it is UP, is believed")
+    @Tag("F36")
     void instanceIsNotSuspectIfOtherCheckFails(String reported, String critical) {
         ServiceView view = listed(reported, critical.split(" "));
 
@@ -67,7 +67,7 @@ class LeaseCheckTest {
     }
 
     @Test
-    @DisplayName("F36 of two entries of one instance, the renewed one decides")
+    @Tag("F36")
     void renewedEntryDecides() {
         AGENT.every(list(7, "[" + entry("UP", LEASE) + "," + entry("UP") + "]"));
 

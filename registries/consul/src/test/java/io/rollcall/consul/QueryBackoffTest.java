@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("F20 when a service is asked for again")
+@Tag("F20")
 class QueryBackoffTest {
     private final QueryBackoff pace = new QueryBackoff();
 

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +47,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F20 a watch that returns immediately is slowed down")
+    @Tag("F20")
     void spinningWatchIsSlowedDown() {
         AGENT.every(list(7, "[]"));
 
@@ -55,7 +55,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F20 a watch that is woken by changes of something else is slowed down")
+    @Tag("F20")
     void watchWokenForNothingIsSlowedDown() {
         AGENT.every(list(1, "[" + entry("orders", 80) + "]"));
         for (int index = 1; index < 300; index++) {
@@ -86,7 +86,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F20 a query is asked with an index of at least 1, and with 0 again after it fell")
+    @Tag("F20")
     void indexOfZeroIsNeverAskedFor() {
         AGENT.every(list(0, "[]"));
         RecordingListener listener = new RecordingListener();
@@ -102,7 +102,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F24 a query that waits may last longer than other calls, and ends with the backend")
+    @Tag("F24")
     void waitingQueryLastsUntilTheBackendIsClosed() {
         AGENT.every(list(7, "[]").withFixedDelay(600_000));
         AGENT.server()
@@ -146,7 +146,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 a service whose view fails is slowed down, and others are watched on")
+    @Tag("F37")
     void aFailureInOneViewHarmsNoOther() {
         AGENT.server().stubFor(listOf("bad").willReturn(list(7, "[" + entry("bad", 80) + "]")));
         AGENT.server().stubFor(listOf("good").willReturn(list(7, "[" + entry("good", 80) + "]")));
@@ -189,7 +189,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 a list that the token may not read is queried rarely, and others are watched on")
+    @Tag("F37")
     void aHiddenListHarmsNoOther() {
         AGENT.server().stubFor(listOf("hidden").willReturn(hidden(7)));
         AGENT.server().stubFor(listOf("good").willReturn(list(7, "[" + entry("good", 80) + "]")));
@@ -217,7 +217,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 a watch whose every list is hidden goes on: the agent answers")
+    @Tag("F37")
     void filteredListCountsAsKeepAlive() {
         AGENT.every(hidden(7));
         RecordingListener listener = new RecordingListener();
@@ -230,7 +230,8 @@ class WatchFaultsTest {
         assertThat(listener.ends()).isZero();
     }
 
-    @ParameterizedTest(name = "F37 a query that is answered with {0}, while others are answered, is repeated later")
+    @ParameterizedTest(name = "a query that is answered with {0}, while others are answered, is repeated later")
+    @Tag("F37")
     @ValueSource(ints = {400, 404, 413, 429, 500, 503})
     void aRefusalOfOneServiceHarmsNoOther(int status) {
         AGENT.server().stubFor(listOf("bad").willReturn(aResponse().withStatus(status)));
@@ -251,7 +252,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 a body that breaks off concerns its service only")
+    @Tag("F37")
     void brokenBodyDoesNotAffectOtherServices() {
         AGENT.server().stubFor(listOf("bad").willReturn(list(7, "[]").withFault(Fault.MALFORMED_RESPONSE_CHUNK)));
         AGENT.server().stubFor(listOf("good").willReturn(list(7, "[" + entry("good", 80) + "]")));
@@ -268,7 +269,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 a refused token concerns all services")
+    @Tag("F37")
     void aRefusedTokenEndsTheWatch() {
         AGENT.server()
                 .stubFor(listOf("bad").willReturn(aResponse().withStatus(403).withBody("ACL not found")));
@@ -282,7 +283,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 an agent that refuses the only service ends the watch, as it answers nothing")
+    @Tag("F37")
     void aRefusalOfTheOnlyServiceEndsTheWatch() {
         AGENT.every(aResponse().withStatus(500).withBody("No cluster leader"));
         RecordingListener listener = new RecordingListener();
@@ -294,7 +295,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 an error, of memory or of a library, costs the service a pause and no more")
+    @Tag("F37")
     void errorDoesNotAffectOtherServices() {
         AGENT.server().stubFor(listOf("bad").willReturn(list(7, "[" + entry("bad", 80) + "]")));
         AGENT.server().stubFor(listOf("good").willReturn(list(7, "[" + entry("good", 80) + "]")));
@@ -328,7 +329,7 @@ class WatchFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 an error while a query is prepared costs the service a pause and no more")
+    @Tag("F37")
     void errorBeforeSendingQueryDoesNotEndWatch() {
         AGENT.every(list(7, "[" + entry("orders", 80) + "]"));
         AtomicBoolean failing = new AtomicBoolean();

@@ -13,7 +13,6 @@ import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -100,7 +99,6 @@ class DnsDiscoveryTest {
     }
 
     @Test
-    @DisplayName("hundreds of instances arrive whole: what a datagram cuts off is asked for over TCP")
     void retriesTruncatedResponseOverTcp() {
         KNOT.address("n1", "10.0.0.1");
         KNOT.srv(
@@ -111,7 +109,7 @@ class DnsDiscoveryTest {
     }
 
     @Test
-    @DisplayName("F37 a record that is not a valid instance costs only itself")
+    @Tag("F37")
     void illegalRecordsAreLeftOut() {
         KNOT.address("n1", "10.0.0.1");
         KNOT.address("nowhere", "0.0.0.0");

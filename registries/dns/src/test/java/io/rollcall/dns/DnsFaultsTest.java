@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -74,7 +73,7 @@ class DnsFaultsTest {
     }
 
     @Test
-    @DisplayName("F12 a name that suddenly disappears counts as a registry that lost its instances")
+    @Tag("F12")
     void vanishedNamesAreLostRatherThanRemoved() {
         try (RegistryBackend backend = connect(KNOT.uri(OPTIONS))) {
             ServiceView before = backend.fetch("orders", null).orElseThrow();
@@ -89,7 +88,7 @@ class DnsFaultsTest {
     }
 
     @Test
-    @DisplayName("F26 a server that fails says nothing about the service")
+    @Tag("F26")
     void failingServerIsAFailure() {
         try (RegistryBackend backend = connect(KNOT.uri(OPTIONS))) {
             RecordingListener listener = new RecordingListener();
@@ -112,7 +111,7 @@ class DnsFaultsTest {
     }
 
     @Test
-    @DisplayName("F26 a server that stands still is given up in time, and asked again once it moves")
+    @Tag("F26")
     void timesOutIfServerIsUnresponsive() throws Exception {
         try (TcpProxy network = TcpProxy.to(URI.create("tcp://127.0.0.1:" + KNOT.port()));
                 RegistryBackend backend = connect(
@@ -141,7 +140,7 @@ class DnsFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 a service that cannot be looked up does not end the watch of others")
+    @Tag("F37")
     void failingNameDoesNotAffectOtherServices() throws Exception {
         RecordingListener listener = new RecordingListener();
         try (PlayedNameServer server = PlayedNameServer.start(
@@ -160,7 +159,7 @@ class DnsFaultsTest {
     }
 
     @Test
-    @DisplayName("F68 a lookup sends no more queries after its timeout, or after its client is closed")
+    @Tag("F68")
     void aLookupEndsWithItsTime() throws Exception {
         Set<String> asked = ConcurrentHashMap.newKeySet();
         BackendContext brief = BackendContext.of(TimeSource.system(), Duration.ofSeconds(1));
@@ -177,7 +176,7 @@ class DnsFaultsTest {
     }
 
     @Test
-    @DisplayName("F68 a returned query does not count as an answer without records")
+    @Tag("F68")
     void anEchoIsNoAnswer() throws Exception {
         try (PlayedNameServer echo = PlayedNameServer.start(Message::toWire);
                 PlayedNameServer names = PlayedNameServer.start(PlayedNameServer::twoAliases);

@@ -9,7 +9,6 @@ import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -34,7 +33,8 @@ class DnsRollcallTest {
     }
 
     @Test
-    @DisplayName("F12 F26 no call fails while the zone is emptied, its server lost, and then broken")
+    @Tag("F12")
+    @Tag("F26")
     void noCallFails() throws Exception {
         try (Fleet fleet = new Fleet(3, DnsRollcallTest::connected)) {
             List<HttpInstance> instances = fleet.serve();

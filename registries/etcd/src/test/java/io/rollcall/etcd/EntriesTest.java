@@ -10,7 +10,6 @@ import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -74,7 +73,7 @@ class EntriesTest {
     }
 
     @Test
-    @DisplayName("F37 an invalid entry does not affect the others")
+    @Tag("F37")
     void illegalEntriesAreRefusedOneByOne() {
         backend.register(ServiceInstance.named("users")
                 .id("u-1")

@@ -9,7 +9,6 @@ import io.rollcall.testing.Fleet;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +46,7 @@ class EtcdClusterTest {
     }
 
     @Test
-    @DisplayName("F26 members that lose their leader, and then their majority, cost no call and no registration")
+    @Tag("F26")
     void leaderAndMajorityAreLost() {
         fleet.register();
         fleet.keepCalling();

@@ -22,7 +22,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -69,7 +68,7 @@ class EtcdFaultsTest {
     }
 
     @Test
-    @DisplayName("F09 a lease that has ended is reported as lost, and a newer process keeps its own")
+    @Tag("F09")
     void endedLeaseIsNotFound() {
         backend.register(orders(1));
         revokeLeases();
@@ -80,7 +79,7 @@ class EtcdFaultsTest {
     }
 
     @Test
-    @DisplayName("F36 an instance that drained is told from one whose lease has ended")
+    @Tag("F36")
     void departuresHaveAReason() {
         backend.register(orders(1));
         backend.register(orders(2));
@@ -103,7 +102,7 @@ class EtcdFaultsTest {
     }
 
     @Test
-    @DisplayName("F20 a silent stream is replaced, whatever etcd has forgotten meanwhile, and nothing is lost")
+    @Tag("F20")
     void replacesIdleStreams() {
         RecordingListener listener = new RecordingListener();
         try (Watch watch = backend.watch(Set.of("orders", "users"), listener)) {
@@ -126,7 +125,7 @@ class EtcdFaultsTest {
     }
 
     @Test
-    @DisplayName("F80 changes of a thousand services are pushed, though etcd reads no long request while it responds")
+    @Tag("F80")
     void manyServicesAreWatched() {
         Set<String> many =
                 IntStream.range(0, 1_000).mapToObj(i -> "orders-" + i).collect(Collectors.toSet());
@@ -145,7 +144,7 @@ class EtcdFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 services whose lists are too long for one response are listed one by one")
+    @Tag("F37")
     void servicesThatAreTooLongTogetherAreWatched() {
         String longest = "x".repeat(1_400_000);
         IntStream.range(0, 20).forEach(i -> ETCD.put("/rollcall/services/notes-" + i % 2 + "/" + i, longest));
@@ -161,7 +160,7 @@ class EtcdFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 users log in, are logged in again, and see what their role allows")
+    @Tag("F37")
     void usersLogIn() {
         try (EtcdServer server = EtcdServer.start()) {
             server.call("auth/user/add", "{\"name\":\"root\",\"password\":\"r\"}");

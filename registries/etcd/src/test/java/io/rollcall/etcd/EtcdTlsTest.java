@@ -18,7 +18,6 @@ import okhttp3.tls.HeldCertificate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -102,7 +101,6 @@ class EtcdTlsTest {
     }
 
     @Test
-    @DisplayName("with users, etcd refuses certificates with a common name, and the message says so")
     void usersLogInWithAPassword() {
         Credentials root = Credentials.basic("root", "r");
         try (Gateway setup = new Gateway(url(), context(TLS), SILENCE);

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which changes the polls detect, using virtual time. */
@@ -71,7 +71,7 @@ class DeltaPollTest {
     }
 
     @Test
-    @DisplayName("F88 one instance replaced another while the process stood still, and the server has forgotten how")
+    @Tag("F88")
     void replacementLongAgo() {
         WatchEvents events = new WatchEvents(new Listed());
         register("old");

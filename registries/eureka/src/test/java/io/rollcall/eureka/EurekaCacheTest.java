@@ -14,7 +14,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -46,7 +45,7 @@ class EurekaCacheTest {
     }
 
     @Test
-    @DisplayName("F73 an instance that registers while the server fills its cache is listed after its first heartbeat")
+    @Tag("F73")
     void cacheFilledDuringARegistration() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             ServiceInstance late = instance("late-" + round);

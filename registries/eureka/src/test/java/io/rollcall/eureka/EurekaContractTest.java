@@ -16,7 +16,7 @@ import io.rollcall.registry.test.RegistryBackendContract;
 import java.net.URI;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the backend contract over Eureka's protocol. */
@@ -30,7 +30,7 @@ class EurekaContractTest extends RegistryBackendContract {
     }
 
     @Test
-    @DisplayName("F66 a 404 for a whole service counts only if Eureka is there")
+    @Tag("F66")
     void somebodyElses404IsNoEmptyList() {
         registry.faults().on(Operation.INSTANCES).respond(404).untilCleared();
 
@@ -38,7 +38,7 @@ class EurekaContractTest extends RegistryBackendContract {
     }
 
     @Test
-    @DisplayName("F12 a restarted server that knows some instances again has lost the others")
+    @Tag("F12")
     void restartedServerLacksAnInstance() {
         ServiceInstance first = orders();
         ServiceInstance second = first.toBuilder().id("orders-2").build();

@@ -21,7 +21,6 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -48,7 +47,7 @@ class EurekaOperatorTest {
     }
 
     @Test
-    @DisplayName("F72 an instance that an operator takes out stays out, also after a restart, and knows why")
+    @Tag("F72")
     void operatorsWordStays() throws IOException {
         Registration orders = register(1);
         operator("PUT", "OUT_OF_SERVICE");
@@ -67,7 +66,7 @@ class EurekaOperatorTest {
     }
 
     @Test
-    @DisplayName("F72 an instance that drained itself is up again after a restart")
+    @Tag("F72")
     void ownDrainingEndsWithTheProcess() throws IOException {
         Registration orders = register(1);
         orders.awaitUp(SOON);

@@ -9,7 +9,6 @@ import io.rollcall.testing.process.EurekaProcess;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +32,7 @@ class EurekaPeersTest {
     }
 
     @Test
-    @DisplayName("F26 a fleet is found at both servers, and the loss of either costs no call and no registration")
+    @Tag("F26")
     void eitherServerIsEnough() throws Exception {
         String[] urls = peers.stream().map(peer -> peer.uri().toString()).toArray(String[]::new);
         try (Fleet fleet =

@@ -9,7 +9,7 @@ import io.rollcall.registry.support.TimedViews;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -25,7 +25,7 @@ class ViewsTest {
             new Views(new TimedViews(TimeSource.system()), new RefusedEntries("test", (service, count) -> {}));
 
     @Test
-    @DisplayName("F79 what Eureka's client registers by the machine's name has the address of Rollcall's own entry")
+    @Tag("F79")
     void usesIpAddressForHostOfRollcallInstance() {
         JsonNode own = InstanceInfo.write(OWN, Duration.ofSeconds(30)).path("instance");
         JsonNode here = outsider("here", "10.0.0.1");

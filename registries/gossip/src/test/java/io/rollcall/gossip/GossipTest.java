@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +52,7 @@ class GossipTest {
     }
 
     @Test
-    @DisplayName("F81 a killed member is noticed as soon after another one has left in order")
+    @Tag("F81")
     void killedMemberIsNoticedAsSoonAfterAnotherHasLeft() {
         List<Node> fleet = network.fleet(3);
         fleet.get(2).gossip.leave(fleet.get(2)::kill);
@@ -94,7 +93,7 @@ class GossipTest {
     }
 
     @Test
-    @DisplayName("F83 members that are slow have no others removed")
+    @Tag("F83")
     @Tag("extended")
     void slowMembersHaveNoOthersRemoved() {
         int withoutLifeguard = SlowMembers.in(1, 3, false, 1).falseAlarms();

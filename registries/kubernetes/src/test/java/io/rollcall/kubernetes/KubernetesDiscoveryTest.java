@@ -18,7 +18,7 @@ import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +64,6 @@ class KubernetesDiscoveryTest {
     }
 
     @Test
-    @DisplayName("a pod of a service that publishes pods that are not ready has ended its work, and is still listed")
     void aPodThatEndsAndDoesNotServeIsDown() {
         Slice slice = Slice.of("orders", "a").port("http", 8080);
         slice.endpoint("10.0.0.1")
@@ -200,7 +199,7 @@ class KubernetesDiscoveryTest {
     }
 
     @Test
-    @DisplayName("F37 an endpoint or a slice that cannot be read costs only itself")
+    @Tag("F37")
     void illegalEntriesAreLeftOut() {
         Slice mixed = Slice.ready("orders", "a", "10.0.0.1", "0.0.0.0");
         mixed.endpoint("10.0.0.3").putArray("addresses");

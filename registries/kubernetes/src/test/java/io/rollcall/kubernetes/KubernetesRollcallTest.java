@@ -12,7 +12,7 @@ import io.rollcall.testing.HttpInstance;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -40,7 +40,8 @@ class KubernetesRollcallTest {
     }
 
     @Test
-    @DisplayName("F12 F26 no call fails while the API server is lost, and while it lists no endpoint")
+    @Tag("F12")
+    @Tag("F26")
     void noCallFails() throws Exception {
         try (TcpProxy network = network();
                 Fleet fleet = new Fleet(3, () -> through(network))) {
@@ -84,7 +85,6 @@ class KubernetesRollcallTest {
     }
 
     @Test
-    @DisplayName("an account that may list but not watch sees changes later")
     void withoutTheRightToWatchServicesArePolled() throws Exception {
         SERVER.refuse("watch", 403);
         SERVER.put(Slice.ready("orders", "a", "10.0.0.1"));

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,7 +88,7 @@ class KubernetesWatchTest {
     }
 
     @Test
-    @DisplayName("F37 namespaces are watched concurrently, and a forbidden namespace does not affect the others")
+    @Tag("F37")
     void namespacesAreWatchedEachOnItsOwn() {
         SERVER.refuse("secret", 403);
         try (Watch watch = backend.watch(Set.of("orders", "orders.billing", "keys.secret"), listener)) {
@@ -107,7 +107,6 @@ class KubernetesWatchTest {
     }
 
     @Test
-    @DisplayName("a stream that ends is continued where it ended, also after changes that concern others")
     void streamsAreContinued() {
         try (Watch watch = backend.watch(Set.of("orders"), listener)) {
             assertThat(watch).isNotNull();
@@ -127,7 +126,6 @@ class KubernetesWatchTest {
 
     @ParameterizedTest(name = "in the stream: {0}")
     @ValueSource(booleans = {true, false})
-    @DisplayName("410 what the server has forgotten is listed again")
     void listsAgainIfVersionHasExpired(boolean inStream) {
         SERVER.sayGoneInStream(inStream);
         SERVER.streamsAre(PlayedApiServer.Habit.WITHOUT_BOOKMARK);
@@ -147,7 +145,7 @@ class KubernetesWatchTest {
     }
 
     @Test
-    @DisplayName("F20 streams that say nothing for long are not trusted: the slices are listed again")
+    @Tag("F20")
     void listsAgainAfterManyEmptyStreams() {
         SERVER.streamsAre(PlayedApiServer.Habit.SILENT);
         try (Watch watch = backend.watch(Set.of("orders"), listener)) {
@@ -162,7 +160,7 @@ class KubernetesWatchTest {
     }
 
     @Test
-    @DisplayName("F20 streams that close immediately end the watch, which the SDK reopens after a delay")
+    @Tag("F20")
     void briefStreamsEndTheWatch() {
         SERVER.streamsAre(PlayedApiServer.Habit.BRIEF);
         BackendContext withoutTime = BackendContext.of(new VirtualScheduler(), CONTEXT.requestTimeout());
@@ -192,7 +190,6 @@ class KubernetesWatchTest {
     }
 
     @Test
-    @DisplayName("more services than a URL holds are followed as a whole namespace")
     void thousandsOfServicesNeedOneStream() {
         Set<String> many =
                 IntStream.range(0, 1_000).mapToObj(i -> "service-" + i).collect(Collectors.toSet());

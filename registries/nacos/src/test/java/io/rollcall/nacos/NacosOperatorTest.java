@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
@@ -72,7 +71,7 @@ class NacosOperatorTest {
     }
 
     @Test
-    @DisplayName("F74 an instance that is edited while it is DOWN is up again afterwards, and so is the next process")
+    @Tag("F74")
     void editKeepsNobodyDown() {
         Registration orders = register(1, InstanceStatus.DOWN);
         edit(shown(), true);
@@ -90,7 +89,7 @@ class NacosOperatorTest {
     }
 
     @Test
-    @DisplayName("F74 after an edit, a new version arrives, and nobody calls an instance that drains")
+    @Tag("F74")
     void changesArriveAfterAnEdit() {
         Registration orders = register(1, InstanceStatus.UP);
         ObjectNode edited = shown().put("weight", 5);
@@ -107,7 +106,7 @@ class NacosOperatorTest {
     }
 
     @Test
-    @DisplayName("F74 an instance that an operator disables stays out, also after a restart, and knows why")
+    @Tag("F74")
     void operatorsWordStays() {
         Registration orders = register(1, InstanceStatus.UP);
         orders.awaitUp(SOON);

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests unusual server responses with a stub server. */
@@ -60,7 +60,7 @@ class ServerAnswersTest {
     }
 
     @Test
-    @DisplayName("F37 invalid entries do not affect the others")
+    @Tag("F37")
     void illegalEntriesAreRefused() {
         server.list(String.join(
                 ",",
@@ -79,7 +79,7 @@ class ServerAnswersTest {
     }
 
     @Test
-    @DisplayName("F37 a list that is too long to be one, or none, is refused as a whole")
+    @Tag("F37")
     void hostileListsAreRefused() {
         for (String body : List.of(" ".repeat(Untrusted.MAX_BODY + 1), "[".repeat(100_000), "<html>", "{\"code\":0}")) {
             server.answer(LIST, ok(body));
@@ -155,7 +155,7 @@ class ServerAnswersTest {
     }
 
     @Test
-    @DisplayName("F37 a user logs in once, again when the token is refused, and not for what the user may not do")
+    @Tag("F37")
     void usersLogIn() {
         server.answer(LOGIN, ok("{\"accessToken\":\"t-1\",\"tokenTtl\":18000}"));
         server.list(entry(80, ""));
@@ -215,7 +215,7 @@ class ServerAnswersTest {
     }
 
     @Test
-    @DisplayName("F08 after a failure, missing instances are those of a server that has restarted")
+    @Tag("F08")
     void aRestartIsNoticed() {
         server.list(entry(80, "") + "," + entry(81, "") + "," + entry(82, ""));
         ServiceView before = fetched();

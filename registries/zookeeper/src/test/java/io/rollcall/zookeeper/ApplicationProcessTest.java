@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import okhttp3.tls.HeldCertificate;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -45,7 +44,7 @@ class ApplicationProcessTest {
     }
 
     @Test
-    @DisplayName("F09 a process that was suspended for longer than its session lasts is registered again")
+    @Tag("F09")
     void suspendedProcessComesBack() throws IOException {
         String classes = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(ApplicationProcessTest::isBrought)

@@ -3,7 +3,7 @@ package io.rollcall.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.zookeeper.data.Stat;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CurrentIncarnationTest {
@@ -17,7 +17,7 @@ class CurrentIncarnationTest {
     }
 
     @Test
-    @DisplayName("F14 an answer from before the registry had its present data brings no former incarnation back")
+    @Tag("F14")
     void ignoresStaleResponse() {
         CurrentIncarnation current = new CurrentIncarnation();
         String before = current.after(1, made(7));
@@ -29,7 +29,7 @@ class CurrentIncarnationTest {
     }
 
     @Test
-    @DisplayName("F12 what registers after all data was lost belongs to the incarnation that began with the loss")
+    @Tag("F12")
     void dataLossStartsNewIncarnation() {
         CurrentIncarnation current = new CurrentIncarnation();
         String before = current.after(1, made(7));

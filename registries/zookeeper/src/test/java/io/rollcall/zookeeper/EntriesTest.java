@@ -25,7 +25,6 @@ import org.apache.curator.x.discovery.ServiceDiscoveryBuilder;
 import org.apache.curator.x.discovery.ServiceProvider;
 import org.apache.curator.x.discovery.UriSpec;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -226,7 +225,7 @@ class EntriesTest {
     }
 
     @Test
-    @DisplayName("F37 an invalid entry does not affect the others")
+    @Tag("F37")
     void illegalEntriesAreRefusedOneByOne() {
         RegistryBackend backend = backend("spring");
         backend.register(users().build());

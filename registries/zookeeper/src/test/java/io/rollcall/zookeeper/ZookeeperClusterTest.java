@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -59,7 +58,7 @@ class ZookeeperClusterTest {
     }
 
     @Test
-    @DisplayName("F26 servers that lose their leader, and then their majority, cost no call and no registration")
+    @Tag("F26")
     void leaderAndMajorityAreLost() {
         fleet.register();
         fleet.keepCalling();

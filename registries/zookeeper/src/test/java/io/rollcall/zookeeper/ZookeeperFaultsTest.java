@@ -35,7 +35,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -82,8 +81,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName(
-            "F09 a session that ended while nothing came through is told by the next heartbeat, and nothing removed is back")
+    @Tag("F09")
     void endedSessionLosesItsInstances() {
         try (TcpProxy way = TcpProxy.to(ZOOKEEPER.uri());
                 ZookeeperRegistry connected =
@@ -107,7 +105,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName("F10 a heartbeat takes an instance over from a former session, and its end removes nothing")
+    @Tag("F10")
     void instancesMoveToTheSessionThatRenewsThem() {
         ZookeeperRegistry former = connect(ZOOKEEPER.uri(""), CONTEXT);
         former.register(orders(1));
@@ -120,7 +118,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName("F10 a write based on an old node does not change the node that replaced it")
+    @Tag("F10")
     void versionsOfANodeNeverRepeat() {
         try (ZookeeperRegistry older = connect(ZOOKEEPER.uri(""), CONTEXT)) {
             older.register(orders(1));
@@ -139,7 +137,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName("F36 an instance that drained is told from one whose session has ended")
+    @Tag("F36")
     void departuresHaveAReason() {
         ZookeeperRegistry other = connect(ZOOKEEPER.uri(""), CONTEXT);
         other.register(orders(2));
@@ -163,7 +161,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName("F20 an idle watch reports keep-alives, and each view after a change is newer")
+    @Tag("F20")
     void watchesGoOn() {
         RecordingListener listener = new RecordingListener();
         try (Watch watch = backend.watch(Set.of("orders", "users"), listener)) {
@@ -185,7 +183,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName("F08 after all services were removed, new lists belong to another incarnation")
+    @Tag("F08")
     void removedRootIsAnotherIncarnation() {
         backend.register(orders(1));
         RecordingListener listener = new RecordingListener();
@@ -204,7 +202,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName("F12 instances that ZooKeeper has lost with all its data have not expired")
+    @Tag("F12")
     void lostDataIsNoDeparture() {
         backend.register(orders(1));
         ServiceView before = backend.fetch("orders", null).orElseThrow();
@@ -217,7 +215,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName("F09 a watch ends with its connection, though the session goes on")
+    @Tag("F09")
     void aWatchEndsWithItsConnection() {
         try (TcpProxy way = TcpProxy.to(ZOOKEEPER.uri());
                 ZookeeperRegistry connected = connect(through(way), CONTEXT)) {
@@ -235,7 +233,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 what was registered with a password is changed with it only, and read by all")
+    @Tag("F37")
     void nodesBelongToTheirUser() {
         try (ZookeeperRegistry ann =
                         connect(ZOOKEEPER.uri(""), CONTEXT.withCredentials(Credentials.basic("ann", "s3cret")));
@@ -266,7 +264,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 an entry or a service that an ACL hides costs only itself, until it may be read")
+    @Tag("F37")
     void unreadableNodesDoNotAffectOtherNodes() {
         backend.register(orders(1));
         asAnn(client -> createHidden(client, "/services/orders/hidden"));
@@ -288,7 +286,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName("F80 a change that ZooKeeper does not tell is found: an entry may be read from now on")
+    @Tag("F80")
     void changesThatAreNotToldAreFound() {
         backend.register(orders(1));
         String entry = ZOOKEEPER.get("/services/orders/o-1").replace("o-1", "o-2");
@@ -370,7 +368,7 @@ class ZookeeperFaultsTest {
     }
 
     @Test
-    @DisplayName("F37 lists beyond the client's default of 1 MB are read, and the connection survives them")
+    @Tag("F37")
     void longListsAreRead() {
         backend.register(orders(1));
         ZOOKEEPER.call(client -> {

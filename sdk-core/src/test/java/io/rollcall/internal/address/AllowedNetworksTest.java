@@ -10,7 +10,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
@@ -24,7 +24,8 @@ class AllowedNetworksTest {
     private static final AllowedNetworks ALL =
             DEFAULT.and("0.0.0.0/0", "::/0", "169.254.0.0/16", "fe80::/10", "224.0.0.0/4", "ff00::/8", "0.0.0.0/8");
 
-    @ParameterizedTest(name = "F43 {0} {1}: {2}, {4}")
+    @ParameterizedTest(name = "{0} {1}: {2}, {4}")
+    @Tag("F43")
     @CsvFileSource(
             files = "../mock-registry/contract/instance-limits.csv",
             delimiter = '|',
@@ -42,7 +43,8 @@ class AllowedNetworksTest {
         assertThat(isListed(ALL, host)).as("listed, all named: %s", why).isEqualTo(!legal.equals("no"));
     }
 
-    @ParameterizedTest(name = "F43 {1} in {0}: {2}")
+    @ParameterizedTest(name = "{1} in {0}: {2}")
+    @Tag("F43")
     @CsvSource({
         "10.0.0.0/8, 10.255.0.1, true",
         "10.0.0.0/8, 11.0.0.1, false",
@@ -69,14 +71,15 @@ class AllowedNetworksTest {
         assertThat(isAllowed(networks, InetAddress.getByName(host))).isEqualTo(allowed);
     }
 
-    @ParameterizedTest(name = "F43 {0} does not mean link-local addresses")
+    @ParameterizedTest(name = "{0} does not mean link-local addresses")
+    @Tag("F43")
     @ValueSource(strings = {"0.0.0.0/0", "128.0.0.0/1", "169.0.0.0/8", "169.254.0.0/15"})
     void wideRangeDoesNotAllowLinkLocalAddresses(String range) {
         assertThat(isListed(DEFAULT.and(range), "169.254.169.254")).isFalse();
     }
 
     @Test
-    @DisplayName("F43 an IPv4 address in IPv6 form is what it stands for, also where a resolver returns it so")
+    @Tag("F43")
     void treatsIpv4MappedAddressAsIpv4() throws UnknownHostException {
         byte[] mapped = new byte[16];
         mapped[10] = mapped[11] = (byte) 0xFF;
@@ -92,7 +95,7 @@ class AllowedNetworksTest {
     }
 
     @Test
-    @DisplayName("F43 of several addresses of a name those are used that are allowed")
+    @Tag("F43")
     void usesOnlyAllowedAddressesOfHostName() throws UnknownHostException {
         InetAddress good = InetAddress.getByName("10.0.0.1");
         InetAddress bad = InetAddress.getByName("169.254.169.254");
@@ -107,7 +110,7 @@ class AllowedNetworksTest {
     }
 
     @Test
-    @DisplayName("F43 the message about an instance outside of the ranges lists them")
+    @Tag("F43")
     void theMessageListsTheRanges() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> DEFAULT.and("10.0.0.0/8", "fd00::/8").check(at("192.0.2.1")))
@@ -116,7 +119,7 @@ class AllowedNetworksTest {
     }
 
     @Test
-    @DisplayName("F43 an own instance may be outside of the ranges, which are those of its calls")
+    @Tag("F43")
     void allowsOwnInstanceOutsideRanges() {
         AllowedNetworks networks = DEFAULT.and("10.0.0.0/8");
 
@@ -126,7 +129,8 @@ class AllowedNetworksTest {
                 .doesNotThrowAnyException();
     }
 
-    @ParameterizedTest(name = "F43 \"{0}\" is no range")
+    @ParameterizedTest(name = "\"{0}\" is no range")
+    @Tag("F43")
     @ValueSource(strings = {"", "10/8", "10.0.0.0/33", "fd00::/129", "example.org/8", "10.0.0.0/x", "10.0.0.0/-1"})
     void requiresCidrNotation(String wrong) {
         assertThatIllegalArgumentException()
@@ -135,7 +139,6 @@ class AllowedNetworksTest {
     }
 
     @Test
-    @DisplayName("equal ranges are equal, so that clients can share connections")
     void equalForEqualRanges() {
         assertThat(DEFAULT.and("10.0.0.0/8"))
                 .isEqualTo(DEFAULT.and("10.0.0.0/8"))

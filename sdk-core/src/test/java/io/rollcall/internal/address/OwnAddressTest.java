@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OwnAddressTest {
@@ -23,7 +23,7 @@ class OwnAddressTest {
             nic("eth1", false, "10.1.2.3"));
 
     @Test
-    @DisplayName("F21 the configured host comes first")
+    @Tag("F21")
     void explicitHostComesFirst() {
         assertThat(own("orders.example", List.of("10.0.0.0/8"), "eth0", "192.0.2.5")
                         .get())
@@ -61,7 +61,7 @@ class OwnAddressTest {
     }
 
     @Test
-    @DisplayName("F21 then the preferred networks, the first first")
+    @Tag("F21")
     void preferredNetworksComeNext() {
         assertThat(own(null, List.of("10.0.0.0/8", "192.0.2.0/24"), "eth0", "192.0.2.5")
                         .get())
@@ -72,27 +72,27 @@ class OwnAddressTest {
     }
 
     @Test
-    @DisplayName("F21 then the interface, then the route to the registry")
+    @Tag("F21")
     void interfaceComesBeforeRoute() {
         assertThat(own(null, List.of(), "eth1", "192.0.2.5").get()).isEqualTo("10.1.2.3");
         assertThat(own(null, List.of(), null, "10.1.2.3").get()).isEqualTo("10.1.2.3");
     }
 
     @Test
-    @DisplayName("F21 docker0's address is not registered, even if the route leads there")
+    @Tag("F21")
     void skipsContainerBridges() {
         assertThat(own(null, List.of(), null, "172.17.0.1").get()).isEqualTo("192.0.2.5");
         assertThat(own(null, List.of(), null, null).get()).isEqualTo("192.0.2.5");
     }
 
     @Test
-    @DisplayName("F21 loopback is registered only where the registry is on loopback")
+    @Tag("F21")
     void usesLoopbackOnlyIfRegistryIsOnLoopback() {
         assertThat(own(null, List.of(), null, "127.0.0.1").get()).isEqualTo("127.0.0.1");
     }
 
     @Test
-    @DisplayName("F21 loopback is left out, whether the interface is or only its address")
+    @Tag("F21")
     void skipsLoopback() {
         assertThat(addressAmong(
                         nic("lo", true, "192.0.2.99"),
@@ -102,7 +102,7 @@ class OwnAddressTest {
     }
 
     @Test
-    @DisplayName("F21 link-local addresses are left out, also where the interface was named or the route leads there")
+    @Tag("F21")
     void skipsLinkLocalAddresses() {
         NetworkInterfaceInfo eth0 = nic("eth0", false, "fe80::1", "2001:db8::5");
 
@@ -114,7 +114,7 @@ class OwnAddressTest {
     }
 
     @Test
-    @DisplayName("F21 a look-up of the registry that hangs, fails or is interrupted costs a second at most")
+    @Tag("F21")
     void treatsFailedRouteProbeAsNoRoute() {
         List<String> here = NetworkInterfaceInfo.all().stream()
                 .map(NetworkInterfaceInfo::name)
@@ -139,7 +139,7 @@ class OwnAddressTest {
     }
 
     @Test
-    @DisplayName("F21 an agent on loopback does not make this host register a loopback address")
+    @Tag("F21")
     void usesLoopbackLastIfRegistryIsLocalAgent() {
         OwnAddress alone = new OwnAddress(
                 null, List.of(), null, () -> List.of(nic("lo", true, "127.0.0.1")), () -> address("127.0.0.1"));
@@ -152,7 +152,7 @@ class OwnAddressTest {
     }
 
     @Test
-    @DisplayName("F21 a host without a usable address is an error that names the interfaces and what to do")
+    @Tag("F21")
     void hostWithoutAddressIsReported() {
         OwnAddress own = new OwnAddress(
                 null,
@@ -168,7 +168,7 @@ class OwnAddressTest {
     }
 
     @Test
-    @DisplayName("F22 the scope of an IPv6 address is cut off")
+    @Tag("F22")
     void stripsIpv6Scope() throws UnknownHostException {
         InetAddress scoped =
                 java.net.Inet6Address.getByAddress("x", address("2001:db8::7").getAddress(), 3);

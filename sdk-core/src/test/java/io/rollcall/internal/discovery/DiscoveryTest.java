@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,7 +123,7 @@ class DiscoveryTest {
     }
 
     @Test
-    @DisplayName("F26 a registry that is down for an hour changes nothing but the age")
+    @Tag("F26")
     void keepsStaleInstancesWhileRegistryIsDown() {
         CachedService users = followedWith(up("a"));
         registry.isDown();
@@ -141,7 +141,8 @@ class DiscoveryTest {
     }
 
     @Test
-    @DisplayName("F11 F26 an unusable response changes nothing, and the next request is sent")
+    @Tag("F11")
+    @Tag("F26")
     void unusableResponsesAreSurvived() {
         CachedService users = followedWith(up("a"));
         registry.failure = new IllegalStateException("a bug of a backend");
@@ -159,7 +160,7 @@ class DiscoveryTest {
     }
 
     @Test
-    @DisplayName("F11 a system that cannot create threads stops neither fetches nor the watch")
+    @Tag("F11")
     void errorOfTheThreadPoolIsSurvived() {
         CachedService users = followedWith(up("a"));
         fixture.io = task -> {
@@ -176,7 +177,8 @@ class DiscoveryTest {
         assertThat(registry.open).hasSize(1);
     }
 
-    @ParameterizedTest(name = "F11 a strategy that throws affects no other service, when it compiles: {0}")
+    @ParameterizedTest(name = "a strategy that throws affects no other service, when it compiles: {0}")
+    @Tag("F11")
     @ValueSource(booleans = {true, false})
     void strategyThatThrowsAffectsNoOtherService(boolean compiling) {
         fixture.policies.put(
@@ -196,7 +198,7 @@ class DiscoveryTest {
     }
 
     @Test
-    @DisplayName("F14 an older revision never replaces a newer one, pushed or pulled")
+    @Tag("F14")
     void olderRevisionIsDropped() {
         CachedService users = followedWith(up("a"));
         ServiceView old = registry.holds("incarnation-1", 1, up("a"));
@@ -211,7 +213,7 @@ class DiscoveryTest {
     }
 
     @Test
-    @DisplayName("F14 a response that was under way when the registry restarted is stale")
+    @Tag("F14")
     void responseOfThePreviousIncarnationIsDropped() {
         CachedService users = followedWith(up("a"));
         registry.holds("incarnation-1", 9, up("dead"));
@@ -228,7 +230,7 @@ class DiscoveryTest {
     }
 
     @Test
-    @DisplayName("F20 a registry that restarts may count from the beginning")
+    @Tag("F20")
     void newIncarnationMayHaveLowRevisions() {
         CachedService users = followedWith(up("a"));
         registry.pushes("incarnation-1", 500, up("a"));
@@ -239,7 +241,7 @@ class DiscoveryTest {
     }
 
     @Test
-    @DisplayName("F27 new metadata at a known address is a change")
+    @Tag("F27")
     void detectsMetadataChange() {
         CachedService users = followedWith(up("a"));
         List<ServiceSnapshot> received = new ArrayList<>();
@@ -255,7 +257,7 @@ class DiscoveryTest {
     }
 
     @Test
-    @DisplayName("F28 an instance that restarts on another port is called there at once")
+    @Tag("F28")
     void newAddressReplacesTheOld() {
         CachedService users =
                 followedWith(instance("a").generation(1).port(1000).build());
@@ -313,7 +315,7 @@ class DiscoveryTest {
     }
 
     @Test
-    @DisplayName("F29 names that are never registered are forgotten, and looked up again when requested again")
+    @Tag("F29")
     void evictsServicesWithoutInstances() {
         CachedService known = followedWith(up("a"));
         CachedService unknown = fixture.followed("unknown");
@@ -326,7 +328,7 @@ class DiscoveryTest {
     }
 
     @Test
-    @DisplayName("F29 ten thousand instances that come and go leave nothing behind")
+    @Tag("F29")
     void retainsNoStateOfRemovedInstances() {
         CachedService users = followedWith(up("stays"));
         List<WeakReference<ServiceInstance>> seen = new ArrayList<>();

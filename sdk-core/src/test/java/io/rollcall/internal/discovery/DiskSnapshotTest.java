@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,8 +30,8 @@ class DiskSnapshotTest {
     private final VirtualScheduler time = new VirtualScheduler();
 
     @Test
-    @DisplayName(
-            "F26 F34 an app that starts while the registry is down gets the snapshot of an earlier run, and its age")
+    @Tag("F26")
+    @Tag("F34")
     void usesStoredSnapshotIfRegistryIsDownAtStartup() {
         earlierRunWith(up("a"), up("b"));
         time.advance(Duration.ofHours(3));
@@ -47,7 +47,7 @@ class DiskSnapshotTest {
     }
 
     @Test
-    @DisplayName("F34 a registry that accepts requests and never responds does not block callers for long")
+    @Tag("F34")
     void doesNotBlockLongIfRegistryNeverResponds() {
         earlierRunWith(up("a"));
         DiscoveryFixture next = started();
@@ -92,7 +92,7 @@ class DiskSnapshotTest {
     }
 
     @Test
-    @DisplayName("F26 the live view replaces the stored one at once, whatever its revision")
+    @Tag("F26")
     void liveSnapshotReplacesStoredSnapshot() {
         earlierRunWith(up("a"), up("b"));
         DiscoveryFixture next = startedWhileDown();
@@ -108,7 +108,7 @@ class DiskSnapshotTest {
     }
 
     @Test
-    @DisplayName("F12 an empty response of the incarnation that was stored takes effect at once")
+    @Tag("F12")
     void appliesEmptyResponseOfSameIncarnation() {
         earlierRunWith(up("a"), up("b"));
         DiscoveryFixture next = startedWhileDown();
@@ -122,7 +122,8 @@ class DiskSnapshotTest {
     }
 
     @Test
-    @DisplayName("F12 F13 a registry that lost everything while it was down has the time to learn of it again")
+    @Tag("F12")
+    @Tag("F13")
     void emptyResponseOfANewIncarnationRetainsInstances() {
         earlierRunWith(up("a"), up("b"));
         DiscoveryFixture next = startedWhileDown();

@@ -21,14 +21,14 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A registry that lists one process under several ids. */
-@DisplayName("F79 an address counts once")
+@Tag("F79")
 class DuplicateEntriesTest {
     private final DiscoveryFixture fixture = new DiscoveryFixture();
     private final ServiceInstance own = at("10.0.0.1", "own").generation(7).build();

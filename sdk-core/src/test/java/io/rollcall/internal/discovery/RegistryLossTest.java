@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which removals take effect when a registry suddenly lists fewer instances. */
@@ -26,7 +26,7 @@ class RegistryLossTest {
     private final WatchedRegistry registry = fixture.registry;
 
     @Test
-    @DisplayName("F12 after an empty list of a restarted registry the instances are retained, and reported as such")
+    @Tag("F12")
     void emptyListOfANewIncarnationRetainsInstances() {
         CachedService users = followedWith(up("a"));
 
@@ -38,7 +38,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F12 a fleet that is gone in one step is retained within one incarnation too")
+    @Tag("F12")
     void retainsInstancesIfAllDisappearTogether() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
 
@@ -48,7 +48,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F12 a pulled empty list is treated like a pushed one")
+    @Tag("F12")
     void pulledEmptyListRetainsInstances() {
         registry.pushes = false;
         CachedService users = followedWith(up("a"), up("b"));
@@ -61,7 +61,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F13 the bound is hard, whatever the registry reports meanwhile")
+    @Tag("F13")
     void endsRetentionAtTimeLimit() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-2", 0);
@@ -78,7 +78,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F13 a later loss does not prolong an earlier one")
+    @Tag("F13")
     void appliesRetentionLimitPerInstance() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-2", 0, up("b"));
@@ -93,7 +93,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F26 a registry that is emptied and then becomes unreachable removes no instance")
+    @Tag("F26")
     void pausesRetentionTimerWhileRegistryIsUnreachable() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-2", 0);
@@ -106,7 +106,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F26 once it is back, live instances have the time to register again")
+    @Tag("F26")
     void resumesRetentionTimerWhenRegistryReturns() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-2", 0);
@@ -124,7 +124,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F26 a registry that crashes after each start, empty each time, removes no instance")
+    @Tag("F26")
     void crashLoopRemovesNoInstance() {
         CachedService users = followedWith(up("a"), up("b"));
 
@@ -140,7 +140,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F13 protection ends once the registry has responded for that long, with pauses or without")
+    @Tag("F13")
     void accumulatesRetentionTimeAcrossOutages() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-2", 0);
@@ -184,7 +184,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F12 instances that return one by one take their place among the retained ones")
+    @Tag("F12")
     void keepsRetainedInstancesWhileOthersReturnOneByOne() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
 
@@ -251,7 +251,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F36 a fleet whose leases run out one by one is preserved once most of it has")
+    @Tag("F36")
     void preservesInstancesWhoseLeasesExpireOneByOne() {
         CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
 
@@ -267,7 +267,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F36 a lease that ran out is preserved though its registry reports the reason later")
+    @Tag("F36")
     void preservesInstanceIfExpiryIsReportedLater() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         expires(2, List.of("a"), up("c"));
@@ -279,7 +279,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F36 one lease that ran out before all others did at once is preserved with them")
+    @Tag("F36")
     void preservesInstanceThatExpiredBeforeOthers() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         expires(2, List.of("a"), up("b"), up("c"));
@@ -291,7 +291,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F36 it is, too, if the registry reports the reason of the others later")
+    @Tag("F36")
     void preservesEarlyExpiredInstanceIfOtherExpiriesAreReportedLater() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         expires(2, List.of("a"), up("b"), up("c"));
@@ -304,7 +304,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F36 a fleet that is gone at once is not preserved once the registry says that it was removed")
+    @Tag("F36")
     void dropsInstancesIfRemovalIsReportedLater() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         expires(2, List.of());
@@ -317,7 +317,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F36 preserved instances are removed once most of the fleet is back")
+    @Tag("F36")
     void preservationEndsWhenMostAreBack() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         expires(2, List.of("a", "b"), up("c"));
@@ -329,7 +329,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F36 the bound of preserved instances is hard")
+    @Tag("F36")
     void preservationIsBounded() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         expires(2, List.of("a", "b", "c"));
@@ -342,7 +342,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F36 a fleet that was removed in one step is believed at once")
+    @Tag("F36")
     void removedFleetIsNotRetained() {
         CachedService users = followedWith(up("a"), up("b"));
 
@@ -353,7 +353,7 @@ class RegistryLossTest {
     }
 
     @Test
-    @DisplayName("F36 an instance that left for an unknown reason while others were removed counts as ended")
+    @Tag("F36")
     void dropsInstanceThatLeftAlongsideRemovedInstances() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
 

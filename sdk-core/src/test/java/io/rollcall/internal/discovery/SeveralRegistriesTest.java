@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses two registries on virtual time, while instances migrate from the old registry to the new registry. */
@@ -135,7 +135,8 @@ class SeveralRegistriesTest {
     }
 
     @Test
-    @DisplayName("F12 F26 a registry that fails, or comes back empty, takes nothing from what the other lists")
+    @Tag("F12")
+    @Tag("F26")
     void failureOfOneRegistryDoesNotAffectOther() {
         first.holds("x", 7, up("a"), up("b"));
         second.holds("y", 3, up("b"), up("c"));

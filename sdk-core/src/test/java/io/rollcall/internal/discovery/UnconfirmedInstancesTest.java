@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,7 +37,7 @@ class UnconfirmedInstancesTest {
     private final WatchedRegistry registry = fixture.registry;
 
     @Test
-    @DisplayName("F36 a preserved instance that refuses a connection is dropped at once, and the others are kept")
+    @Tag("F36")
     void refusedConnectionDropsARetainedInstance() {
         CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
@@ -52,7 +52,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 an instance that a restarted registry lost is dropped by a refused connection, too")
+    @Tag("F36")
     void refusedConnectionDropsAnInstanceLostInARestart() {
         CachedService users = followedWith(up("a"), up("b"));
         registry.pushes("incarnation-2", 0);
@@ -85,7 +85,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 dead instances do not end the protection of the others, however few these are")
+    @Tag("F36")
     void deadInstancesDoNotEndPreservation() {
         CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
@@ -100,7 +100,7 @@ class UnconfirmedInstancesTest {
     @EnumSource(
             value = Outcome.class,
             names = {"UNREACHABLE", "CONNECTION_ERROR", "TIMEOUT", "GATEWAY_ERROR", "SERVER_ERROR"})
-    @DisplayName("F36 no other failure drops a preserved instance: it may be the caller's network")
+    @Tag("F36")
     void otherFailuresDropNoInstance(Outcome outcome) {
         CachedService users = followedWith(up("a"), up("b"));
         expire(2, "a", "b");
@@ -111,7 +111,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 a refused connection does not remove an instance that the registry vouches for")
+    @Tag("F36")
     void refusedConnectionDoesNotDropConfirmedInstance() {
         CachedService users = followedWith(up("a"), up("b"));
 
@@ -121,7 +121,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 a dropped instance returns when the registry hears from it, and not before")
+    @Tag("F36")
     void restoresDroppedInstanceWhenRegistryConfirmsIt() {
         CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
@@ -137,8 +137,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName(
-            "F36 a suspect of the registry is served, and dropped when it refuses a connection, until it is heard from")
+    @Tag("F36")
     void refusedConnectionDropsASuspect() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         suspect(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
@@ -159,7 +158,7 @@ class UnconfirmedInstancesTest {
 
     @ParameterizedTest
     @CsvSource({"7, 10.0.0.1", "0, 10.0.0.2"})
-    @DisplayName("F36 another process of the same id, or at another address, is not the one that refused a connection")
+    @Tag("F36")
     void successorOfADroppedSuspectIsServed(long generation, String host) {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         suspect(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
@@ -173,7 +172,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 a refusal that is reported late, or again, changes nothing")
+    @Tag("F36")
     void lateRefusalChangesNothing() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         fixture.discovery.refused(up("b"));
@@ -191,7 +190,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 an instance that refused a connection is not shown as dropped once it would not be served anyway")
+    @Tag("F36")
     void reportsOnlyUnconfirmedInstancesAsDropped() {
         CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
@@ -203,7 +202,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 a dropped suspect stays dropped when the registry lets its lease expire, too")
+    @Tag("F36")
     void droppedSuspectIsNotRetained() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         suspect(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
@@ -215,7 +214,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 a fleet that is listed as DOWN because its leases ran out one by one is served")
+    @Tag("F36")
     void fleetThatIsListedAsExpiredIsServed() {
         CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
 
@@ -234,7 +233,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 they are served on when the registry removes them, and not if a check of their own fails")
+    @Tag("F36")
     void expiredInstancesAreServedThoughTheyAreRemoved() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         suspect(2, Set.of("a", "b", "c"), down("a"), down("b"), down("c"));
@@ -247,7 +246,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 the bound is hard, however long the registry lists them")
+    @Tag("F36")
     void endsProtectionOfListedInstancesAtTimeLimit() {
         CachedService users = followedWith(up("a"), up("b"));
         suspect(2, Set.of("a", "b"), down("a"), down("b"));
@@ -264,7 +263,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 a registry that was restored and lists one as DOWN for its lease has not lost it")
+    @Tag("F36")
     void doesNotTreatListedExpiredInstanceAsLost() {
         CachedService users = followedWith(up("a"), up("b"));
 
@@ -276,7 +275,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 a caller that starts meanwhile serves them, too")
+    @Tag("F36")
     void newCallerAlsoUsesExpiredInstances() {
         registry.holds(view(1, Map.of(), Set.of("a", "b"), down("a"), down("b")));
 
@@ -286,7 +285,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 an instance that refuses a connection is DOWN again, as listed")
+    @Tag("F36")
     void refusedConnectionMakesAListedInstanceDown() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
         suspect(2, Set.of("a", "b", "c"), down("a"), down("b"), down("c"));
@@ -298,7 +297,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 without protection they are DOWN, as they are listed")
+    @Tag("F36")
     void protectionCanBeDisabled() {
         try (DiscoveryFixture trusting = new DiscoveryFixture(1, Duration.ZERO)) {
             trusting.registry.holds("incarnation-1", 1, up("a"), up("b"));
@@ -311,7 +310,7 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
-    @DisplayName("F36 listeners are told which instances are served on trust, and which were dropped")
+    @Tag("F36")
     void notifiesListenersOfUnconfirmedAndDroppedInstances() {
         CachedService users = followedWith(up("a"), up("b"));
         UnconfirmedInstances two = new UnconfirmedInstances(Set.of("a", "b"), Set.of(), Set.of());

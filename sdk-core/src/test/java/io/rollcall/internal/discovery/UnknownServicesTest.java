@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.registry.RegistryException;
 import java.time.Duration;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +55,7 @@ class UnknownServicesTest {
     }
 
     @Test
-    @DisplayName("F29 of many wrong names the oldest are forgotten at once; services with instances are not")
+    @Tag("F29")
     void boundsMemoryForManyDistinctNames() {
         registry.holds("incarnation-1", 1, up("a"));
         CachedService users = fixture.followed("users");
@@ -73,7 +72,7 @@ class UnknownServicesTest {
     }
 
     @Test
-    @DisplayName("F29 after a flood of names the registry receives few requests for them, and soon none")
+    @Tag("F29")
     @Tag("extended")
     void boundsRequestsForManyDistinctNames() {
         storm(FLOOD);
@@ -91,7 +90,7 @@ class UnknownServicesTest {
     }
 
     @Test
-    @DisplayName("F20 a flood of names does not open a watch for each")
+    @Tag("F20")
     @Tag("extended")
     void manyDistinctNamesOpenFewWatches() {
         IntStream.range(0, 3_000).forEach(i -> {

@@ -10,7 +10,7 @@ import io.rollcall.registry.RegistryException.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a watch that stays open but receives unusable events, for a known or an unidentifiable service. */
@@ -22,7 +22,7 @@ class UnusablePushesTest {
     private final WatchedRegistry registry = fixture.registry;
 
     @Test
-    @DisplayName("F37 a service whose push cannot be used is fetched at once, and no other")
+    @Tag("F37")
     void fetchesServiceAfterUnusablePush() {
         CachedService users = watched("users");
         watched("orders");
@@ -39,7 +39,7 @@ class UnusablePushesTest {
     }
 
     @Test
-    @DisplayName("F37 a push that cannot be used while the service is fetched is followed by another fetch")
+    @Tag("F37")
     void fetchesAgainIfUnusablePushArrivesDuringFetch() {
         CachedService users = watched("users");
         registry.fetches.clear();
@@ -57,7 +57,7 @@ class UnusablePushesTest {
     }
 
     @Test
-    @DisplayName("F37 a service whose every push cannot be used is fetched every few seconds")
+    @Tag("F37")
     void rateLimitsFetches() {
         CachedService users = watched("users");
         registry.fetches.clear();
@@ -72,7 +72,7 @@ class UnusablePushesTest {
     }
 
     @Test
-    @DisplayName("F37 a usable push makes a fetch unnecessary, and resets the pace")
+    @Tag("F37")
     void usablePushMakesFetchUnnecessary() {
         CachedService users = watched("users");
         for (int i = 0; i < 1_000; i++) {
@@ -93,7 +93,7 @@ class UnusablePushesTest {
     }
 
     @Test
-    @DisplayName("F37 if it cannot be told which service is concerned, all are fetched, apart and less and less often")
+    @Tag("F37")
     void staggersFetchesOfAllServicesIfAffectedServiceIsUnknown() {
         IntStream.range(0, 100).forEach(i -> {
             registry.holds("s-" + i, "incarnation-1", 1, up("a"));
@@ -127,7 +127,8 @@ class UnusablePushesTest {
     }
 
     @Test
-    @DisplayName("F12 F37 a service that the registry refuses keeps its view, and is rarely fetched")
+    @Tag("F12")
+    @Tag("F37")
     void keepsInstancesOfServiceThatRegistryRejects() {
         CachedService users = watched("users");
         registry.fetches.clear();
@@ -144,7 +145,7 @@ class UnusablePushesTest {
     }
 
     @Test
-    @DisplayName("F37 invalid data for a closed watch has no effect")
+    @Tag("F37")
     void failuresOfAClosedWatchAreIgnored() {
         watched("users");
         WatchedRegistry.OpenWatch before = registry.open.get(0);
@@ -159,7 +160,7 @@ class UnusablePushesTest {
     }
 
     @Test
-    @DisplayName("F37 a service that is not followed is not fetched")
+    @Tag("F37")
     void unknownServicesAreIgnored() {
         watched("users");
         registry.fetches.clear();

@@ -11,7 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WatchFeedTest {
@@ -105,7 +105,7 @@ class WatchFeedTest {
     }
 
     @Test
-    @DisplayName("F09 a watch that ends without an error is opened again")
+    @Tag("F09")
     void reopensCompletedWatch() {
         registry.holds("incarnation-1", 1, up("a"));
         CachedService users = fixture.followed("users");
@@ -119,7 +119,7 @@ class WatchFeedTest {
     }
 
     @Test
-    @DisplayName("F11 a backend whose libraries are of another version is asked again")
+    @Tag("F11")
     void retriesWatchAfterBackendError() {
         registry.holds("incarnation-1", 1, up("a"));
         registry.onWatch = () -> {
@@ -134,7 +134,7 @@ class WatchFeedTest {
     }
 
     @Test
-    @DisplayName("F20 a watch that returns at once is rate-limited")
+    @Tag("F20")
     void rateLimitsWatchThatReturnsImmediately() {
         registry.pushes = false;
         fixture.followed("users");
@@ -146,7 +146,7 @@ class WatchFeedTest {
     }
 
     @Test
-    @DisplayName("F20 a watch that is connected for a moment only is rate-limited too")
+    @Tag("F20")
     void rateLimitsWatchThatConnectsOnlyBriefly() {
         fixture.followed("users");
         registry.watchRequests.clear();
@@ -160,7 +160,7 @@ class WatchFeedTest {
     }
 
     @Test
-    @DisplayName("F80 a watch that fell silent is replaced after 35 s")
+    @Tag("F80")
     void replacesWatchWithoutKeepAlive() {
         fixture.followed("users");
         OpenWatch silent = registry.open.get(0);
@@ -173,7 +173,7 @@ class WatchFeedTest {
     }
 
     @Test
-    @DisplayName("F19 after an outage one client's fetches are spread")
+    @Tag("F19")
     void fetchesAfterAnOutageAreSpread() {
         IntStream.range(0, 200).forEach(i -> {
             registry.holds("s-" + i, "incarnation-1", 1, up("a"));
@@ -194,7 +194,7 @@ class WatchFeedTest {
     }
 
     @Test
-    @DisplayName("F19 services that were requested together are refreshed apart")
+    @Tag("F19")
     void refreshesAreSpread() {
         IntStream.range(0, 200).forEach(i -> {
             registry.holds("s-" + i, "incarnation-1", 1, up("a"));
@@ -213,7 +213,7 @@ class WatchFeedTest {
     }
 
     @Test
-    @DisplayName("F19 after an outage clients do not return together")
+    @Tag("F19")
     void staggersClientReconnectsAfterOutage() {
         Set<Duration> moments = new HashSet<>();
         for (int seed = 1; seed <= 20; seed++) {

@@ -26,7 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HealthMonitorTest {
@@ -246,7 +246,7 @@ class HealthMonitorTest {
     }
 
     @Test
-    @DisplayName("F11 a check that gets no thread is down, and is retried")
+    @Tag("F11")
     void checkWithoutAThreadIsRetried() {
         AtomicInteger executions = new AtomicInteger();
         finds("db", Result.up());

@@ -56,7 +56,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import okhttp3.Dispatcher;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests typical uses of the JDK's client against real servers. */
@@ -143,7 +143,6 @@ class BalancedHttpClientTest {
     }
 
     @Test
-    @DisplayName("A body can be read while it is mapped, as Spring's RestClient does if it is compressed")
     void mappedStream() throws Exception {
         offer(start("u-1"));
 
@@ -161,7 +160,6 @@ class BalancedHttpClientTest {
     }
 
     @Test
-    @DisplayName("A stage of the future may read the body, as LangChain4j's streams do, however soon the body is made")
     void stageThatReads() throws Exception {
         offer(start("u-1"));
         AtomicInteger tasks = new AtomicInteger();
@@ -205,7 +203,7 @@ class BalancedHttpClientTest {
     }
 
     @Test
-    @DisplayName("F32 a refused connection is tried on another instance")
+    @Tag("F32")
     void aRefusedConnectionIsTriedElsewhere() throws Exception {
         HttpInstance gone = start("u-0");
         ServiceInstance refusing = gone.instance().build();
@@ -358,7 +356,7 @@ class BalancedHttpClientTest {
     }
 
     @Test
-    @DisplayName("F32 a large body of unknown length is sent once, a small one to the next instance too")
+    @Tag("F32")
     void largeBodyOfUnknownLengthIsSentOnce() throws Exception {
         HttpInstance one = unavailable("u-1");
         HttpInstance other = unavailable("u-2");

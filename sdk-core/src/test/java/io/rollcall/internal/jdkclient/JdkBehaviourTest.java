@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,7 +84,6 @@ class JdkBehaviourTest {
     }
 
     @Test
-    @DisplayName("the request's version is ignored: the protocol is what instance and OkHttp client agree on")
     void versionOfTheRequestIsIgnored() throws Exception {
         HttpResponse<String> response =
                 client.send(to().version(HttpClient.Version.HTTP_2).build(), BodyHandlers.ofString());
@@ -95,7 +93,6 @@ class JdkBehaviourTest {
     }
 
     @Test
-    @DisplayName("GET has no body: OkHttp sends none")
     void getHasNoBody() {
         HttpRequest request =
                 to().method("GET", BodyPublishers.ofString("query")).build();
@@ -125,7 +122,6 @@ class JdkBehaviourTest {
                 "/..a/b../...?a=../b, /..a/b../...?a=../b",
                 "/f(x='1')?$filter=id%20eq%20'x', /f(x='1')?$filter=id%20eq%20%27x%27",
             })
-    @DisplayName("a request's target is sent as written, but for apostrophes in its query")
     void targetIsSentAsWritten(String written, String sent) throws Exception {
         client.send(HttpRequest.newBuilder(URI.create("http://users" + written)).build(), BodyHandlers.discarding());
 
@@ -135,7 +131,6 @@ class JdkBehaviourTest {
     }
 
     @Test
-    @DisplayName("what the OkHttp client decides is not set here")
     void settingsAreTheOkHttpClients() {
         assertThat(client.cookieHandler()).isEmpty();
         assertThat(client.authenticator()).isEmpty();
@@ -147,7 +142,6 @@ class JdkBehaviourTest {
     }
 
     @Test
-    @DisplayName("nothing is pushed")
     void nothingIsPushed() {
         assertThat(client.sendAsync(to().build(), BodyHandlers.ofString(), (initiating, pushed, acceptor) -> {
                     throw new AssertionError("pushed: " + pushed);
@@ -158,7 +152,6 @@ class JdkBehaviourTest {
     }
 
     @Test
-    @DisplayName("closing it, where the JDK has that, closes nothing: it ends with the OkHttp client")
     void closingItClosesNothing() throws Exception {
         if (((Object) client) instanceof AutoCloseable closeable) {
             closeable.close();
@@ -169,7 +162,6 @@ class JdkBehaviourTest {
     }
 
     @Test
-    @DisplayName("a handler that throws fails the call")
     void handlerThatThrows() {
         assertThatThrownBy(() -> client.send(to().build(), info -> {
                     throw new IllegalStateException("no handler for " + info.statusCode());
@@ -180,7 +172,6 @@ class JdkBehaviourTest {
     }
 
     @Test
-    @DisplayName("other hosts are called as they are")
     void otherHostsAreCalledAsTheyAre() throws IOException, InterruptedException {
         URI plain = URI.create("http://" + instance.instance().build().authority() + "/");
 

@@ -8,7 +8,7 @@ import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.Lease;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +23,7 @@ class AbsurdLeaseTest extends OnVirtualTime {
         "2, 1",
         "86400001, 30000",
     })
-    @DisplayName("F40 a lease of absurd length neither spins nor breaks the registration")
+    @Tag("F40")
     void absurdLeaseIsClamped(long ttlMillis, long heartbeatMillis) {
         registry.grants(ofMillis(ttlMillis), ofMillis(heartbeatMillis));
         LeaseLoop loop = register(orders());
@@ -53,7 +53,7 @@ class AbsurdLeaseTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F40 a turn of the loop that fails is followed by a wait, however long that lasts")
+    @Tag("F40")
     void backsOffAfterFailedIteration() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));

@@ -19,7 +19,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClosingFaultsTest extends OnVirtualTime {
 
     @Test
-    @DisplayName("F01 a removal waits for the request that is under way")
+    @Tag("F01")
     void removalWaitsForRequestInFlight() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -49,7 +49,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F01 a first registration that is under way when all is closed is removed after it")
+    @Tag("F01")
     void removesInstanceAfterRegistrationInFlight() {
         registry.before(request -> registrar.closeAsync());
 
@@ -62,7 +62,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F01 an instance that closes before its registration has a response drains first: callers may know it")
+    @Tag("F01")
     void drainsInstanceAfterRegistrationInFlight() {
         registry.after(request -> {
             if (request.kind() == REGISTER) {
@@ -150,7 +150,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F02 nothing is sent after the removal, whatever is called")
+    @Tag("F02")
     void nothingIsSentAfterTheRemoval() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -169,7 +169,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F03 one owner sends heartbeats; a late \"unknown\" after close registers nothing")
+    @Tag("F03")
     void lateUnknownAfterCloseChangesNothing() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -187,7 +187,8 @@ class ClosingFaultsTest extends OnVirtualTime {
         assertThat(registry.requestKinds()).containsExactly(REGISTER, RENEW, DEREGISTER);
     }
 
-    @ParameterizedTest(name = "F03 the response to a removal that was given up changes nothing, failed: {0}")
+    @ParameterizedTest(name = "the response to a removal that was given up changes nothing, failed: {0}")
+    @Tag("F03")
     @ValueSource(booleans = {false, true})
     void ignoresResponseAfterClose(boolean fails) {
         LeaseLoop loop = register(orders());
@@ -207,7 +208,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F04 a registry that comes back does not bring back what was removed")
+    @Tag("F04")
     void doesNotRegisterRemovedInstanceAfterReconnect() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -224,7 +225,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F04 a pause longer than the lease while draining does not bring the instance back")
+    @Tag("F04")
     void doesNotRegisterAgainAfterPauseWhileDraining() {
         OnVirtualTime patient = with(new RegistrationConfig(null, ofMinutes(2), ofSeconds(5), false));
         LeaseLoop loop = patient.register(orders());
@@ -240,7 +241,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F05 a removal that fails is retried until it is acknowledged")
+    @Tag("F05")
     void failedRemovalIsRetried() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -261,7 +262,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F05 a removal that is never acknowledged is given up at the deadline, and reported")
+    @Tag("F05")
     void removalIsGivenUpAtTheDeadlineAndReported() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -278,7 +279,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F63 an interrupted thread leaves the removal to the background")
+    @Tag("F63")
     void interruptedCloseIsFinishedInTheBackground() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -294,7 +295,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F07 the order of a shutdown is draining, wait, deregister, and only then the transport")
+    @Tag("F07")
     void drainsWaitsAndDeregistersBeforeClosingTransport() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -311,7 +312,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F07 a draining instance keeps its lease however long the drain delay")
+    @Tag("F07")
     void drainingKeepsItsLease() {
         OnVirtualTime patient = with(new RegistrationConfig(null, ofMinutes(2), ofSeconds(5), false));
         LeaseLoop loop = patient.register(orders());

@@ -19,7 +19,7 @@ import io.rollcall.registry.RegistryBackend;
 import io.rollcall.testing.VirtualScheduler;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A lease that is lost between two heartbeats, over HTTP: time is virtual, requests are real. */
@@ -33,7 +33,7 @@ class LeaseLostTest {
     }
 
     @Test
-    @DisplayName("F08 a heartbeat that gets a 404 is followed by a registration, once")
+    @Tag("F08")
     void lostLeaseRegistersAgain() {
         try (RegistryBackend backend =
                 new HttpRegistryProvider().create(registry.uri(), BackendContext.of(time, ofSeconds(60)))) {

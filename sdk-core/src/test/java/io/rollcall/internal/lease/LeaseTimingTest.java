@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.random.Randomness;
 import io.rollcall.registry.Lease;
 import java.time.Duration;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseTimingTest {
@@ -17,7 +17,7 @@ class LeaseTimingTest {
     private static final int MANY = 40;
 
     @Test
-    @DisplayName("F16 without a lease no wait is longer than the configured heartbeat")
+    @Tag("F16")
     void capsDelayAtHeartbeatIntervalWithoutLease() {
         LeaseTiming timing = new LeaseTiming(MOST, Duration.ofSeconds(1));
 
@@ -25,7 +25,7 @@ class LeaseTimingTest {
     }
 
     @Test
-    @DisplayName("F16 no wait is longer than a third of the TTL")
+    @Tag("F16")
     void capsDelayAtThirdOfTtl() {
         Lease lease = new Lease(Duration.ofSeconds(12), Duration.ofSeconds(4));
 
@@ -35,7 +35,7 @@ class LeaseTimingTest {
     }
 
     @Test
-    @DisplayName("F19 heartbeats are spread by a tenth, so that a fleet that started together does not renew together")
+    @Tag("F19")
     void addsJitterToHeartbeats() {
         Lease lease = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
 

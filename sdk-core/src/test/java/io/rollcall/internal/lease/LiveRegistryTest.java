@@ -34,7 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the registration loop, the failover layer and the backend together, on real sockets and threads. */
@@ -90,7 +90,7 @@ class LiveRegistryTest {
     }
 
     @Test
-    @DisplayName("F08 a registry restarted empty has the instance back within a heartbeat or two")
+    @Tag("F08")
     void registersAgainAfterRegistryRestart() {
         LeaseLoop registration = register(registrar, orders(80));
         registration.awaitUp(ofSeconds(60));
@@ -102,7 +102,7 @@ class LiveRegistryTest {
     }
 
     @Test
-    @DisplayName("F15 an instance that falls silent is gone within the TTL and one sweep")
+    @Tag("F15")
     void unresponsiveInstanceExpires() {
         LeaseLoop registration = register(registrar(ofSeconds(1)), orders(80));
         registration.awaitUp(ofSeconds(60));
@@ -114,7 +114,8 @@ class LiveRegistryTest {
     }
 
     @Test
-    @DisplayName("F01 F05 what close() has confirmed is gone")
+    @Tag("F01")
+    @Tag("F05")
     void closedInstanceIsGone() {
         LeaseLoop registration = register(registrar, orders(80));
         registration.awaitUp(ofSeconds(60));
@@ -126,7 +127,7 @@ class LiveRegistryTest {
     }
 
     @Test
-    @DisplayName("F18 the successor of a killed process whose clock ran ahead does not wait for its lease to end")
+    @Tag("F18")
     void successorDoesNotWaitIfPredecessorClockWasAhead() {
         RegistrationRequest killed = RegistrationRequest.of("orders", "127.0.0.1", 79)
                 .id("o-1")
@@ -157,7 +158,7 @@ class LiveRegistryTest {
     }
 
     @Test
-    @DisplayName("F34 a registry that starts later than the app is joined when it is there")
+    @Tag("F34")
     void registersWhenRegistryStartsLater() {
         registry.stop();
         LeaseLoop registration = register(registrar, orders(80));

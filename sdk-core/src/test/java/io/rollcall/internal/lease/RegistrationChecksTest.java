@@ -29,7 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Health checks of one registration of several, on virtual time. */
@@ -167,7 +167,7 @@ class RegistrationChecksTest {
     }
 
     @Test
-    @DisplayName("F24 closing a registration ends its checks and no others")
+    @Tag("F24")
     void closingRegistrationStopsOnlyItsChecks() {
         Registration orders = register("orders", "db", "cache");
         register("users", "ldap");
@@ -184,7 +184,8 @@ class RegistrationChecksTest {
     }
 
     @Test
-    @DisplayName("F10 F24 the checks of a registration that a newer process took over end as well")
+    @Tag("F10")
+    @Tag("F24")
     void stopsChecksOfSupersededRegistration() {
         Registration orders = registrations.register(
                 ServiceInstance.named("orders").id("o-1").port(80).build(), options("db"));
@@ -201,7 +202,7 @@ class RegistrationChecksTest {
     }
 
     @Test
-    @DisplayName("F24 a thousand registrations that come and go leave no check behind")
+    @Tag("F24")
     void leaksNoChecksOfClosedRegistrations() {
         register("users", "ldap");
         time.advance(ofSeconds(1));

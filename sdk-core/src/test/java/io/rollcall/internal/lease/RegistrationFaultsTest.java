@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RegistrationFaultsTest extends OnVirtualTime {
 
     @Test
-    @DisplayName("F06 registering again sends the newest metadata, never the first")
+    @Tag("F06")
     void registeringAgainSendsLatestMetadata() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -44,7 +44,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F06 what changes while a request is under way is sent after it")
+    @Tag("F06")
     void changeDuringARequestIsSentAfterIt() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -63,7 +63,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F21 an instance whose host is not known yet is registered as soon as it is")
+    @Tag("F21")
     void retriesDetectionOfUnknownHost() {
         ServiceInstance anywhere = ServiceInstance.named("orders").port(8080).build();
         ownAddress = () -> {
@@ -88,7 +88,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F77 a turn that fails, and cannot even be logged, is followed by a wait")
+    @Tag("F77")
     void backsOffIfFailureCannotBeLogged() {
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
@@ -117,7 +117,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F21 a host that is set while it is looked for stays")
+    @Tag("F21")
     void keepsHostSetDuringDetection() {
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
@@ -133,7 +133,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F21 instances whose hosts are not known yet have ids of their own, also if they start together")
+    @Tag("F21")
     void unknownHostsHaveDifferentIds() {
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
@@ -146,7 +146,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F21 an instance whose host was never found has nothing to remove")
+    @Tag("F21")
     void unknownHostIsNotRemoved() {
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
@@ -161,7 +161,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F08 an emptied registry gets the instance back with the next heartbeat")
+    @Tag("F08")
     void registersAgainAfterRegistryIsEmptied() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(25));
@@ -178,7 +178,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F08 silent loss, where renewals go on succeeding, is found by the self-check")
+    @Tag("F08")
     void selfCheckDetectsLostEntry() {
         register(orders());
         time.advance(ofSeconds(5));
@@ -190,7 +190,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F10 an older session's entry is replaced, not taken for its own")
+    @Tag("F10")
     void olderEntryIsReplaced() {
         registry.holdsFromElsewhere(
                 orders().toBuilder().generation(1).host("10.9.9.9").build());
@@ -202,7 +202,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F10 a newer process takes the id over: this one stops and reports it")
+    @Tag("F10")
     void newerGenerationSupersedes() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -222,7 +222,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F10 closing an instance that a newer process replaced leaves that one alone")
+    @Tag("F10")
     void olderGenerationCannotRemoveNewer() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -237,7 +237,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F11 an unexpected exception is counted, and heartbeats go on")
+    @Tag("F11")
     void unexpectedExceptionDoesNotStopTheHeartbeats() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(5));
@@ -258,7 +258,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F16 between attempts never more than a third of the TTL passes, however long the outage")
+    @Tag("F16")
     void retriesAtLeastEveryThirdOfTtl() {
         registry.fails(Kind.TIMEOUT);
         register(orders());
@@ -271,7 +271,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F16 an outage shorter than the TTL less one beat costs no lease")
+    @Tag("F16")
     void keepsLeaseDuringShortOutage() {
         register(orders());
         for (int outage = 0; outage < 50; outage++) {
@@ -286,7 +286,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F17 after a pause of the process longer than the TTL it registers at once")
+    @Tag("F17")
     void longPauseIsFollowedByARegistration() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(12));
@@ -299,7 +299,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F17 a lease counts from when its renewal was sent, however late the response")
+    @Tag("F17")
     void leaseCountsFromWhenItsRenewalWasSent() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -317,7 +317,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F18 a stepping wall clock moves no heartbeat")
+    @Tag("F18")
     void wallClockDoesNotAffectHeartbeats() {
         register(orders());
         time.advance(ofSeconds(5));
@@ -332,7 +332,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F18 a clock set back before a restart does not lock the new process out")
+    @Tag("F18")
     void clockSetBackBeforeRestartDoesNotLockOut() {
         registry.holdsFromElsewhere(
                 orders().toBuilder().generation(Long.MAX_VALUE).build());
@@ -347,7 +347,8 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F18 F28 registering again in one process has a higher generation, whatever the clock does")
+    @Tag("F18")
+    @Tag("F28")
     void generationRisesThoughTheClockFalls() {
         LeaseLoop first = register(orders());
         time.advance(ofSeconds(1));
@@ -364,7 +365,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F23 two instances on one host are independent")
+    @Tag("F23")
     void instancesOfOneHostAreIndependent() {
         LeaseLoop one = register(
                 ServiceInstance.named("orders").host("10.0.0.1").port(8080).build());
@@ -379,7 +380,8 @@ class RegistrationFaultsTest extends OnVirtualTime {
         assertThat(registry.registered()).containsExactly(other.instance());
     }
 
-    @ParameterizedTest(name = "F34 a registry that is {0} at start for an hour is joined when it is back")
+    @ParameterizedTest(name = "a registry that is {0} at start for an hour is joined when it is back")
+    @Tag("F34")
     @EnumSource(
             value = Kind.class,
             names = {"UNAVAILABLE", "TIMEOUT", "UNAUTHORIZED", "INVALID"})
@@ -410,7 +412,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F11 the watchdog wakes a loop whose timer was lost, and the overdue heartbeat is reported")
+    @Tag("F11")
     void watchdogWakesALoopWithoutATimer() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -428,7 +430,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F11 a system that cannot create threads stops no heartbeat for ever")
+    @Tag("F11")
     void errorOfTheThreadPoolIsSurvived() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -445,7 +447,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F11 an exception in the timers' own code ends no timer")
+    @Tag("F11")
     void timersSurviveInternalException() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
@@ -465,7 +467,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F11 a listener that throws stops neither heartbeats nor later events")
+    @Tag("F11")
     void listenerThatThrowsAffectsNothing() {
         onEvent = () -> {
             throw new IllegalStateException("a listener's bug");

@@ -15,7 +15,7 @@ import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.testing.ScriptedRegistry.Received;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the results of health checks affect a registration. */
@@ -98,7 +98,7 @@ class RegistrationHealthTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F06 a registration after a loss sends the newest result")
+    @Tag("F06")
     void reRegistrationSendsTheNewestResult() {
         registeredAndUp();
         registry.fails(Kind.UNAVAILABLE);
@@ -115,7 +115,7 @@ class RegistrationHealthTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F02 a result after the removal has begun is not sent")
+    @Tag("F02")
     void resultAfterTheRemovalIsNotSent() {
         LeaseLoop loop = registeredAndUp();
         loop.closeAsync();

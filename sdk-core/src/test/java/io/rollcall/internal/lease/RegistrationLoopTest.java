@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RegistrationLoopTest extends OnVirtualTime {
@@ -202,7 +202,7 @@ class RegistrationLoopTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F33 an instance needs a port, and no web server")
+    @Tag("F33")
     void needsAPortAndNoWebServer() {
         register(ServiceInstance.named("worker").port(9000).build());
         time.runDue();

@@ -9,14 +9,14 @@ import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.testing.ScriptedRegistry.RequestKind;
 import java.time.Duration;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests registering an id that a process with a higher generation already holds. */
 class SuccessionTest extends OnVirtualTime {
 
     @Test
-    @DisplayName("F18 the successor of a killed process whose clock ran an hour ahead is registered at once")
+    @Tag("F18")
     void registersImmediatelyIfPredecessorClockWasAhead() {
         ServiceInstance killed = killedProcess(Duration.ofHours(1));
         time.advance(ofSeconds(20));
@@ -32,7 +32,7 @@ class SuccessionTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F10 a process that began before the registered one never takes over from it")
+    @Tag("F10")
     void olderProcessDoesNotTakeOver() {
         registry.fails(Kind.UNAVAILABLE);
         LeaseLoop older = register(orders());
@@ -47,7 +47,7 @@ class SuccessionTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F10 time in which a machine was suspended counts: only its wall clock shows it")
+    @Tag("F10")
     void suspendedProcessDoesNotTakeOver() {
         registry.fails(Kind.UNAVAILABLE);
         LeaseLoop suspended = register(orders());
@@ -65,7 +65,7 @@ class SuccessionTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F10 a replaced process does not register again")
+    @Tag("F10")
     void replacedProcessDoesNotComeBack() {
         LeaseLoop replaced = register(orders());
         time.advance(ofSeconds(1));
@@ -79,7 +79,7 @@ class SuccessionTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F40 there is no generation above the highest: its lease is waited for")
+    @Tag("F40")
     void waitsForLeaseOfHighestGeneration() {
         registry.holdsFromElsewhere(
                 orders().toBuilder().generation(Long.MAX_VALUE).build());
@@ -106,7 +106,7 @@ class SuccessionTest extends OnVirtualTime {
     }
 
     @Test
-    @DisplayName("F40 a registry that always names a higher generation is asked no more often than one that fails")
+    @Tag("F40")
     void backsOffIfRegistryAlwaysReportsHigherGeneration() {
         registry.before(request -> {
             ServiceInstance higher = request.instance().toBuilder()

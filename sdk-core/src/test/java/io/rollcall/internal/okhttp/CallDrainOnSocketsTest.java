@@ -11,7 +11,7 @@ import java.time.Duration;
 import okhttp3.Response;
 import okhttp3.WebSocket;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which open responses shutdown waits for. */
@@ -26,7 +26,7 @@ class CallDrainOnSocketsTest {
     }
 
     @Test
-    @DisplayName("F62 a body is waited for while it is read")
+    @Tag("F62")
     void aBodyThatIsRead() throws IOException {
         users.start(exchange -> beginAndHang(exchange, "text/plain"));
 
@@ -39,7 +39,7 @@ class CallDrainOnSocketsTest {
     }
 
     @Test
-    @DisplayName("F62 an event stream never ends, so closing does not wait for it")
+    @Tag("F62")
     void anEventStream() throws IOException {
         users.start(exchange -> beginAndHang(exchange, "text/event-stream;charset=UTF-8"));
 
@@ -50,7 +50,7 @@ class CallDrainOnSocketsTest {
     }
 
     @Test
-    @DisplayName("F62 a WebSocket that is open is not waited for")
+    @Tag("F62")
     void aWebSocket() throws IOException {
         users.start(WebSockets.echoing());
         WebSockets.Recording received = new WebSockets.Recording();

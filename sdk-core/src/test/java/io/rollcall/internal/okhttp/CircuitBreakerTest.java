@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import okhttp3.Call;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -107,7 +107,7 @@ class CircuitBreakerTest {
     }
 
     @Test
-    @DisplayName("F29 a circuit breaker goes with its instance: another process under the same id begins anew")
+    @Tag("F29")
     void stateGoesWithTheInstance() throws IOException {
         HttpInstance only = users.start(exchange -> HttpInstance.answer(exchange, status, "answered"));
         get();

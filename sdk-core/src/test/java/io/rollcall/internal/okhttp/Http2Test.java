@@ -30,7 +30,7 @@ import okio.Sink;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,7 +51,7 @@ class Http2Test {
     }
 
     @Test
-    @DisplayName("F32 a stream that was refused is opened elsewhere, a POST's too")
+    @Tag("F32")
     void refusedStreamIsOpenedElsewhere() throws IOException {
         MockWebServer refusing = start(closing(REFUSED_STREAM));
         MockWebServer second = start(ok());
@@ -63,7 +63,6 @@ class Http2Test {
 
     @ParameterizedTest(name = "code {0}: {1}")
     @CsvSource({REFUSED_STREAM + ", true", INTERNAL_ERROR + ", false"})
-    @DisplayName("OkHttp reports a refused stream by the text that is looked for")
     void refusedStreamIsKnownByOkHttpsText(int code, boolean refused) throws IOException {
         MockWebServer server = start(closing(code), closing(code));
         OkHttpClient plain = new OkHttpClient.Builder()
@@ -80,7 +79,7 @@ class Http2Test {
     }
 
     @Test
-    @DisplayName("F60 where there is no other instance, a refused POST goes to the same one again")
+    @Tag("F60")
     void refusedWhereThereIsNoOther() throws IOException {
         MockWebServer only = start(closing(REFUSED_STREAM), ok());
 
@@ -109,7 +108,7 @@ class Http2Test {
     }
 
     @Test
-    @DisplayName("F32 a request that a server did not take because it goes away is sent elsewhere, a POST too")
+    @Tag("F32")
     void goAwayIsSentElsewhere() throws IOException {
         try (GoingAway leaving = GoingAway.start()) {
             users.offer(ServiceInstance.named("users")
@@ -140,7 +139,7 @@ class Http2Test {
     }
 
     @Test
-    @DisplayName("F44 a stream that a connection refuses after it served is opened again on the same instance, once")
+    @Tag("F44")
     void refusalOnAConnectionThatServedIsNoAttempt() throws IOException {
         Dispatched dispatched = new Dispatched();
         MockWebServer first = new MockWebServer();
@@ -168,7 +167,7 @@ class Http2Test {
     }
 
     @Test
-    @DisplayName("F44 a connection that ends, without GOAWAY too, costs a call that may be repeated no attempt")
+    @Tag("F44")
     void connectionThatEndsIsNoAttempt() throws IOException {
         MockWebServer first = start(ok(), cutOff(), ok());
         start(ok());
@@ -181,7 +180,7 @@ class Http2Test {
     }
 
     @Test
-    @DisplayName("F59 a 408 is the response of its stream, whatever the connection served before")
+    @Tag("F59")
     void requestTimeoutIsTheResponse() throws IOException {
         MockWebServer server = start(ok(), answer(408), answer(408), ok());
 
@@ -203,7 +202,6 @@ class Http2Test {
     }
 
     @Test
-    @DisplayName("a POST whose body the server does not read ends in a timeout, though the body is closed after that")
     void unreadBodyEndsInATimeout() throws IOException {
         start(new MockResponse.Builder()
                 .doNotReadRequestBody()
@@ -218,7 +216,6 @@ class Http2Test {
     }
 
     @Test
-    @DisplayName("a retry goes to the other instance though the first one's connection is still good")
     void retryUsesTheOtherInstancesConnection() throws IOException {
         MockWebServer silent = start(new MockResponse.Builder()
                 .headersDelay(30, java.util.concurrent.TimeUnit.SECONDS)

@@ -22,7 +22,6 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Tests balanced calls together with interceptors and other OkHttp features. */
@@ -37,8 +36,6 @@ class InterceptorsTest {
     }
 
     @Test
-    @DisplayName(
-            "a second request in one call goes to the instance selected for it, not over the first one's connection")
     void interceptorThatProceedsTwiceReachesWhoWasChosen() throws IOException {
         users.start(401);
         HttpInstance second = users.start();
@@ -72,7 +69,6 @@ class InterceptorsTest {
     }
 
     @Test
-    @DisplayName("a redirect to another host goes there, not to the instance that sent it")
     void redirectToAnotherHostGoesThere() throws IOException {
         HttpInstance elsewhere = HttpInstance.start("elsewhere", "e-1");
         users.running.add(elsewhere);

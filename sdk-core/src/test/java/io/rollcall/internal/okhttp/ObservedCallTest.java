@@ -19,7 +19,7 @@ import okhttp3.Callback;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests observers of calls through the OkHttp client. */
@@ -48,7 +48,7 @@ class ObservedCallTest {
     }
 
     @Test
-    @DisplayName("F64 each attempt has headers of its own, and an end")
+    @Tag("F64")
     void eachAttemptHasHeadersOfItsOwn() throws IOException {
         users.start(HttpInstance::breakOff);
         users.start(503);

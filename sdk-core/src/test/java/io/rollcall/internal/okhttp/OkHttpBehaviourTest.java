@@ -42,7 +42,6 @@ import okhttp3.Request;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +60,6 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    @DisplayName("an authenticator answers the instance that asked, which is the same attempt")
     void authenticator() throws IOException {
         HttpInstance first = users.start(exchange -> {
             boolean known = exchange.getRequestHeaders().containsKey("Authorization");
@@ -83,7 +81,6 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    @DisplayName("a 408 of a new connection is the response; OkHttp alone would repeat the request")
     void requestTimeout() throws IOException {
         AtomicInteger plain = new AtomicInteger();
         HttpInstance instance = users.start(exchange -> {
@@ -106,7 +103,6 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    @DisplayName("cookies are the service's, whichever instance sets them")
     void cookies() throws IOException {
         HttpInstance setting = users.start(exchange -> {
             exchange.getResponseHeaders().set("Set-Cookie", "session=7");
@@ -122,7 +118,6 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    @DisplayName("the cache holds responses of the service, and asks any instance whether they are still good")
     void cache() throws IOException {
         users.start(exchange -> {
             exchange.getResponseHeaders().set("ETag", "\"1\"");
@@ -149,7 +144,6 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    @DisplayName("a proxy is for other hosts: no call to a service goes through it")
     void proxyIsNotUsedForServices() throws IOException {
         users.start();
         OkHttpClient client = users.clients.like(new OkHttpClient.Builder()
@@ -160,7 +154,6 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    @DisplayName("neither do those of a selector count, which is asked for other hosts only")
     void proxySelectorIsNotAskedForServices() throws IOException {
         HttpInstance instance = users.start();
         List<String> asked = new CopyOnWriteArrayList<>();
@@ -184,7 +177,6 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    @DisplayName("balanced clients of one base share its connections")
     void connectionsAreShared() throws IOException {
         users.start();
         OkHttpClient base = new OkHttpClient();
@@ -196,7 +188,6 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    @DisplayName("OkHttp's limit of asynchronous calls for a host does not hold for a service; others keep it")
     void limitsOfOneHost() throws IOException {
         users.startHanging();
         OkHttpClient base = new OkHttpClient();
@@ -213,7 +204,6 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    @DisplayName("each instance keeps its connection, though there are more than OkHttp's pool keeps")
     void idleConnections() throws IOException {
         Set<Integer> ports = ConcurrentHashMap.newKeySet();
         for (int i = 0; i < 8; i++) {
@@ -234,7 +224,6 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    @DisplayName("connection specs hold: without cleartext a plain instance is not called, and not blamed")
     void connectionSpecs() {
         HttpInstance instance = users.start();
         users.start();
@@ -251,7 +240,6 @@ class OkHttpBehaviourTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("an event listener sees one call, whatever its attempts, and the connections of all")
     void eventListener(boolean bounded) throws IOException {
         try (TestedService users =
                 TestedService.on(CallRuntime.real(), p -> bounded ? p.attemptTimeout(Duration.ofMinutes(1)) : p)) {

@@ -17,7 +17,7 @@ import mockwebserver3.MockWebServer;
 import okhttp3.ConnectionPool;
 import okhttp3.WebSocket;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,7 +36,7 @@ class RefusedUpgradeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {502, 503, 504})
-    @DisplayName("F32 a WebSocket that its first instance refuses with a gateway error opens at another")
+    @Tag("F32")
     void refusedUpgradeIsTriedElsewhere(int status) throws IOException {
         users.start(status);
         users.start(WebSockets.echoing());

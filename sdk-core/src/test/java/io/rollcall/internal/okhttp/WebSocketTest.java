@@ -12,7 +12,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import okhttp3.WebSocket;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,7 +56,7 @@ class WebSocketTest {
     }
 
     @Test
-    @DisplayName("F32 a WebSocket whose first instance refuses the connection opens at another")
+    @Tag("F32")
     void refusedConnectionIsTriedElsewhere() throws IOException {
         HttpInstance gone = HttpInstance.start("users", "gone");
         gone.close();
@@ -89,7 +89,6 @@ class WebSocketTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("a call that is cancelled in the moment of its upgrade leaves nothing in flight")
     void cancelledInTheMomentOfTheUpgrade(boolean atAnother) throws IOException {
         if (atAnother) {
             users.start(503);

@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SdkThreadsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    @DisplayName("F24 a call that waits for a retry when the SDK is closed does not wait for ever")
+    @Tag("F24")
     void closingEndsWaits() {
         SdkThreads threads = new SdkThreads();
         AtomicBoolean over = new AtomicBoolean();

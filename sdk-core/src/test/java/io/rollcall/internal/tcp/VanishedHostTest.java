@@ -37,6 +37,7 @@ import okhttp3.Response;
 import okhttp3.TlsVersion;
 import okio.BufferedSink;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,7 +59,8 @@ class VanishedHostTest {
         users.close();
     }
 
-    @ParameterizedTest(name = "F90 secure: {0}")
+    @ParameterizedTest(name = "secure: {0}")
+    @Tag("F90")
     @ValueSource(booleans = {false, true})
     void movesGetAfterThreeRetransmissions(boolean secure) throws Exception {
         Certificate certificate = Certificate.of("users");

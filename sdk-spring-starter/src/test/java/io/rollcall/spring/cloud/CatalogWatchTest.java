@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -121,7 +121,7 @@ class CatalogWatchTest {
     }
 
     @Test
-    @DisplayName("F11 an error of a listener ends no request for names")
+    @Tag("F11")
     void keepsPollingAfterListenerError() {
         AtomicBoolean failing = new AtomicBoolean(true);
         ApplicationListener<HeartbeatEvent> broken = event -> {

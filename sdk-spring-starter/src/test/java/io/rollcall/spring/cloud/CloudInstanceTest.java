@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.model.ServiceInstance;
 import java.net.URI;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 
@@ -28,7 +28,7 @@ class CloudInstanceTest {
     }
 
     @Test
-    @DisplayName("F22 an IPv6 address is in brackets once, also in URLs of Spring Cloud")
+    @Tag("F22")
     void bracketsIpv6AddressOnce() {
         CloudInstance instance =
                 new CloudInstance(registered.host("2001:db8::5").port(8080).build());

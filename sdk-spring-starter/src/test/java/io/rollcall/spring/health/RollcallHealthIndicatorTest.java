@@ -9,7 +9,7 @@ import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.Health;
@@ -56,7 +56,7 @@ class RollcallHealthIndicatorTest {
     }
 
     @Test
-    @DisplayName("F34 a registry that is down does not make the application DOWN")
+    @Tag("F34")
     void isUnknownUntilTheRegistryResponds() {
         registry.stop();
 

@@ -33,7 +33,7 @@ import okhttp3.Request;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -297,7 +297,7 @@ class RollcallHttpClientsTest {
     }
 
     @Test
-    @DisplayName("F31 the application's own clients and builders are not taken over")
+    @Tag("F31")
     void doesNotBalanceUnqualifiedClients() {
         app.run(context -> {
             Clients clients = context.getBean(Clients.class);

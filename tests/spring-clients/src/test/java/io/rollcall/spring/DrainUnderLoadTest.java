@@ -22,7 +22,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 
@@ -40,7 +40,7 @@ class DrainUnderLoadTest {
     private volatile boolean ended;
 
     @Test
-    @DisplayName("F07 SIGTERM: no call of a Spring Boot application fails, however long it takes")
+    @Tag("F07")
     void noCallFails() {
         try (MockRegistry registry = Fleet.registry();
                 Fleet others = Fleet.start(registry, SERVICE, "1.0.0");

@@ -25,7 +25,7 @@ import java.net.URI;
 import java.time.Duration;
 import okhttp3.OkHttpClient;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -168,7 +168,7 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    @DisplayName("F07 it is deregistered before the web server starts to stop, and serves until then")
+    @Tag("F07")
     void deregistersBeforeTheWebServerStops() {
         ConfigurableApplicationContext app = TestApplication.start("order-service", uri);
         registered("order-service");
@@ -184,7 +184,7 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    @DisplayName("F24 no thread of the SDK is left after the context is closed")
+    @Tag("F24")
     void closingTheContextEndsAllThreads() {
         StartedThreads threads = new StartedThreads();
         threads.by(() -> startCallAndClose(threads));
@@ -206,7 +206,7 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    @DisplayName("F31 the registry is not reached through the application's own HTTP clients")
+    @Tag("F31")
     void appsHttpClientsAreNotUsed() {
         try (ConfigurableApplicationContext app = TestApplication.builder("order-service", uri)
                 .initializers(context -> {
@@ -222,7 +222,7 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    @DisplayName("F33 an application without a web server is registered if it names a port")
+    @Tag("F33")
     void registersWithoutWebServer() {
         try (ConfigurableApplicationContext app = startWithoutWeb("worker", uri, "rollcall.instance.port=7000")) {
             assertThat(app.getBean(RollcallRegistration.class).isRunning()).isTrue();
@@ -242,7 +242,7 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    @DisplayName("F34 an application starts while the registry is down, and registers when it is back")
+    @Tag("F34")
     void startsWithoutTheRegistry() {
         registry.stop();
 
@@ -254,7 +254,7 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    @DisplayName("F34 with fail-fast, an application does not start while the registry is down")
+    @Tag("F34")
     void failsFastIfConfigured() {
         registry.stop();
 

@@ -46,15 +46,15 @@ class FaultsPageTest {
                                     test.group(1) + ".java",
                                     source -> assertThat(source).contains(" void " + test.group(2) + "(")));
             assertThat(named)
-                    .as("tests called %s …", row.group(1))
+                    .as("tests tagged %s", row.group(1))
                     .anySatisfy(test -> assertThat(
-                                    displayName(tests.getOrDefault(test.group(1) + ".java", ""), test.group(2)))
-                            .contains(row.group(1)));
+                                    annotations(tests.getOrDefault(test.group(1) + ".java", ""), test.group(2)))
+                            .contains("@Tag(\"" + row.group(1) + "\")"));
         }
     }
 
-    /** What stands between the test before and this one. */
-    private static String displayName(String source, String method) {
+    /** Returns the source between the previous method and this one. */
+    private static String annotations(String source, String method) {
         String before = source.substring(0, source.indexOf(" void " + method + "("));
         return before.substring(before.lastIndexOf("\n    }\n") + 1);
     }

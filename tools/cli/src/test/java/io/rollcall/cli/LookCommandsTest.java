@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,7 +120,7 @@ class LookCommandsTest {
     }
 
     @Test
-    @DisplayName("F79 entries that do not count, since another one has the address, are named")
+    @Tag("F79")
     void reportsDuplicateEntries() {
         try (MockRegistry twins = MockRegistry.start()) {
             for (String id : List.of("former", "now")) {
@@ -142,7 +142,7 @@ class LookCommandsTest {
     }
 
     @Test
-    @DisplayName("F36 instances that the registry has not heard from are marked")
+    @Tag("F36")
     void suspectsAreMarked() {
         VirtualClock clock = VirtualClock.create();
         try (MockRegistry preserving = MockRegistry.builder()

@@ -7,7 +7,6 @@ import java.nio.CharBuffer;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,7 +31,6 @@ class HashTest {
     }
 
     @Test
-    @DisplayName("where a key goes in one place is independent of where it goes in another")
     void saltsMakeIndependentHashes() {
         assertEven(IntStream.range(0, 970_000)
                 .mapToObj(i -> "user-" + i)

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.rollcall.time.VirtualTime;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LatencyAverageTest {
@@ -67,7 +67,7 @@ class LatencyAverageTest {
     }
 
     @Test
-    @DisplayName("F56 a first call that was given up late is the first sample")
+    @Tag("F56")
     void usesCallCancelledLateAsFirstSample() {
         average.recordAtLeast(300e6, START, TAU, 30e6);
 

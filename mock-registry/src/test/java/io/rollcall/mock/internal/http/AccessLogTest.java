@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -77,7 +76,7 @@ class AccessLogTest {
     }
 
     @Test
-    @DisplayName("F71 a disk that was full costs lines, and not the rest of the log")
+    @Tag("F71")
     void anOutputThatFailsIsTriedAgain() {
         AtomicBoolean isFull = new AtomicBoolean(true);
         OutputStream disk = new OutputStream() {

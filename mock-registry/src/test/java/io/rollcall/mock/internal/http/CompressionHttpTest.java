@@ -11,7 +11,6 @@ import java.net.HttpURLConnection;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,7 +71,6 @@ class CompressionHttpTest {
     }
 
     @ParameterizedTest
-    @DisplayName("a client that does not ask for gzip, or refuses it, gets none")
     @ValueSource(strings = {"identity", "gzip;q=0", "br"})
     void compressesOnlyIfClientAcceptsGzip(String accepted) throws IOException {
         assertThat(open(LIST, accepted).getContentEncoding()).isNull();

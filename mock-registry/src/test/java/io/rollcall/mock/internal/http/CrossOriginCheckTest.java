@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,7 +40,7 @@ class CrossOriginCheckTest {
                 "Sec-Fetch-Site: cross-site",
                 "Sec-Fetch-Site: cross-site\r\nSec-Fetch-Mode: navigate"
             })
-    @DisplayName("F65 a foreign page changes nothing, in no protocol")
+    @Tag("F65")
     void aForeignPageChangesNothing(String header) throws IOException {
         for (String sent : new String[] {header, "none: "}) {
             int status = sent.equals(header) ? 403 : 200;
@@ -57,7 +57,7 @@ class CrossOriginCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/services", "/services/orders/instances", "/eureka/apps", "/v1/health/service/orders"})
-    @DisplayName("F65 nor does it read what is registered, as a script or an image")
+    @Tag("F65")
     void aForeignPageReadsNothing(String path) throws IOException {
         assertThat(status("GET " + path, "Sec-Fetch-Site: cross-site\r\nSec-Fetch-Mode: no-cors", ""))
                 .isEqualTo(403);

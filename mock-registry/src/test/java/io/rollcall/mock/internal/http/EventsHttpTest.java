@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EventsHttpTest {
@@ -56,7 +56,7 @@ class EventsHttpTest {
     }
 
     @Test
-    @DisplayName("F15 a killed instance is gone, and everyone knows, within its ttl and one sweep")
+    @Tag("F15")
     void pushesExpiry() throws IOException {
         register("a", "a-1");
         clock.advance(Duration.ofMillis(500));
@@ -74,7 +74,7 @@ class EventsHttpTest {
     }
 
     @Test
-    @DisplayName("F20 neither heartbeats nor other services wake a subscriber")
+    @Tag("F20")
     void sendsNoEventIfNothingChanged() throws IOException {
         register("a", "a-1");
         try (EventStream stream = open("service=a")) {

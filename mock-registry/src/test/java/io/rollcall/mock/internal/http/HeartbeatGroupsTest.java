@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.internal.http.HeartbeatGroups.Member;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HeartbeatGroupsTest {
     private final HeartbeatGroups groups = new HeartbeatGroups();
 
     @Test
-    @DisplayName("F38 groups without an instance take room, too")
+    @Tag("F38")
     void emptyGroupsAreForgotten() {
         List<Member> members = List.of(new Member("orders", "o-1", 1));
         groups.put("used", members);

@@ -9,7 +9,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,7 +24,8 @@ class HostPolicyTest {
         registry.close();
     }
 
-    @ParameterizedTest(name = "F41 {0}")
+    @ParameterizedTest(name = "{0}")
+    @Tag("F41")
     @ValueSource(
             strings = {
                 "evil.example",
@@ -51,7 +52,7 @@ class HostPolicyTest {
     }
 
     @Test
-    @DisplayName("F41 the page, too, is only served under allowed names")
+    @Tag("F41")
     void thePageIsNotServedUnderOtherNames() throws IOException {
         assertThat(send("GET /", "Host: evil.example"))
                 .startsWith("HTTP/1.1 421 ")
@@ -60,7 +61,8 @@ class HostPolicyTest {
                 .doesNotStartWith("HTTP/1.1 200 ");
     }
 
-    @ParameterizedTest(name = "F41 {0} is allowed")
+    @ParameterizedTest(name = "{0} is allowed")
+    @Tag("F41")
     @ValueSource(
             strings = {
                 "127.0.0.1",
@@ -80,14 +82,14 @@ class HostPolicyTest {
     }
 
     @Test
-    @DisplayName("F41 the answer names the option")
+    @Tag("F41")
     void errorNamesTheAllowedHostOption() throws IOException {
         assertThat(send("GET /services", "Host: evil.example"))
                 .contains("urn:rollcall:problem:unknown-host", "Host: evil.example (expected: ", "--allowed-host");
     }
 
     @Test
-    @DisplayName("F41 the host that it listens on is allowed, where that is a name")
+    @Tag("F41")
     void theBoundHostIsAllowed() throws IOException {
         String name = InetAddress.getLocalHost().getHostName();
         try (MockRegistry named = MockRegistry.builder().host(name).start();
@@ -97,7 +99,7 @@ class HostPolicyTest {
     }
 
     @Test
-    @DisplayName("F41 * allows every name")
+    @Tag("F41")
     void anyNameCanBeAllowed() throws IOException {
         try (MockRegistry open = MockRegistry.builder().allowedHosts("*").start()) {
             assertThat(send(open.port(), "GET /services", "Host: evil.example")).startsWith("HTTP/1.1 200 ");

@@ -23,7 +23,8 @@ class InstanceLimitsTest {
     private final JsonReader reader = new JsonReader();
     private final Contract contract = new Contract();
 
-    @ParameterizedTest(name = "F43 {0} {1}: {2}, {4}")
+    @ParameterizedTest(name = "{0} {1}: {2}, {4}")
+    @Tag("F43")
     @CsvFileSource(
             files = "../mock-registry/contract/instance-limits.csv",
             delimiter = '|',

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,7 +78,7 @@ class QueryHttpTest {
     }
 
     @Test
-    @DisplayName("F20 a change of another service wakes no query")
+    @Tag("F20")
     void unrelatedChangeKeepsTheTag() {
         String tag = api.get("/services/users/instances").header("ETag");
         String unknown = api.get("/services/nobody/instances").header("ETag");

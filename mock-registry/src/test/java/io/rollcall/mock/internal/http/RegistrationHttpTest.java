@@ -6,7 +6,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.clock.VirtualClock;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RegistrationHttpTest {
@@ -44,7 +44,7 @@ class RegistrationHttpTest {
     }
 
     @Test
-    @DisplayName("F23 two instances of one host that name no id are two instances")
+    @Tag("F23")
     void derivesTheIdFromServiceAddressAndPort() {
         Api.Answer first = api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080}");
         Api.Answer second = api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8081}");
@@ -57,7 +57,7 @@ class RegistrationHttpTest {
     }
 
     @Test
-    @DisplayName("F28 a restart on another port replaces the address immediately")
+    @Tag("F28")
     void newerGenerationReplaces() {
         api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080,'instanceId':'o-1','generation':1}");
         Api.Answer answer =

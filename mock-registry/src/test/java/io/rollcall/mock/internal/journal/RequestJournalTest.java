@@ -7,7 +7,7 @@ import io.rollcall.mock.request.Operation;
 import io.rollcall.mock.request.RegistryRequest;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RequestJournalTest {
@@ -16,7 +16,7 @@ class RequestJournalTest {
     private static final long STRING_BYTES = 48;
 
     @Test
-    @DisplayName("F38 many short names take no more memory than few long ones")
+    @Tag("F38")
     void shortNamesAreBoundedToo() {
         RequestJournal journal = new RequestJournal(VirtualClock.create(), 10_000);
         List<String> names = IntStream.range(0, 1_024).mapToObj(i -> "s" + i).toList();

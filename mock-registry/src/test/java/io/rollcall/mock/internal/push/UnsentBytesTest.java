@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class UnsentBytesTest {
@@ -17,7 +17,7 @@ class UnsentBytesTest {
     private final List<String> aborted = new ArrayList<>();
 
     @Test
-    @DisplayName("F38 bytes that several clients share count once, until the last of them has read them")
+    @Tag("F38")
     void sharedBytesCountOnce() {
         byte[] shared = new byte[60_000];
         UnsentBytes.Hold first = hold("a", shared);
@@ -33,7 +33,7 @@ class UnsentBytesTest {
     }
 
     @Test
-    @DisplayName("F38 where there is no room, the slowest are closed first")
+    @Tag("F38")
     void evictsSlowestReadersFirst() {
         hold("a", new byte[40_000]);
         clock.advance(Duration.ofMillis(500));
@@ -47,7 +47,7 @@ class UnsentBytesTest {
     }
 
     @Test
-    @DisplayName("F38 connections that have only just begun to read are not closed for others")
+    @Tag("F38")
     void doesNotEvictNewReaders() {
         hold("a", new byte[60_000]);
 
@@ -57,7 +57,7 @@ class UnsentBytesTest {
     }
 
     @Test
-    @DisplayName("F38 what is being closed still takes memory: for others there is half of the limit more, at most")
+    @Tag("F38")
     void closingConnectionsCountToo() {
         UnsentBytes.Hold first = hold("a", new byte[90_000]);
         clock.advance(Duration.ofSeconds(2));

@@ -10,7 +10,7 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InstanceStoreTest {
@@ -33,7 +33,7 @@ class InstanceStoreTest {
     }
 
     @Test
-    @DisplayName("F20 an unrelated change leaves a service's revision alone")
+    @Tag("F20")
     void unrelatedChangesLeaveTheRevision() {
         fixture.register("orders", "o-1");
         Snapshot before = store.snapshot("orders");
@@ -58,7 +58,7 @@ class InstanceStoreTest {
     }
 
     @Test
-    @DisplayName("F27 a change of metadata alone is a change")
+    @Tag("F27")
     void aChangeOfMetadataIsAChange() {
         fixture.register("orders", "o-1");
         store.register(
@@ -69,7 +69,7 @@ class InstanceStoreTest {
     }
 
     @Test
-    @DisplayName("F10 an older generation can neither renew nor change nor remove a newer one")
+    @Tag("F10")
     void olderGenerationCannotModifyInstance() {
         store.register(StoreFixture.instance("orders", "o-1").generation(2).build());
 
@@ -137,7 +137,7 @@ class InstanceStoreTest {
     }
 
     @Test
-    @DisplayName("F38 takes no more bytes than its maximum, and has room again for what is removed")
+    @Tag("F38")
     void enforcesMemoryLimit() {
         StoreFixture small = new StoreFixture(new StoreLimits(1_000, 100_000, 1_000_000));
         int taken = 0;
@@ -163,7 +163,7 @@ class InstanceStoreTest {
     }
 
     @Test
-    @DisplayName("F42 a service takes no more bytes than its maximum; others have room")
+    @Tag("F42")
     void aServiceTakesNoMoreBytesThanItsMaximum() {
         StoreFixture small = new StoreFixture(new StoreLimits(1_000, 1_000_000, 50_000));
         for (int i = 0; i < 4; i++) {
@@ -188,7 +188,7 @@ class InstanceStoreTest {
     }
 
     @Test
-    @DisplayName("F29 ten thousand times more services come and go than are remembered")
+    @Tag("F29")
     void forgetsServicesThatAreLongEmptyButTheirRevisionsNeverFall() {
         fixture.register("first", "f-1");
         fixture.remove("first", "f-1");
@@ -209,7 +209,7 @@ class InstanceStoreTest {
     }
 
     @Test
-    @DisplayName("F38 what is remembered of instances that left is bounded, whatever the number of services")
+    @Tag("F38")
     void departuresAreBounded() {
         int services = 1_000;
         for (int i = 0; i < 40 * services; i++) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.mock.instance.RegisteredStatus;
 import java.time.Duration;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseTest {
@@ -15,7 +15,7 @@ class LeaseTest {
     private final StoreFixture fixture = new StoreFixture().swept();
 
     @Test
-    @DisplayName("F15 a reader sees no instance one moment longer than its ttl")
+    @Tag("F15")
     void aReadNeverShowsAnExpiredInstance() {
         fixture.pass(Duration.ofMillis(300));
         fixture.register("orders", "o-1");
@@ -29,7 +29,7 @@ class LeaseTest {
     }
 
     @Test
-    @DisplayName("F15 the sweep removes expired instances that are not read, and notifies the listener")
+    @Tag("F15")
     void sweepRemovesExpiredInstanceAndNotifies() {
         fixture.register("orders", "o-1");
         fixture.changes.clear();
@@ -74,7 +74,7 @@ class LeaseTest {
     }
 
     @Test
-    @DisplayName("F17 after a pause of its own the registry grants one ttl before it expires anything")
+    @Tag("F17")
     void grantsGraceAfterAPause() {
         fixture.register("orders", "o-1");
         fixture.register("orders", "o-2");
@@ -91,7 +91,7 @@ class LeaseTest {
     }
 
     @Test
-    @DisplayName("F17 what was registered in time is grace enough: a pause does not lengthen younger leases")
+    @Tag("F17")
     void graceDoesNotAddUp() {
         fixture.clock.pause(Duration.ofMinutes(10));
         fixture.register("orders", "o-1");
@@ -101,7 +101,7 @@ class LeaseTest {
     }
 
     @Test
-    @DisplayName("F17 a read between the pause and the first sweep expires nothing")
+    @Tag("F17")
     void aReadBeforeTheFirstSweepExpiresNothing() {
         StoreFixture unswept = new StoreFixture();
         unswept.register("orders", "o-1");
@@ -121,7 +121,7 @@ class LeaseTest {
     }
 
     @Test
-    @DisplayName("F18 the client's clock decides nothing")
+    @Tag("F18")
     void clientTimestampDoesNotAffectLease() {
         fixture.store.register(
                 StoreFixture.instance("orders", "o-1").timestamp(Long.MAX_VALUE).build());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RecentChangesTest {
@@ -14,7 +14,7 @@ class RecentChangesTest {
     private final AtomicInteger all = new AtomicInteger();
 
     @Test
-    @DisplayName("F38 the changes of many services are bounded together, and a forgotten one gives its room back")
+    @Tag("F38")
     void allServicesShareTheRoom() {
         List<RecentChanges> services = new ArrayList<>();
         for (long room = RecentChanges.MAX_TOTAL; room >= 0; room -= EACH) {

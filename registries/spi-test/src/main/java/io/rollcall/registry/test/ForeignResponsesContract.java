@@ -32,7 +32,6 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,7 +167,7 @@ public abstract class ForeignResponsesContract {
 
     @ParameterizedTest
     @MethodSource("answers")
-    @DisplayName("F66 a response that is not the registry's own list does not change the instances")
+    @Tag("F66")
     final void foreignAnswerIsNoList(Answer foreign) {
         answer = foreign;
 
@@ -198,7 +197,7 @@ public abstract class ForeignResponsesContract {
 
     @ParameterizedTest
     @MethodSource("answers")
-    @DisplayName("F66 a watch of another server publishes nothing, and reports the reason")
+    @Tag("F66")
     final void foreignAnswerIsNoChange(Answer foreign) {
         answer = foreign;
         RecordingListener listener = new RecordingListener();
@@ -230,7 +229,7 @@ public abstract class ForeignResponsesContract {
 
     @Test
     @Tag("process")
-    @DisplayName("F67 a response of 30 KB that decompresses to millions of values does not crash the process")
+    @Tag("F67")
     final void compressedAnswerIsBounded() throws Exception {
         List<byte[]> bombs = List.of(
                 unpacksTo("[", "{}"),

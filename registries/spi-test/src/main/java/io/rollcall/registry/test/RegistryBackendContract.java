@@ -26,7 +26,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -182,7 +182,7 @@ public abstract class RegistryBackendContract {
     }
 
     @Test
-    @DisplayName("F22 an IPv6 address is stored and read back without brackets")
+    @Tag("F22")
     void carriesIpv6() {
         ServiceInstance six = orders().toBuilder().host("2001:db8::7").build();
         lifecycleOf(six);
@@ -231,7 +231,7 @@ public abstract class RegistryBackendContract {
     }
 
     @Test
-    @DisplayName("F08 renewing an unknown instance fails with NOT_FOUND")
+    @Tag("F08")
     void renewalOfTheUnknownIsNotFound() {
         needs(Capability.REGISTRATION);
 
@@ -255,7 +255,7 @@ public abstract class RegistryBackendContract {
     }
 
     @Test
-    @DisplayName("F10 an older generation can neither register, renew nor remove a newer one")
+    @Tag("F10")
     void olderGenerationIsRejected() {
         needs(Capability.REGISTRATION);
         newerIsRegistered(orders());
@@ -274,7 +274,7 @@ public abstract class RegistryBackendContract {
      * generations and use only one entry.
      */
     @Test
-    @DisplayName("F79 a process that restarts with a different id is listed under the new id")
+    @Tag("F79")
     void listsAProcessUnderItsNewId() {
         needs(Capability.REGISTRATION);
         ServiceInstance again = orders().toBuilder().id("orders-2").build();

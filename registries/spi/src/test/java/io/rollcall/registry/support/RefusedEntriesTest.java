@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RefusedEntriesTest {
@@ -15,7 +15,7 @@ class RefusedEntriesTest {
     private final RefusedEntries entries = new RefusedEntries("test", reported::put);
 
     @Test
-    @DisplayName("F37 an entry costs itself only, also if it meets a mistake in the code that reads it")
+    @Tag("F37")
     void parserFailureDropsOnlyOneEntry() {
         RefusedEntries.Entries<Integer> read =
                 entries.read("orders", List.of("1", "x", "3"), RefusedEntriesTest::parsed, Function.identity());

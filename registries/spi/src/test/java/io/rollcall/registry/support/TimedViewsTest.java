@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TimedViewsTest {
@@ -30,7 +30,7 @@ class TimedViewsTest {
     }
 
     @Test
-    @DisplayName("F12 what is missing after a failed request was lost when the registry restarted")
+    @Tag("F12")
     void infersRestartIfInstanceIsMissingAfterFailure() {
         ServiceView before = listed("one", "other");
         fail(RegistryException.Kind.UNAVAILABLE);

@@ -22,7 +22,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -100,7 +100,7 @@ class DelegatedCallTest extends DelegatedCalls {
     }
 
     @Test
-    @DisplayName("F40 causes that form a circle do not block a thread")
+    @Tag("F40")
     void causesInACircleAreReported() throws IOException {
         instances(1);
         DelegatedCall call = call();

@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -91,7 +91,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
     }
 
     @Test
-    @DisplayName("F55 a refusal costs neither an attempt nor the budget, as long as another may accept")
+    @Tag("F55")
     void aRefusalCostsNothing() throws IOException {
         retry(retry -> retry.attempts(2).budget(0).minPerSecond(0));
         instances(5);
@@ -106,7 +106,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
     }
 
     @Test
-    @DisplayName("F55 where all are known to refuse, each refusal is an attempt")
+    @Tag("F55")
     void whereAllRefuseEachRefusalIsAnAttempt() throws IOException {
         aRefusalCostsNothing();
 
@@ -118,7 +118,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
     }
 
     @Test
-    @DisplayName("F55 a connection that is not made in time costs an attempt and no budget, and a probe decides")
+    @Tag("F55")
     void aConnectionThatIsNotMadeInTimeCostsAnAttempt() throws IOException {
         retry(retry -> retry.attempts(2).budget(0).minPerSecond(0));
         IOException late = new SocketTimeoutException("Connect timed out");
@@ -135,7 +135,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
     }
 
     @Test
-    @DisplayName("F55 one attempt means one, whatever happened")
+    @Tag("F55")
     void oneAttemptMeansOne() throws IOException {
         retry(retry -> retry.attempts(1));
 

@@ -7,14 +7,14 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the classification of connect failures, using exceptions that are built like OkHttp's. */
 class ConnectErrorsTest {
 
     @Test
-    @DisplayName("F36 a refused connection is distinguished from a timeout and from a missing route")
+    @Tag("F36")
     void refusedIsNotTimedOut() {
         assertThat(ConnectErrors.isRefusal(failed("Connection refused"))).isTrue();
         assertThat(ConnectErrors.isRefusal(failed("Verbindungsaufbau abgelehnt")))
@@ -30,7 +30,7 @@ class ConnectErrorsTest {
     }
 
     @Test
-    @DisplayName("F36 an instance of several addresses has refused a connection if all of them have")
+    @Tag("F36")
     void allAddressesHaveToRefuse() {
         IOException refused = failed("Connection refused");
         refused.addSuppressed(failed("Connection refused"));
@@ -41,7 +41,7 @@ class ConnectErrorsTest {
     }
 
     @Test
-    @DisplayName("F36 a refused connection is found behind the exceptions that clients wrap it in")
+    @Tag("F36")
     void refusalIsFoundAmongCauses() {
         Throwable wrapped = new IllegalStateException(new IOException("I/O error", failed("Connection refused")));
         Exception cause = new Exception("b");

@@ -9,7 +9,7 @@ import io.rollcall.internal.SdkRuntime;
 import io.rollcall.random.Randomness;
 import io.rollcall.testing.VirtualScheduler;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how long shutdown waits for outgoing calls. */
@@ -22,7 +22,7 @@ class CallDrainTest {
     private final OutgoingCalls outgoing = calls.outgoing();
 
     @Test
-    @DisplayName("F62 an idle process does not wait, however short ago its last call was")
+    @Tag("F62")
     void anIdleProcessDoesNotWait() {
         outgoing.begun();
         outgoing.answered();
@@ -31,7 +31,7 @@ class CallDrainTest {
     }
 
     @Test
-    @DisplayName("F62 the wait ends when no call has run for 200 ms")
+    @Tag("F62")
     void aRequestMayNeedSeveralCalls() {
         outgoing.begun();
         CompletableFuture<Boolean> over = new CallDrain(calls).whenOver(ofSeconds(10));

@@ -6,7 +6,7 @@ import io.rollcall.internal.address.AllowedNetworks;
 import io.rollcall.model.ServiceInstance;
 import java.net.Socket;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ForgottenProbesTest {
@@ -16,7 +16,7 @@ class ForgottenProbesTest {
     private final Probes probes = new Probes(AllowedNetworks.DEFAULT);
 
     @Test
-    @DisplayName("F29 how a service was probed goes with the service")
+    @Tag("F29")
     void nothingStaysOfAForgottenService() {
         Probe own = new Probe(USER, AllowedNetworks.DEFAULT, host -> List.of(), Socket::new, 1);
         probes.failed("users", own);

@@ -7,14 +7,13 @@ import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ProbeTest {
 
     @Test
-    @DisplayName(
-            "F43 the probe of an instance that another client calls connects to no address outside of the networks")
+    @Tag("F43")
     void addressesOutsideAreNotProbed() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             ServiceInstance instance = ServiceInstance.named("orders")

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -77,7 +77,7 @@ class SnapshotDirectoryTest {
     }
 
     @Test
-    @DisplayName("F11 a lack of threads costs one version on disk, and no change")
+    @Tag("F11")
     void skipsOneWriteIfNoThreadIsAvailable() {
         AtomicBoolean lacksThreads = new AtomicBoolean(true);
         SnapshotFile file = new SnapshotFile(directory(REGISTRY), "users", time, time, task -> {
@@ -137,7 +137,7 @@ class SnapshotDirectoryTest {
     }
 
     @Test
-    @DisplayName("F71 a digit that flipped on the disk does not send calls elsewhere")
+    @Tag("F71")
     void aFlippedDigitMakesTheFileUnusable() throws IOException {
         directory(REGISTRY).write(view(2));
         Files.writeString(file(), Files.readString(file()).replace("\"port\":2", "\"port\":3"));

@@ -29,7 +29,7 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 import okio.BufferedSink;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,7 +75,7 @@ class BalancedCallTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"GET", "POST", "PUT"})
-    @DisplayName("F32 a refused connection is tried on another instance, whatever the method")
+    @Tag("F32")
     void refusedConnectionIsTriedElsewhere(String method) throws IOException {
         HttpInstance up = start("u-1");
         offer(goneInstance("u-0"), up.instance().build());

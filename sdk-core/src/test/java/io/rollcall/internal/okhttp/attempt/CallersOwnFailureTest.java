@@ -27,7 +27,7 @@ import okhttp3.RequestBody;
 import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,7 +47,7 @@ class CallersOwnFailureTest {
 
     @ParameterizedTest(name = "{0}, calls of their own: {1}")
     @CsvSource({"POST, false", "PUT, false", "PUT, true"})
-    @DisplayName("F46 a body that throws while it is written fails the call as it is, and no instance")
+    @Tag("F46")
     void bodyThatThrows(String method, boolean callsOfTheirOwn) {
         on(policy -> policy.attemptTimeout(callsOfTheirOwn ? Duration.ofMinutes(1) : null));
         users.start();
@@ -64,7 +64,7 @@ class CallersOwnFailureTest {
     }
 
     @Test
-    @DisplayName("F46 so it does over a connection that served before")
+    @Tag("F46")
     void bodyThatThrowsOnAReusedConnection() throws IOException {
         HttpInstance first = users.start();
         users.text(TestedService.request().build());
@@ -79,7 +79,7 @@ class CallersOwnFailureTest {
 
     @ParameterizedTest(name = "of the base: {0}, after the response: {1}")
     @CsvSource({"true, false", "true, true", "false, false", "false, true"})
-    @DisplayName("F46 a network interceptor that throws fails the call as it is, and no instance")
+    @Tag("F46")
     void networkInterceptorThatThrows(boolean ofTheBase, boolean afterTheResponse) {
         users.start();
         users.start();
@@ -106,7 +106,7 @@ class CallersOwnFailureTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("F46 a publisher that fails does the same through the JDK's client")
+    @Tag("F46")
     void publisherThatFails(boolean afterAPiece) {
         users.start();
         users.start();

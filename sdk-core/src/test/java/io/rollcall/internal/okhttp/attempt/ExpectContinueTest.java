@@ -18,7 +18,7 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -51,7 +51,7 @@ class ExpectContinueTest {
 
     @ParameterizedTest(name = "{0}, one-shot: {1}")
     @CsvSource({"POST, true", "POST, false", "PUT, true"})
-    @DisplayName("F61 a body that the first instance did not ask for is sent to another")
+    @Tag("F61")
     void bodyThatWasNotWrittenIsSentElsewhere(String method, boolean oneShot) throws IOException {
         RequestBody body =
                 oneShot ? new TestedService.OneShot() : RequestBody.create("once", MediaType.get("text/plain"));

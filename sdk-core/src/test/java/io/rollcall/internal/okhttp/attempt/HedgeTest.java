@@ -28,7 +28,7 @@ import okhttp3.Response;
 import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,7 +81,6 @@ class HedgeTest {
 
     @ParameterizedTest(name = "OkHttp\'s own: {0}")
     @ValueSource(booleans = {true, false})
-    @DisplayName("two attempts at once never read one stream: only OkHttp\'s own bodies are hedged")
     void onlyOkHttpsOwnBodiesAreHedged(boolean own) throws IOException {
         List<Integer> hedges = new CopyOnWriteArrayList<>();
         users.start(exchange -> {
@@ -209,7 +208,7 @@ class HedgeTest {
     }
 
     @Test
-    @DisplayName("F32 a hedge is an attempt: it needs the budget")
+    @Tag("F32")
     void hedgesSpendTheBudget() {
         isNotHedged(retry -> retry.budget(0).minPerSecond(0));
     }

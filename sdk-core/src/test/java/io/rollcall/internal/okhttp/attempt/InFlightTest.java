@@ -24,7 +24,6 @@ import okhttp3.sse.EventSource;
 import okhttp3.sse.EventSourceListener;
 import okhttp3.sse.EventSources;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,7 +166,6 @@ class InFlightTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("until its call is garbage, if its reader dropped the response without closing it")
     void untilItIsUnreachable(boolean callsOfTheirOwn) throws IOException {
         users.close();
         users = TestedService.on(

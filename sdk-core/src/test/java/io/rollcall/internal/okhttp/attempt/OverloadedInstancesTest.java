@@ -12,7 +12,7 @@ import java.io.IOException;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +35,7 @@ class OverloadedInstancesTest {
         "503, X-Rollcall-Refused, true, GET",
         "503, X-Rollcall-Refused, true, POST"
     })
-    @DisplayName("F82 another instance gets the request at once: a POST too, if no work on it was begun")
+    @Tag("F82")
     void refusedRequestIsSentElsewhere(int status, String header, String value, String method) throws IOException {
         users.start(status, header, value);
         users.start();
@@ -99,7 +99,7 @@ class OverloadedInstancesTest {
     }
 
     @Test
-    @DisplayName("F82 if all refuse, the response has the shortest wait, and soon no request is sent twice")
+    @Tag("F82")
     void quotaIsAnsweredByTheFirstInstance() throws IOException {
         HttpInstance first = users.start(429, "Retry-After", "30");
         HttpInstance second = users.start(429, "Retry-After", "60");
@@ -118,7 +118,7 @@ class OverloadedInstancesTest {
 
     @ParameterizedTest
     @CsvSource({"/report, x-plan, free", "/users?as=pdf, x-plan, free", "/users, x-tenant, 7"})
-    @DisplayName("F89 what all refuse is soon sent once, and what one refuses is sent elsewhere")
+    @Tag("F89")
     void quotaOfSomeRequestsIsNotThatOfOthers(String url, String header, String value) throws IOException {
         HttpInstance full = users.start(429);
         HttpInstance second = users.start(exchange -> {

@@ -22,7 +22,7 @@ import mockwebserver3.SocketEffect;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which failures of a pooled connection count against the instance. */
@@ -78,7 +78,7 @@ class ReusedConnectionTest {
     }
 
     @Test
-    @DisplayName("F32 a killed instance is out at its first refusal, and costs no idempotent call")
+    @Tag("F32")
     void killedInstanceIsOutSoon() throws IOException {
         CountDownLatch both = new CountDownLatch(2);
         HttpInstance killed = users.start(exchange -> {
@@ -98,7 +98,6 @@ class ReusedConnectionTest {
     }
 
     @Test
-    @DisplayName("OkHttp sends no POST again by itself when a connection breaks that had served before")
     void brokenConnectionSendsNoPostTwice() throws IOException {
         MockWebServer server = new MockWebServer();
         server.enqueue(ok());

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests calls to instances that shed load. */
@@ -32,7 +32,7 @@ class SheddingInstancesTest {
     }
 
     @Test
-    @DisplayName("F85 a POST that a full instance refuses is served by one with room")
+    @Tag("F85")
     void whatAFullInstanceRefusesIsServedByOneWithRoom() {
         CountDownLatch allAtOnce = new CountDownLatch(4);
         HttpInstance first = users.start(shedding(2, allAtOnce));

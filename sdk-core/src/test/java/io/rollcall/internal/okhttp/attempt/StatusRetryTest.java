@@ -22,7 +22,7 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,7 +41,7 @@ class StatusRetryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {502, 503, 504})
-    @DisplayName("F32 a GET that meets a gateway error is answered by another instance")
+    @Tag("F32")
     void gatewayErrorIsTriedElsewhere(int status) throws IOException {
         users.start(status);
         users.start();
@@ -53,7 +53,6 @@ class StatusRetryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("a status that no instance sent is the response: a cache's 504, or an interceptor's own")
     void madeUpStatusIsNotRetried(boolean hedged) throws IOException {
         users.close();
         users = TestedService.on(CallRuntime.real(), p -> hedged ? p.hedging(Hedging.after(Duration.ofHours(1))) : p);
@@ -168,7 +167,6 @@ class StatusRetryTest {
     }
 
     @Test
-    @DisplayName("OkHttp repeats nothing by itself, though 503 asks for it with Retry-After: 0")
     void serverThatAsksForItAtOnceGetsNoPostTwice() throws IOException {
         HttpInstance only = users.start(503, "Retry-After", "0");
 
@@ -180,7 +178,6 @@ class StatusRetryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"99999999999", "000000000000", "+0", "-1", "soon", "sp\u00e4ter"})
-    @DisplayName("a Retry-After that OkHttp cannot read fails no call, and reaches the caller as it is")
     void retryAfterThatNobodyCanRead(String retryAfter) throws IOException {
         users.start(503, "Retry-After", retryAfter);
         HttpInstance second = users.start();
@@ -209,7 +206,7 @@ class StatusRetryTest {
     }
 
     @Test
-    @DisplayName("F32 a Retry-After concerns the instance that sent it: another is called at once")
+    @Tag("F32")
     void retryAfterOfAnotherInstanceDelaysNoRetry() {
         onVirtualTime();
         users.start(503, "Retry-After", "1");

@@ -10,7 +10,7 @@ import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** OkHttp 5 may reuse the connection of a leaked, unread response for another call. */
@@ -33,7 +33,7 @@ class UnclosedResponseTest {
     }
 
     @Test
-    @DisplayName("F87 the rest of a response that was never closed is not read as the response to another call")
+    @Tag("F87")
     void itsRestIsNobodyElsesResponse() throws IOException {
         users.start();
 

@@ -46,7 +46,6 @@ import okio.GzipSink;
 import okio.Okio;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -224,7 +223,6 @@ class UploadedBytesTest {
 
     @ParameterizedTest(name = "{0}, {1}, {2}")
     @MethodSource("cases")
-    @DisplayName("what was sent is what arrives, or the first answer counts")
     void whatWasSentArrives(Kind kind, Again again, Protocol protocol) throws IOException {
         start(protocol, again);
         OkHttpClient client = client(protocol);
@@ -248,7 +246,6 @@ class UploadedBytesTest {
 
     @ParameterizedTest(name = "known length: {0}, a stream: {1}")
     @CsvSource({"true, false, true", "false, false, false", "true, true, false", "false, true, false"})
-    @DisplayName("a body that broke off is sent again only if its length tells whether it is whole")
     void bodyThatBrokeOff(boolean known, boolean stream, boolean arrives) throws IOException {
         byte[] zeros = new byte[100_000];
         InputStream once = new ByteArrayInputStream(zeros);
@@ -278,7 +275,6 @@ class UploadedBytesTest {
     }
 
     @Test
-    @DisplayName("the rest of a large stream is not read only to see that it is none to send again")
     void restOfAStreamIsNotReadInVain() throws IOException {
         long length = 1L << 30;
         Random content = new Random(7);
@@ -305,7 +301,6 @@ class UploadedBytesTest {
     }
 
     @Test
-    @DisplayName("a call that is cancelled does not go on to read what it might send again")
     void bodyOfACancelledCallIsNotReadOn() throws IOException {
         AtomicInteger read = new AtomicInteger();
         AtomicReference<Call> call = new AtomicReference<>();
@@ -346,7 +341,6 @@ class UploadedBytesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"WRAPPED_BYTES", "STREAM"})
-    @DisplayName("a 408 that ends an idle connection is the answer to a body that cannot be sent again")
     void requestTimeout(Kind kind) throws IOException {
         MockWebServer server = users.start(new MockWebServer());
         server.enqueue(new MockResponse.Builder().build());

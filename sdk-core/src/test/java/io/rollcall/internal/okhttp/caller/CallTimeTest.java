@@ -15,7 +15,7 @@ import java.util.concurrent.Future;
 import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CallTimeTest {
@@ -31,7 +31,7 @@ class CallTimeTest {
             new SdkRuntime(time, Randomness.seeded(1), time, Runnable::run, Runnable::run));
 
     @Test
-    @DisplayName("F24 a call of an app's own client that waits for its retry when the SDK is closed goes on")
+    @Tag("F24")
     void closingEndsThePause() {
         CompletableFuture<Void> paused = pause();
 

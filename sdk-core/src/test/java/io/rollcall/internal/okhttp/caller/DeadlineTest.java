@@ -25,7 +25,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,7 +44,7 @@ class DeadlineTest {
     }
 
     @Test
-    @DisplayName("F32 an instance that accepts and never answers costs one attempt's time")
+    @Tag("F32")
     void attemptThatTakesTooLongIsMadeElsewhere() {
         onVirtualTime(policy -> policy.attemptTimeout(TICK));
         HttpInstance hanging = users.startHanging();
@@ -61,7 +61,7 @@ class DeadlineTest {
     }
 
     @Test
-    @DisplayName("F49 instances whose responses are late are not those whose connections failed")
+    @Tag("F49")
     void lateResponsesAreNoFailedConnections() {
         onVirtualTime(policy -> policy.attemptTimeout(TICK).retry(retry -> retry.attempts(1)));
         HttpInstance late = users.startHanging();
@@ -205,7 +205,7 @@ class DeadlineTest {
     }
 
     @Test
-    @DisplayName("F32 a response that does not come in OkHttp's own read timeout is asked for elsewhere")
+    @Tag("F32")
     void readTimeoutIsTriedElsewhere() throws IOException {
         users.startHanging();
         users.start();
@@ -246,7 +246,6 @@ class DeadlineTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("OkHttp's bound of the call counts against the instance, however slow the clock is")
     void okHttpsBoundOfTheCallCountsAgainstTheInstance(boolean callsOfTheirOwn) {
         onVirtualTime(policy -> policy.attemptTimeout(callsOfTheirOwn ? Duration.ofDays(1) : null));
         users.startHanging();

@@ -12,7 +12,7 @@ import okhttp3.HttpUrl;
 import okhttp3.MediaType;
 import okhttp3.Request;
 import okhttp3.RequestBody;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HttpRequestContextTest {
@@ -54,7 +54,7 @@ class HttpRequestContextTest {
     }
 
     @Test
-    @DisplayName("F50 a query parameter without a value is there, and empty")
+    @Tag("F50")
     void queryParameterWithoutAValueIsEmpty() {
         RequestContext context =
                 of(new Request.Builder().url("http://users/?debug&a=&b=1").build());
@@ -66,7 +66,7 @@ class HttpRequestContextTest {
     }
 
     @Test
-    @DisplayName("F50 a header that is sent twice is joined by commas")
+    @Tag("F50")
     void headerThatIsSentTwiceIsJoined() {
         RequestContext context = of(REQUEST.newBuilder()
                 .addHeader("X-Group", "a")
@@ -80,7 +80,7 @@ class HttpRequestContextTest {
     }
 
     @Test
-    @DisplayName("F50 headers that OkHttp adds are those that the server will see")
+    @Tag("F50")
     void headersThatOkHttpAddsAreSeen() {
         HttpUrl url = HttpUrl.get("http://users/");
         CookieJar jar = new CookieJar() {

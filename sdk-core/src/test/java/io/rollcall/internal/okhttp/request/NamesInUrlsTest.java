@@ -27,7 +27,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,7 +54,7 @@ class NamesInUrlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UserService", "com.acme.Users", "userservice"})
-    @DisplayName("F51 a declared service is found in any case, and with dots")
+    @Tag("F51")
     void declaredServiceIsFound(String name) throws IOException {
         start("UserService");
         start("com.acme.Users");
@@ -63,7 +63,7 @@ class NamesInUrlsTest {
     }
 
     @Test
-    @DisplayName("F51 so is one that is followed")
+    @Tag("F51")
     void followedServiceIsFound() throws IOException {
         start("org.acme.Orders");
         followed.add("org.acme.Orders");
@@ -74,7 +74,7 @@ class NamesInUrlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"OrderService", "org.acme.orders"})
-    @DisplayName("F51 so is one that only the registry knows, which is asked once")
+    @Tag("F51")
     void registeredServiceIsFound(String name) throws IOException {
         start(name);
         registered = List.of("others", name);
@@ -101,7 +101,7 @@ class NamesInUrlsTest {
     }
 
     @Test
-    @DisplayName("F51 a port in the URL is a mistake that the message names")
+    @Tag("F51")
     void portIsANamedMistake() throws IOException {
         start("user-service");
 
@@ -114,7 +114,7 @@ class NamesInUrlsTest {
     }
 
     @Test
-    @DisplayName("F51 or it is ignored")
+    @Tag("F51")
     void portCanBeIgnored() throws IOException {
         clients.close();
         clients = clients(PortInUrl.IGNORE);

@@ -33,7 +33,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,7 +59,7 @@ class RedirectTest {
     }
 
     @Test
-    @DisplayName("F47 a redirect to a service is a balanced call to it")
+    @Tag("F47")
     void redirectToAServiceIsBalanced() throws IOException {
         offer(users, redirecting(302, "http://orders/7?full"));
         HttpInstance gone = start("orders", "o-0", exchange -> {});
@@ -84,7 +84,7 @@ class RedirectTest {
     }
 
     @Test
-    @DisplayName("F47 a redirect to another host is a plain call, whose failure is its own")
+    @Tag("F47")
     void redirectElsewhereIsAPlainCall() {
         HttpInstance closed = start("closed", "c-1", exchange -> {});
         closed.close();
@@ -98,7 +98,6 @@ class RedirectTest {
     }
 
     @Test
-    @DisplayName("a Location with letters that a header should not have is followed, as by OkHttp")
     void redirectToALocationBeyondAscii() throws IOException {
         offer(users, start("users", "u-1", exchange -> {
             boolean first = exchange.getRequestURI().getPath().equals("/");
@@ -120,7 +119,7 @@ class RedirectTest {
     }
 
     @Test
-    @DisplayName("F47 a plain call's redirect to a service is balanced too")
+    @Tag("F47")
     void redirectFromElsewhereToAService() throws IOException {
         HttpInstance outside = redirecting(302, "http://orders/7");
         offer(orders, start("orders", "o-1", exchange -> HttpInstance.answer(exchange, 200, "order 7")));
@@ -130,7 +129,7 @@ class RedirectTest {
     }
 
     @Test
-    @DisplayName("F47 a loop ends as OkHttp's do, and blames no instance")
+    @Tag("F47")
     void loopEnds() {
         offer(users, redirecting(302, "/again"));
 
@@ -144,7 +143,7 @@ class RedirectTest {
     }
 
     @Test
-    @DisplayName("F47 a redirect to https of the same service goes to its secure instances, or says that there is none")
+    @Tag("F47")
     void redirectToHttpsOfItself() throws Exception {
         Certificate certificate = Certificate.of("users");
         HttpInstance plain = redirecting(302, "https://users/");
@@ -171,7 +170,7 @@ class RedirectTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource({"307, POST order", "308, POST order", "302, 'GET '", "303, 'GET '"})
-    @DisplayName("F47 307 and 308 keep method and body")
+    @Tag("F47")
     void methodAndBody(int status, String seen) throws IOException {
         offer(users, redirecting(status, "http://orders/"));
         offer(orders, start("orders", "o-1", RedirectTest::echo));
@@ -184,7 +183,7 @@ class RedirectTest {
     }
 
     @Test
-    @DisplayName("F47 a body that can be written once is not sent to the target of a 307")
+    @Tag("F47")
     void oneShotBodyIsNotRedirected() throws IOException {
         offer(users, redirecting(307, "http://orders/"));
         HttpInstance order = start("orders", "o-1", RedirectTest::echo);
@@ -223,7 +222,7 @@ class RedirectTest {
     }
 
     @Test
-    @DisplayName("F47 the JDK's client is redirected alike")
+    @Tag("F47")
     void jdksClientIsRedirectedAlike() throws Exception {
         offer(users, redirecting(302, "http://orders/7"));
         offer(orders, start("orders", "o-1", exchange -> HttpInstance.answer(exchange, 200, "order 7")));

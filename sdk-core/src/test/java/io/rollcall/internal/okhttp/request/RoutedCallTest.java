@@ -27,7 +27,7 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,7 +60,7 @@ class RoutedCallTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"OkHttp", "java.net.http"})
-    @DisplayName("F50 routes see flag queries, repeated headers and the body's type through both clients")
+    @Tag("F50")
     void routesSeeWhatTheServerSees(String client) throws Exception {
         start();
         boolean jdk = client.equals("java.net.http");
@@ -88,7 +88,7 @@ class RoutedCallTest {
     }
 
     @Test
-    @DisplayName("F50 routes see the cookies of the client's jar")
+    @Tag("F50")
     void routesSeeTheJarsCookies() throws IOException {
         start();
         HttpUrl url = HttpUrl.get("http://users/");

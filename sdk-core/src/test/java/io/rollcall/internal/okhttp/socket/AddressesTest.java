@@ -20,7 +20,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,7 +45,7 @@ class AddressesTest {
 
     @ParameterizedTest(name = "addresses at the same time: {0}")
     @ValueSource(booleans = {true, false})
-    @DisplayName("F49 a dead first address of a host is not the instance's failure")
+    @Tag("F49")
     void allAddressesAreTried(boolean fastFallback) throws IOException {
         offer(ok(), ok());
         OkHttpClient client = client(fastFallback);
@@ -58,7 +58,7 @@ class AddressesTest {
     }
 
     @Test
-    @DisplayName("F49 nor is it where a broken connection makes one wonder")
+    @Tag("F49")
     void probeTriesAllAddresses() throws IOException {
         offer(
                 ok(),

@@ -25,7 +25,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests an instance whose host resolves to another loopback address while only 127.0.0.1 is allowed. */
@@ -47,7 +47,7 @@ class AllowedNetworksCallTest {
     }
 
     @Test
-    @DisplayName("F43 a name that leads to a refused address is a failed connection, and another instance serves")
+    @Tag("F43")
     void anotherInstanceServes() throws IOException {
         offerForbidden(0);
         users.start();
@@ -59,7 +59,7 @@ class AllowedNetworksCallTest {
     }
 
     @Test
-    @DisplayName("F43 the message names host, address, rule and what to do")
+    @Tag("F43")
     void theMessageSaysWhy() throws IOException {
         offerForbidden(0);
 
@@ -73,7 +73,7 @@ class AllowedNetworksCallTest {
     }
 
     @Test
-    @DisplayName("F43 an address in the instance itself is checked too")
+    @Tag("F43")
     void literalAddressIsChecked() throws IOException {
         forbidden.start(InetAddress.getByName(otherAddress), 0);
         users.offer(instance(otherAddress, forbidden.getPort()));
@@ -83,7 +83,7 @@ class AllowedNetworksCallTest {
     }
 
     @Test
-    @DisplayName("F43 of several addresses of a name the allowed one is called")
+    @Tag("F43")
     void theAllowedAddressIsCalled() throws IOException {
         addresses = List.of(otherAddress, "127.0.0.1");
         try (MockWebServer allowed = new MockWebServer()) {
@@ -97,7 +97,7 @@ class AllowedNetworksCallTest {
     }
 
     @Test
-    @DisplayName("F43 attempts that are calls of their own, as where calls are hedged, go nowhere else either")
+    @Tag("F43")
     void attemptsOfHedgedCallsAreChecked() throws IOException {
         TestedService hedging = TestedService.on(
                 CallRuntime.real(),
@@ -118,7 +118,7 @@ class AllowedNetworksCallTest {
     }
 
     @Test
-    @DisplayName("F43 the probe of an instance connects to no refused address")
+    @Tag("F43")
     void probeIsChecked() throws IOException {
         addresses = List.of("127.0.0.1");
         try (MockWebServer allowed = new MockWebServer()) {

@@ -20,7 +20,7 @@ import mockwebserver3.MockWebServer;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,8 +36,6 @@ class InstanceSocketTest {
     }
 
     @Test
-    @DisplayName(
-            "every method is the other socket's, or made of such, but those that matter before connecting or for urgent data")
     void everyMethodIsTheOtherSockets() {
         List<String> inherited = Stream.of(DelegatingSocket.class.getMethods())
                 .filter(method -> method.getDeclaringClass() == Socket.class)
@@ -60,7 +58,6 @@ class InstanceSocketTest {
     }
 
     @Test
-    @DisplayName("an interrupted caller closes the socket of a channel, so connections of many calls have none")
     void sharedConnectionsHaveNoChannel() throws IOException {
         users.start(serving(Protocol.H2_PRIOR_KNOWLEDGE));
 
@@ -71,7 +68,6 @@ class InstanceSocketTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("over TLS the first connection shows which sockets the instance needs")
     void protocolOverTlsIsLearnt(boolean http2) throws Exception {
         Certificate certificate = Certificate.of("users");
         MockWebServer server = http2 ? serving(Protocol.HTTP_2, Protocol.HTTP_1_1) : serving(Protocol.HTTP_1_1);
@@ -87,8 +83,7 @@ class InstanceSocketTest {
     }
 
     @Test
-    @DisplayName(
-            "F60 a body that can be written only once waits until what the server had sent is read, such as GOAWAY")
+    @Tag("F60")
     void waitsForTheReader() throws IOException {
         Arriving arriving = new Arriving();
         InstanceSocket socket = new InstanceSocket(

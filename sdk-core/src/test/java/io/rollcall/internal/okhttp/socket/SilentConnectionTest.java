@@ -37,7 +37,7 @@ import okhttp3.Response;
 import okio.BufferedSink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,7 +79,7 @@ class SilentConnectionTest {
 
     @ParameterizedTest(name = "secure: {0}")
     @ValueSource(booleans = {false, true})
-    @DisplayName("F58 after one late call over a dead HTTP/2 connection, calls go over a new one")
+    @Tag("F58")
     void oneLateCallIsEnough(boolean secure) throws Exception {
         offer(secure, policy -> policy.attemptTimeout(TICK));
         assertThat(call("/").join()).isEqualTo("200");
@@ -93,7 +93,7 @@ class SilentConnectionTest {
     }
 
     @Test
-    @DisplayName("F58 so it is where the call as a whole is bounded")
+    @Tag("F58")
     void boundOfTheCall() throws Exception {
         offer(false, policy -> policy.timeout(TICK));
         assertThat(call("/").join()).isEqualTo("200");
@@ -105,7 +105,7 @@ class SilentConnectionTest {
     }
 
     @Test
-    @DisplayName("F58 with hedging no call is late, and the dead connection is given up after a second")
+    @Tag("F58")
     void hedgedCalls() throws Exception {
         offer(false, policy -> policy.hedging(Hedging.after(TICK)));
         users.offer(instance("direct", server.getPort()).build());
@@ -122,7 +122,7 @@ class SilentConnectionTest {
     }
 
     @Test
-    @DisplayName("F58 calls that run on the connection go on")
+    @Tag("F58")
     void callsThatRunGoOn() throws Exception {
         offer(false, policy -> policy.attemptTimeout(TICK));
         try (Response running = client.newCall(request("/long")).execute()) {
@@ -138,7 +138,7 @@ class SilentConnectionTest {
     }
 
     @Test
-    @DisplayName("F58 a connection that answers others meanwhile is kept")
+    @Tag("F58")
     void anAnswerToAnyCallIsASign() throws Exception {
         offer(false, policy -> policy.attemptTimeout(TICK));
         assertThat(call("/").join()).isEqualTo("200");
@@ -157,7 +157,7 @@ class SilentConnectionTest {
 
     /** The flow-control window allows the whole body, so only the full socket buffer blocks the client. */
     @Test
-    @DisplayName("F58 an upload ends in time though the socket takes no more of it")
+    @Tag("F58")
     void uploadThatNobodyReads() throws Exception {
         try (ServerSocket stopped = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             users = TestedService.on(CallRuntime.virtual(time), policy -> policy.timeout(TICK));
@@ -183,7 +183,7 @@ class SilentConnectionTest {
     }
 
     @Test
-    @DisplayName("F58 an upload that the other side takes slowly goes on though another call is cancelled")
+    @Tag("F58")
     void uploadBesideACancelledCall() throws Exception {
         try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             users = TestedService.on(CallRuntime.virtual(time), policy -> policy);

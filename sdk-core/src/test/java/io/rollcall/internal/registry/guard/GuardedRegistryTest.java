@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -118,7 +118,6 @@ class GuardedRegistryTest {
     }
 
     @Test
-    @DisplayName("a read that one relay cannot answer, since its line is cut, is answered by the other")
     void readsAskTheNextEndpointAfterARejection() {
         a.fails(Kind.INVALID);
 
@@ -169,7 +168,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    @DisplayName("F16 due requests are tried at one endpoint after the other while all breakers are open")
+    @Tag("F16")
     void dueRequestsRotateOverTheEndpoints() {
         a.fails(Kind.UNAVAILABLE);
         b.fails(Kind.UNAVAILABLE);
@@ -186,7 +185,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    @DisplayName("F16 an open breaker never delays a due lease request, and its success closes the breaker")
+    @Tag("F16")
     void dueRequestClosesTheBreaker() {
         a.fails(Kind.UNAVAILABLE);
         b.fails(Kind.UNAVAILABLE);
@@ -230,7 +229,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    @DisplayName("F18 a stepping wall clock neither opens nor closes a breaker")
+    @Tag("F18")
     void wallClockDoesNotMatter() {
         a.fails(Kind.UNAVAILABLE);
         guarded.renew(ORDERS);
@@ -244,7 +243,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    @DisplayName("F19 each process draws its own order of endpoints")
+    @Tag("F19")
     void randomizesEndpointOrderPerProcess() {
         Set<String> orders = new HashSet<>();
         for (int seed = 0; seed < 50; seed++) {
@@ -303,7 +302,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    @DisplayName("F42 unreadable responses about one service leave the endpoint open for all others")
+    @Tag("F42")
     void unreadableServiceDoesNotOpenEndpointBreaker() {
         GuardedRegistry alone = over(a);
         a.isUnreadableFor("huge");
@@ -315,7 +314,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    @DisplayName("F42 several unreadable services among readable ones leave the endpoint open as well")
+    @Tag("F42")
     void severalUnreadableServicesDoNotOpenEndpointBreaker() {
         GuardedRegistry alone = over(a);
         List<String> unreadable = List.of("huge", "large");
@@ -329,7 +328,7 @@ class GuardedRegistryTest {
     }
 
     @Test
-    @DisplayName("F42 an unreadable response to the trial call after an outage is followed by another trial")
+    @Tag("F42")
     void unreadableTrialIsFollowedByAnother() {
         GuardedRegistry alone = over(a);
         a.fails(Kind.UNAVAILABLE);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a service's instance list is parsed, including invalid registry responses. */
@@ -105,7 +105,7 @@ class FetchedListTest {
     }
 
     @Test
-    @DisplayName("F14 a list of another service, or without a comparable revision, is rejected")
+    @Tag("F14")
     void listThatCannotBeComparedIsRejected() {
         String good = RegistryStubs.body("orders", 1, ORDERS);
         for (String wrong : List.of(
@@ -130,7 +130,7 @@ class FetchedListTest {
     }
 
     @Test
-    @DisplayName("F36 how instances left, and which are not heard from, is read as far as it is known")
+    @Tag("F36")
     void departuresAndSuspectsAreRead() {
         respond(okJson(RegistryStubs.body("orders", 1, ORDERS)
                 .replace("\"port\":80", "\"port\":80,\"suspect\":true")
@@ -173,7 +173,7 @@ class FetchedListTest {
     }
 
     @Test
-    @DisplayName("F14 a 304 of another incarnation does not count: the full list is fetched")
+    @Tag("F14")
     void notModifiedOfAnotherIncarnationIsFetchedAgain() {
         ServiceView known = ServiceView.builder("orders")
                 .incarnation("an earlier one")

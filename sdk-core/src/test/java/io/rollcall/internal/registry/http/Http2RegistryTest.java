@@ -15,7 +15,6 @@ import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
 import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** A registry that speaks HTTP/2, where one connection could carry everything. */
@@ -24,7 +23,6 @@ class Http2RegistryTest {
             new HeldCertificate.Builder().addSubjectAlternativeName("localhost").build();
 
     @Test
-    @DisplayName("watches and calls have separate connections, since otherwise none would ever move to a new address")
     void watchesAndCallsShareNoConnection() throws Exception {
         RecordingListener listener = new RecordingListener();
         try (MockWebServer server = serving(stream(), services(), services(), stream());

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -167,7 +168,8 @@ class HttpRegistryFaultsTest {
                         .map(call -> Arguments.of(call, respond.getKey(), respond.getValue())));
     }
 
-    @ParameterizedTest(name = "F12 {0}: a response that is {1} is a failure, never an empty list")
+    @ParameterizedTest(name = "{0}: a response that is {1} is a failure, never an empty list")
+    @Tag("F12")
     @MethodSource("unreadableResponses")
     void unreadableResponseIsAFailure(String call, String kind, ResponseDefinitionBuilder response) {
         respond(response);

@@ -9,7 +9,6 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class LargestListTest {
 
     @Test
-    @DisplayName("F42 the largest list that the registry accepts is one that the SDK reads")
+    @Tag("F42")
     void largestListCanBeRead() {
         BackendContext context = BackendContext.of(TimeSource.system(), Duration.ofMinutes(5));
         try (MockRegistry registry = MockRegistry.builder()

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A watched registry whose name resolves to another address while the old one still responds. */
@@ -117,7 +117,6 @@ class MovedRegistryTest {
     }
 
     @Test
-    @DisplayName("a watch reports that the registry moved, goes on, and the next one connects to the new address")
     void aRegistryThatMovesIsFollowed() {
         Watch old = watch(listener);
         resolved = List.of(AFTER);
@@ -184,7 +183,7 @@ class MovedRegistryTest {
     }
 
     @Test
-    @DisplayName("F26 a name that cannot be looked up does not affect a working stream")
+    @Tag("F26")
     void ignoresDnsFailure() {
         Watch watch = watch(listener);
         resolved = List.of();

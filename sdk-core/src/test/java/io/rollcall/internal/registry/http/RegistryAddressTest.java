@@ -24,7 +24,7 @@ import java.util.List;
 import okhttp3.Dns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A registry whose name resolves to another address, and one with an IP address instead of a name. */
@@ -103,7 +103,7 @@ class RegistryAddressTest {
     }
 
     @Test
-    @DisplayName("F22 an IPv6 address serves as the registry's URL, and as an instance's host")
+    @Tag("F22")
     void supportsIpv6Addresses() {
         assumeThatCode(() -> HttpServer.create(new InetSocketAddress("::1", 0), 0))
                 .as("this machine has no IPv6")

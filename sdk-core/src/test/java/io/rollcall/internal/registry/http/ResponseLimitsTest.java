@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -126,7 +125,6 @@ class ResponseLimitsTest {
     }
 
     @ParameterizedTest
-    @DisplayName("a flood of small events does not count as one large event")
     @ValueSource(strings = {"\n", "\r\n"})
     void aFloodOfSmallEventsIsRead(String newline) {
         String event = "data: " + "x".repeat(4_096 - 8) + newline + newline;

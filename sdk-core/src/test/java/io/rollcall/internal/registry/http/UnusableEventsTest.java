@@ -28,7 +28,7 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -97,7 +97,8 @@ class UnusableEventsTest {
         return backend.watch(Set.of("bad", "good"), told);
     }
 
-    @ParameterizedTest(name = "F37 an event {1} concerns its service only")
+    @ParameterizedTest(name = "an event {1} concerns its service only")
+    @Tag("F37")
     @CsvSource(
             delimiter = '|',
             value = {
@@ -130,7 +131,8 @@ class UnusableEventsTest {
         assertThat(listener.ends()).isZero();
     }
 
-    @ParameterizedTest(name = "F37 of {0} the service cannot be told, and the stream goes on")
+    @ParameterizedTest(name = "of {0} the service cannot be told, and the stream goes on")
+    @Tag("F37")
     @ValueSource(
             strings = {
                 "rain",
@@ -157,7 +159,8 @@ class UnusableEventsTest {
         assertThat(listener.ends()).isZero();
     }
 
-    @ParameterizedTest(name = "F37 an event beyond the bound concerns its service only, where lines end with {0}")
+    @ParameterizedTest(name = "an event beyond the bound concerns its service only, where lines end with {0}")
+    @Tag("F37")
     @ValueSource(strings = {"LF", "CRLF"})
     void oversizedEventAffectsOnlyItsService(String newline) {
         String line = newline.equals("LF") ? "\n" : "\r\n";
@@ -185,7 +188,7 @@ class UnusableEventsTest {
     }
 
     @Test
-    @DisplayName("F37 the bound may be passed anywhere in the mark between two events")
+    @Tag("F37")
     void handlesSizeLimitInsideEventDelimiter() {
         stream = out -> {
             for (int more = 0; more < 4; more++) {
@@ -211,7 +214,7 @@ class UnusableEventsTest {
     }
 
     @Test
-    @DisplayName("F37 an event without an end ends the watch")
+    @Tag("F37")
     void endlessEventEndsTheWatch() {
         stream = out -> {
             out.write("event: snapshot\ndata: ".getBytes(UTF_8));
@@ -228,7 +231,7 @@ class UnusableEventsTest {
     }
 
     @Test
-    @DisplayName("F37 a comment beyond the limit is skipped, and the next event is read")
+    @Tag("F37")
     void skipsOversizedComment() {
         stream = out -> {
             out.write(":".getBytes(UTF_8));
@@ -247,7 +250,7 @@ class UnusableEventsTest {
     }
 
     @Test
-    @DisplayName("F37 a failure where one service's view is used ends no watch")
+    @Tag("F37")
     void failureInOneServiceDoesNotAffectOthers() {
         stream = out -> {
             event(out, list("bad"));
@@ -288,7 +291,7 @@ class UnusableEventsTest {
     }
 
     @Test
-    @DisplayName("F37 events of other types are ignored")
+    @Tag("F37")
     void otherTypesAreIgnored() {
         stream = out -> {
             for (String type : List.of("weather", "", "snapshot2", "SNAPSHOT")) {

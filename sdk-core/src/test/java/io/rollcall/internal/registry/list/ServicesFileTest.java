@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -90,7 +90,7 @@ class ServicesFileTest {
     }
 
     @Test
-    @DisplayName("F12 a file that is being written, damaged, emptied or gone changes nothing")
+    @Tag("F12")
     void keepsLastValidFile() throws IOException {
         write(TWO);
         ServiceView before = users();
@@ -109,7 +109,7 @@ class ServicesFileTest {
     }
 
     @Test
-    @DisplayName("F37 an invalid entry does not affect the others, and its problem is reported")
+    @Tag("F37")
     void skipsOnlyInvalidEntry() throws IOException {
         write("""
                 services:

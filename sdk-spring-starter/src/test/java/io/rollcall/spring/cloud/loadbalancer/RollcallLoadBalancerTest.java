@@ -32,7 +32,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -165,7 +165,7 @@ class RollcallLoadBalancerTest {
     }
 
     @Test
-    @DisplayName("F55 an instance that refuses a connection gets no further calls, even if most instances do")
+    @Tag("F55")
     void skipsInstanceThatRefusesConnections() {
         users.kill(1);
         users.kill(2);
@@ -275,7 +275,7 @@ class RollcallLoadBalancerTest {
 
     @ParameterizedTest
     @ValueSource(classes = {ListForAllServices.class, Late.ListForAllServices.class})
-    @DisplayName("F76 the application's own list of instances holds for all services")
+    @Tag("F76")
     void customInstanceSupplierTakesPrecedence(Class<?> configuration) {
         app.withConfiguration(AutoConfigurations.of(RollcallDiscoveryClientAutoConfiguration.class))
                 .withUserConfiguration(configuration)

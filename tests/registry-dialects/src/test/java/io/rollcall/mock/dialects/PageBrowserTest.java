@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
@@ -95,7 +95,7 @@ class PageBrowserTest {
     }
 
     @Test
-    @DisplayName("F65 a page from elsewhere registers nothing, though its requests are sent")
+    @Tag("F65")
     void rejectsCrossSiteRegistration() throws IOException {
         String nacos = registry.uri() + "/nacos/v1/ns/instance";
         String form = "serviceName=orders&ip=127.0.0.66&port=80&ephemeral=false";
@@ -158,7 +158,7 @@ class PageBrowserTest {
     }
 
     @Test
-    @DisplayName("F36 instances that are kept though no heartbeat arrives are marked, counted and found")
+    @Tag("F36")
     void suspectsAreMarked() {
         try (MockRegistry hasty = MockRegistry.builder()
                 .ttl(SHORT_TTL)

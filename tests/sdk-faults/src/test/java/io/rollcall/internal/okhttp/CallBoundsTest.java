@@ -30,7 +30,7 @@ import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -85,7 +85,7 @@ class CallBoundsTest {
 
     @ParameterizedTest
     @EnumSource(Bound.class)
-    @DisplayName("F54 a bound of the call holds over all attempts")
+    @Tag("F54")
     void callTimeoutSpansAllAttempts(Bound bound) {
         on(policy -> policy.retry(retry -> retry.attempts(MANY)).attemptTimeout(Duration.ofMillis(400)));
         startHanging();
@@ -99,7 +99,7 @@ class CallBoundsTest {
 
     @ParameterizedTest
     @EnumSource(Bound.class)
-    @DisplayName("F54 and for the body of the response to the last of them")
+    @Tag("F54")
     void callTimeoutCoversResponseBody(Bound bound) {
         users.start(503);
         users.start(this::begin);
@@ -111,7 +111,7 @@ class CallBoundsTest {
     }
 
     @Test
-    @DisplayName("F54 and for what the call is redirected to")
+    @Tag("F54")
     void callTimeoutSpansRedirects() {
         users.start(exchange -> {
             if (exchange.getRequestURI().getPath().equals("/")) {
@@ -130,7 +130,7 @@ class CallBoundsTest {
     }
 
     @Test
-    @DisplayName("F54 the read timeout of a derived client is that of each attempt")
+    @Tag("F54")
     void derivedClientReadTimeoutAppliesPerAttempt() throws IOException {
         users.startHanging();
         users.startHanging();
@@ -146,7 +146,7 @@ class CallBoundsTest {
     }
 
     @Test
-    @DisplayName("F54 the timeout of a JDK request holds over all attempts")
+    @Tag("F54")
     void jdkRequestTimeoutSpansAllAttempts() {
         on(policy -> policy.retry(retry -> retry.attempts(MANY)).attemptTimeout(Duration.ofMillis(400)));
         startHanging();
@@ -164,7 +164,7 @@ class CallBoundsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("F54 a cancelled call makes no further attempt, and blames no instance")
+    @Tag("F54")
     void cancelledCallMakesNoFurtherAttempt(boolean callsOfTheirOwn) {
         separately(callsOfTheirOwn);
         HttpInstance hanging = users.startHanging();
@@ -182,7 +182,7 @@ class CallBoundsTest {
     }
 
     @Test
-    @DisplayName("F54 an interrupted caller that waits for a response ends its call, and the instance is not blamed")
+    @Tag("F54")
     void interruptAbortsWaitForResponse() throws InterruptedException {
         HttpInstance hanging = users.startHanging();
         HttpInstance other = users.start();
@@ -201,7 +201,7 @@ class CallBoundsTest {
 
     @Test
     @EnabledOnOs(OS.LINUX) // Linux ignores connection attempts if the backlog is full.
-    @DisplayName("F54 a caller that is interrupted while it connects gets an IOException, and remains interrupted")
+    @Tag("F54")
     void interruptWhileConnectingThrowsIoException() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
                 SocketChannel one = SocketChannel.open(server.getLocalSocketAddress());
@@ -231,7 +231,7 @@ class CallBoundsTest {
     }
 
     @Test
-    @DisplayName("F54 an interrupted wait before a retry ends the call")
+    @Tag("F54")
     void interruptDuringBackoffAbortsCall() throws InterruptedException {
         on(policy -> policy.retry(retry -> retry.backoff(Duration.ofHours(1), Duration.ofHours(1))));
         HttpInstance first = users.start(503);
@@ -254,7 +254,7 @@ class CallBoundsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @EnabledForJreRange(min = JRE.JAVA_21)
-    @DisplayName("F54 an interrupted virtual thread ends its call, and blames no instance")
+    @Tag("F54")
     void interruptAbortsCallOnVirtualThread(boolean callsOfTheirOwn) throws Exception {
         separately(callsOfTheirOwn);
         HttpInstance hanging = users.startHanging();

@@ -23,7 +23,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
 import okhttp3.Response;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -107,7 +107,7 @@ class ConnectionEndsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cells")
-    @DisplayName("F60 no POST is processed twice, and none fails that could have known that its connection had ended")
+    @Tag("F60")
     void handlesClosedConnectionWithoutDuplicatePost(Cell cell) throws Exception {
         try (EndingServer first = server(cell, cell.end());
                 EndingServer second = server(cell, End.NONE);

@@ -23,7 +23,7 @@ import okhttp3.Response;
 import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,7 +55,7 @@ class StaleConnectionTest {
 
     @ParameterizedTest(name = "{0}, {1}")
     @CsvSource({"GET, true", "GET, false", "PUT, false", "POST, true", "POST, false"})
-    @DisplayName("F44 an idle connection that the server closed costs no call, attempt, budget or blame")
+    @Tag("F44")
     void replacesClosedIdleConnectionTransparently(String method, boolean secure) throws Exception {
         Certificate certificate = Certificate.of("users");
         ClosingServer server =
@@ -74,7 +74,7 @@ class StaleConnectionTest {
     }
 
     @Test
-    @DisplayName("F44 with two instances each call stays on its own")
+    @Tag("F44")
     void callStaysOnItsInstance() throws IOException {
         ClosingServer first = offer(ClosingServer.afterEachResponse());
         ClosingServer second = offer(ClosingServer.afterEachResponse());
@@ -90,7 +90,7 @@ class StaleConnectionTest {
     }
 
     @Test
-    @DisplayName("F44 all idle connections may have been closed at once, as by a server that was started again")
+    @Tag("F44")
     void succeedsIfAllIdleConnectionsWereClosed() throws IOException {
         ClosingServer server = offer(ClosingServer.onDemand());
         server.gather(3);
@@ -110,7 +110,7 @@ class StaleConnectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"POST", "PUT"})
-    @DisplayName("F60 even a body that can be written once is sent, since nothing of it was")
+    @Tag("F60")
     void oneShotBodyIsSent(String method) throws IOException {
         ClosingServer server = offer(ClosingServer.afterEachResponse());
         status(users.client(), request("GET"));
@@ -125,7 +125,7 @@ class StaleConnectionTest {
 
     @ParameterizedTest(name = "secure: {0}")
     @ValueSource(booleans = {false, true})
-    @DisplayName("F60 a POST is sent once, over a connection that lives, however many were closed right before")
+    @Tag("F60")
     void postSkipsClosedConnections(boolean secure) throws Exception {
         Certificate certificate = Certificate.of("users");
         ClosingServer server = offer(secure ? ClosingServer.onDemand(certificate) : ClosingServer.onDemand());
@@ -148,7 +148,7 @@ class StaleConnectionTest {
     }
 
     @Test
-    @DisplayName("F60 a POST that crosses the end of its connection fails once, and says what is in doubt")
+    @Tag("F60")
     void postFailsIfConnectionClosesConcurrently() throws IOException {
         HttpInstance server = users.start(exchange -> {
             if (exchange.getRequestMethod().equals("POST")) {
@@ -167,7 +167,7 @@ class StaleConnectionTest {
     }
 
     @Test
-    @DisplayName("F59 a 408 to a POST is its response, also over a connection that served")
+    @Tag("F59")
     void returns408ResponseToPost() throws IOException {
         HttpInstance server = users.start(exchange ->
                 HttpInstance.answer(exchange, exchange.getRequestMethod().equals("POST") ? 408 : 200, ""));
@@ -179,7 +179,7 @@ class StaleConnectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"GET", "POST"})
-    @DisplayName("F44 a 408 for an idle connection is not the response to the next request")
+    @Tag("F44")
     void ignores408SentOnIdleConnection(String method) throws IOException {
         ClosingServer server = offer(ClosingServer.with408());
 
@@ -194,7 +194,7 @@ class StaleConnectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("F44 calls of their own see to it too")
+    @Tag("F44")
     void handlesStaleConnectionWithHedgingOrAttemptTimeout(boolean hedged) throws IOException {
         try (TestedService bounded = TestedService.on(
                 CallRuntime.real(),
@@ -215,7 +215,7 @@ class StaleConnectionTest {
     }
 
     @Test
-    @DisplayName("F44 a new connection that breaks is an attempt, and its message names the end of the stream")
+    @Tag("F44")
     void reportsBrokenNewConnectionAsAttempt() throws IOException {
         users.start(HttpInstance::breakOff);
 
@@ -227,7 +227,7 @@ class StaleConnectionTest {
     }
 
     @Test
-    @DisplayName("F44 an instance that closed its connections and listens no more is blamed as for any other call")
+    @Tag("F44")
     void countsFailureIfServerStoppedListening() throws IOException {
         HttpInstance gone = users.start();
         users.text(request("GET"));
@@ -241,7 +241,7 @@ class StaleConnectionTest {
     }
 
     @Test
-    @DisplayName("F44 the own client closes connections before servers usually do")
+    @Tag("F44")
     void builtInClientClosesIdleConnections() throws IOException {
         try (TestedService brief = TestedService.on(
                 CallRuntime.real(), CallRuntime.config().withKeepAlive(Duration.ofMillis(50)), policy -> policy)) {

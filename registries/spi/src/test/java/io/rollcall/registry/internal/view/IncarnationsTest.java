@@ -3,10 +3,10 @@ package io.rollcall.registry.internal.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.registry.ServiceView;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("F20 incarnations of Consul's data")
+@Tag("F20")
 class IncarnationsTest {
     private final Incarnations incarnations = new Incarnations();
 
@@ -77,7 +77,7 @@ class IncarnationsTest {
     }
 
     @Test
-    @DisplayName("F29 forgets services that were not asked for lately")
+    @Tag("F29")
     void isBounded() {
         incarnations.incarnation("first", 7, incarnations.of("first"), false);
         for (int i = 0; i < 10_000; i++) {

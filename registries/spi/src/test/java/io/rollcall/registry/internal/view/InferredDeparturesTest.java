@@ -9,7 +9,7 @@ import io.rollcall.registry.ServiceView;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InferredDeparturesTest {
@@ -43,7 +43,7 @@ class InferredDeparturesTest {
     }
 
     @Test
-    @DisplayName("F12 no expiry is inferred if all instances disappear together, as after a data loss")
+    @Tag("F12")
     void infersNoExpiryIfAllInstancesDisappear() {
         assertThat(after(before, "first")).containsOnlyKeys("drained");
         assertThat(after(before, "second")).isEmpty();

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,7 +45,7 @@ class DeadlinesTest {
     }
 
     @Test
-    @DisplayName("F39 a body that does not come ends its connection")
+    @Tag("F39")
     void closesConnectionIfBodyTimesOut() throws IOException {
         RawConnection slow = open().send(HEAD + "\r\n{");
 
@@ -53,7 +53,7 @@ class DeadlinesTest {
     }
 
     @Test
-    @DisplayName("F39 a body that arrives byte by byte has the same deadline as a missing body")
+    @Tag("F39")
     void appliesBodyTimeoutToTrickledBody() throws IOException {
         RawConnection slow = open().send(HEAD + "\r\n{");
 
@@ -61,7 +61,7 @@ class DeadlinesTest {
     }
 
     @Test
-    @DisplayName("F39 a head that does not end, ends its connection")
+    @Tag("F39")
     void closesConnectionIfHeadersTimeOut() throws IOException {
         RawConnection slow = open().send("GET /readyz HTTP/1.1\r\nX: ");
 
@@ -80,7 +80,7 @@ class DeadlinesTest {
     }
 
     @Test
-    @DisplayName("F39 a response that is not read ends its connection")
+    @Tag("F39")
     void closesConnectionIfResponseIsNotRead() throws IOException {
         fillLargeService();
         RawConnection slow = open().send(LIST);
@@ -90,7 +90,7 @@ class DeadlinesTest {
     }
 
     @Test
-    @DisplayName("F39 a response that takes long, but is read steadily, is sent to its end")
+    @Tag("F39")
     void completesResponseForSlowSteadyReader() throws IOException {
         Duration timeout = Duration.ofSeconds(2);
         restart(MockRegistry.builder().requestTimeout(timeout));
@@ -117,7 +117,7 @@ class DeadlinesTest {
     }
 
     @Test
-    @DisplayName("F39 a request that comes at once is served, however many connections hang in theirs")
+    @Tag("F39")
     void servesValidClientsWhileOthersHang() throws IOException {
         restart(MockRegistry.builder().maxConnections(200));
         try (EventStream stream = EventStream.open(registry.uri(), "service=orders")) {
@@ -135,8 +135,7 @@ class DeadlinesTest {
     }
 
     @Test
-    @DisplayName(
-            "F39 one address cannot have more than its share, and connections that serve are not closed for others")
+    @Tag("F39")
     void limitsConnectionsPerAddress() throws IOException {
         restart(MockRegistry.builder().maxConnectionsPerAddress(3).streamBeat(Duration.ofMillis(100)));
         List<EventStream> streams = new ArrayList<>();
@@ -157,7 +156,7 @@ class DeadlinesTest {
     }
 
     @Test
-    @DisplayName("F39 at most half of the connections may be waiting, even if one client may open all")
+    @Tag("F39")
     void limitsWaitingConnectionsToHalfOfMaximum() throws IOException {
         restart(MockRegistry.builder().maxConnections(200).maxConnectionsPerAddress(200));
         for (int i = 0; i < 190; i++) {
@@ -169,7 +168,7 @@ class DeadlinesTest {
     }
 
     @Test
-    @DisplayName("F39 a connection that was served and is idle waits like any other")
+    @Tag("F39")
     void countsIdleConnectionAsWaiting() throws IOException {
         restart(MockRegistry.builder().maxConnections(200).maxConnectionsPerAddress(200));
         for (int i = 0; i < 190; i++) {
@@ -181,7 +180,7 @@ class DeadlinesTest {
     }
 
     @Test
-    @DisplayName("F39 a connection on which nothing is sent is closed after a while")
+    @Tag("F39")
     void closesIdleConnectionAfterTimeout() throws IOException {
         HttpListener.Config config =
                 new HttpListener.Config("idle", "127.0.0.1", 0, 1, 10, Duration.ofSeconds(30), Duration.ofMillis(300));

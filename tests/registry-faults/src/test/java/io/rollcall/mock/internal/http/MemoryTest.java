@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -54,7 +54,7 @@ class MemoryTest {
     }
 
     @Test
-    @DisplayName("F38 subscriptions to many unknown services are bounded in bytes")
+    @Tag("F38")
     void subscriptionsAreBounded() throws Exception {
         List<Integer> statuses = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
@@ -79,7 +79,7 @@ class MemoryTest {
     }
 
     @Test
-    @DisplayName("F38 instances are bounded in bytes")
+    @Tag("F38")
     void instancesAreBounded() throws Exception {
         List<Integer> statuses = new ArrayList<>();
         for (int i = 0; i < 1_200; i++) {
@@ -93,7 +93,7 @@ class MemoryTest {
     }
 
     @Test
-    @DisplayName("F38 the bytes of unread responses and events are limited")
+    @Tag("F38")
     void unreadResponsesAreBounded() throws Exception {
         for (int i = 0; i < 30; i++) {
             register("large", i);
@@ -114,7 +114,7 @@ class MemoryTest {
     }
 
     @Test
-    @DisplayName("F38 what a client has read is forgotten, though its connection stays open")
+    @Tag("F38")
     void releasesMemoryOfReadResponses() throws Exception {
         for (int i = 0; i < 30; i++) {
             register("large", i);
@@ -131,7 +131,7 @@ class MemoryTest {
     }
 
     @Test
-    @DisplayName("F38 lists that each client gets written anew count before they are written, in every dialect")
+    @Tag("F38")
     void limitsMemoryOfUnreadPerClientLists() throws Exception {
         for (int i = 0; i < 400; i++) {
             register("service-" + i % 10, i);
@@ -146,7 +146,7 @@ class MemoryTest {
     }
 
     @Test
-    @DisplayName("F38 bodies and heads that are announced or begun, and never end, are bounded in bytes")
+    @Tag("F38")
     void unfinishedRequestsAreBounded() throws Exception {
         String half = "x".repeat(200_000);
         for (int i = 0; i < 1_200; i++) {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -89,7 +89,7 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    @DisplayName("F09 a stream that ends in good order is over, and reports it once")
+    @Tag("F09")
     void reportsCompletedStreamOnce() {
         assertThat(endOf(RegistryStubs.events(RegistryStubs.body("orders", 1, ORDERS))))
                 .isNull();
@@ -212,7 +212,7 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    @DisplayName("F24 close() returns when the threads of the streams have ended")
+    @Tag("F24")
     void closedBackendLeavesNoThread() {
         try (MockRegistry registry = MockRegistry.start()) {
             HttpRegistry backend = connect(registry.uri().toString(), PATIENT);
@@ -227,7 +227,6 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    @DisplayName("a watch may be silent for longer than a request timeout, and its stream ends with it")
     void quietWatchStaysConnectedUntilItIsClosed() {
         try (MockRegistry registry =
                         MockRegistry.builder().streamBeat(Duration.ofSeconds(3)).start();
@@ -245,7 +244,6 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    @DisplayName("a stream from which something comes often enough lasts for longer than it may be silent")
     void keepAlivesKeepStreamOpen() {
         try (MockRegistry registry = MockRegistry.builder()
                         .streamBeat(Duration.ofMillis(200))
@@ -261,7 +259,7 @@ class SnapshotStreamsTest {
     }
 
     @Test
-    @DisplayName("F24 a closed backend leaves no connection open, and makes no further call")
+    @Tag("F24")
     void closedBackendLeavesNoConnection() throws IOException {
         try (KeptConnection registry =
                 KeptConnection.answering("{\"services\":[]}", "Content-Type: application/json")) {

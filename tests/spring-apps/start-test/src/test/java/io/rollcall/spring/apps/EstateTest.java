@@ -118,7 +118,8 @@ class EstateTest {
     }
 
     /** Either both clients register in the same registry, or only Rollcall registers. */
-    @ParameterizedTest(name = "F79 beside the client of {0}, which registers: {1}")
+    @ParameterizedTest(name = "beside the client of {0}, which registers: {1}")
+    @Tag("F79")
     @CsvSource({
         "eureka, true, 2",
         "eureka, false, 1",

@@ -24,7 +24,6 @@ import java.util.function.Supplier;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -55,7 +54,6 @@ class EurekaToConsulTest {
     }
 
     @Test
-    @DisplayName("a fleet moves from Eureka to Consul, and no call fails")
     void migratesFromEurekaToConsulWithoutFailedCalls() {
         for (int i = 0; i < SIZE; i++) {
             fleet.add(new Application(Rollcall.builder().registry(eureka)));

@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,7 +63,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("F32 a refused connection is tried on another instance by each of Spring's clients")
+    @Tag("F32")
     void refusedConnectionIsTriedElsewhere(ClientKind kind) throws Exception {
         Fleet users = fleet(kind, "1.0.0", "1.0.0", "1.0.0");
         users.kill(1);
@@ -92,7 +92,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("F55 no call of any client fails, however many instances refuse connections")
+    @Tag("F55")
     void noCallFailsThoughMostInstancesAreDead(ClientKind kind) throws Exception {
         Fleet users = fleet(kind, "1.0.0", "1.0.0", "1.0.0", "1.0.0", "1.0.0", "1.0.0");
         for (int dead = 1; dead < 6; dead++) {
@@ -190,7 +190,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("F82 what a full instance refuses is answered by another")
+    @Tag("F82")
     void refusedRequestIsSentElsewhere(ClientKind kind) throws Exception {
         Fleet users = fullAndIdle(kind);
 
@@ -213,7 +213,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("F89 what all refuse is soon sent once, and what one refuses is sent elsewhere")
+    @Tag("F89")
     void tenantQuotaDoesNotAffectOtherTenants(ClientKind kind) throws Exception {
         Fleet users = fleet(kind);
         AtomicInteger refused = new AtomicInteger();
@@ -344,7 +344,7 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HTTP_EXCHANGE", "REACTIVE_HTTP_EXCHANGE", "GATEWAY", "GATEWAY_MVC"})
-    @DisplayName("F64 the trace header of each attempt is that of an observation that has not ended")
+    @Tag("F64")
     void tracesContinueAtEachInstance(ClientKind kind) throws Exception {
         List<Boolean> open = new CopyOnWriteArrayList<>();
         Fleet users = fleet(kind);

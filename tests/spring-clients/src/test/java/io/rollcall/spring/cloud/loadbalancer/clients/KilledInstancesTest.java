@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.util.ClassUtils;
@@ -52,7 +52,7 @@ class KilledInstancesTest {
     }
 
     @Test
-    @DisplayName("F32 no call of any of Spring's clients fails when an instance is killed, stopped or drained")
+    @Tag("F32")
     void noCallFails() {
         List<ChildProcess> instances = start();
         List<Caller> callers = new ArrayList<>();

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Value;
@@ -55,7 +54,6 @@ class LanesTest {
     }
 
     @Test
-    @DisplayName("no request leaves its lane, and none gets into one, through any client, while lanes come and go")
     void requestsStayInTheirLane() throws Exception {
         instances.add(HttpInstance.start(SERVICE, COMMON));
         IntStream.rangeClosed(1, LANES).forEach(i -> instances.add(HttpInstance.start(SERVICE, "pr-" + i)));
@@ -85,7 +83,6 @@ class LanesTest {
     }
 
     @Test
-    @DisplayName("when the only instance of a lane dies, common instances answer")
     void fallsBackToSharedInstancesIfLaneDies() throws Exception {
         instances.add(HttpInstance.start(SERVICE, COMMON));
         instances.add(HttpInstance.start(SERVICE, "pr-1"));
@@ -111,7 +108,6 @@ class LanesTest {
     }
 
     @Test
-    @DisplayName("a request passes through five services, and is in its lane where they have it")
     void propagatesLaneThroughCallChain() throws Exception {
         try (ConfigurableApplicationContext common = chain(COMMON);
                 ConfigurableApplicationContext lane = chain("pr-1")) {

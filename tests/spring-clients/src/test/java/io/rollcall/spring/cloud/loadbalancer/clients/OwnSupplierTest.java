@@ -3,7 +3,7 @@ package io.rollcall.spring.cloud.loadbalancer.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.spring.testing.Fleet;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -19,7 +19,7 @@ class OwnSupplierTest {
     }
 
     @Test
-    @DisplayName("F76 instances that the application's own list excludes get no calls of any of Spring's clients")
+    @Tag("F76")
     void onlyListedInstancesAreCalled() throws Exception {
         try (Fleet colours = Fleet.start(apps.registry(), SERVICE, "1.0.0", "2.0.0", "1.0.0")) {
             for (ClientKind kind : ClientKind.values()) {

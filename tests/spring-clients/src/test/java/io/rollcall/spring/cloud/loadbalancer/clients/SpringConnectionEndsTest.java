@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -188,7 +188,7 @@ class SpringConnectionEndsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cells")
-    @DisplayName("F60 at the end of a connection, each of Spring's clients is at least as good as without Rollcall")
+    @Tag("F60")
     void isAtLeastAsGoodAsWithoutRollcall(Cell cell) throws Exception {
         Result plain = plain(cell);
         Result balanced = balanced(cell);
