@@ -68,8 +68,8 @@ class DeadlinesTest {
         assertThat(closedWhileSending(slow, "x")).isTrue();
     }
 
-    @ParameterizedTest(
-            name = "F39 the rest of a request that is refused before any handler sees it has a deadline [{index}]")
+    @ParameterizedTest(name = "[{index}]")
+    @Tag("F39")
     @ValueSource(strings = {"", READY})
     void timesOutRemainderOfRejectedRequest(String before) throws IOException {
         RawConnection slow = open().send(
