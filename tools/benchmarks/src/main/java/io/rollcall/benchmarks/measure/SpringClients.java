@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Compares Spring Cloud LoadBalancer with Rollcall for complete calls through Spring's HTTP clients.
  *
- * <p>Each load balancer runs in its own process of the same application, so both use the same HTTP libraries. The two
+ * <p>Each load balancer runs in its own process of the same application, so both use the same HTTP libraries, except for Rollcall's built-in client. The two
  * processes take turns making calls. The called instances run in the benchmark's process. JIT compilation varies
  * between runs, so the experiment is repeated with a second pair of processes. A turn has a fixed number of calls
  * instead of a fixed duration, so that the JIT compiler can finish even on a busy machine.
@@ -68,6 +68,8 @@ final class SpringClients implements Experiment {
 
     private enum Client {
         REST_CLIENT("RestClient"),
+        /** The {@code @RollcallBalanced} RestClient. Its baseline is Spring Cloud's RestClient over the JDK's client. */
+        BUILT_IN("built-in"),
         WEB_CLIENT("WebClient"),
         FEIGN("Feign"),
         GATEWAY("gateway");
@@ -160,7 +162,7 @@ final class SpringClients implements Experiment {
             for (Balancer balancer : Balancer.values()) {
                 call(
                         applications.get(balancer.ordinal()),
-                        client,
+                        client == Client.BUILT_IN && balancer == Balancer.SPRING ? Client.REST_CLIENT : client,
                         count,
                         calls.computeIfAbsent(new Way(client, balancer, slow), any -> new Calls()));
             }
