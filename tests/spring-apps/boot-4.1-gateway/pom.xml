@@ -46,6 +46,11 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-openfeign</artifactId>
     </dependency>
+    <!-- Provides the @RollcallBalanced RestClient.Builder. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-restclient</artifactId>
+    </dependency>
     <!-- Spring Cloud LoadBalancer recommends Caffeine for its cache. -->
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>

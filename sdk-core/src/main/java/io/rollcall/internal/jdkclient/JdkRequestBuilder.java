@@ -37,7 +37,9 @@ public final class JdkRequestBuilder {
      */
     private static URI checked(URI uri) {
         String path = uri.getRawPath();
-        if (path != null && DOT_SEGMENT.matcher(path).find()) {
+        if (path != null
+                && (path.contains("/.") || path.contains("/%2"))
+                && DOT_SEGMENT.matcher(path).find()) {
             throw new IllegalArgumentException(
                     "uri: the path " + path
                             + " (expected: no segments . and .., which OkHttp cannot send). Next: remove them, as URI.normalize() does.");

@@ -131,7 +131,7 @@ public final class BalancedClients implements AutoCloseable {
     synchronized OkHttpClient own(Supplier<OkHttpClient> usual) {
         checkOpen();
         if (own == null) {
-            own = builtIn(usual);
+            own = builtIn(new OkHttpClient.Builder(), usual);
         }
         return own;
     }
@@ -145,7 +145,10 @@ public final class BalancedClients implements AutoCloseable {
     public synchronized OkHttpClient ownWithJvmTls() {
         checkOpen();
         if (ownWithJvmTls == null) {
-            ownWithJvmTls = builtIn(LazyTls::withDefaultContext);
+            // The JDK's client has no such timeouts. Disabling them here saves each call two copies of its chain.
+            OkHttpClient.Builder patient =
+                    new OkHttpClient.Builder().readTimeout(Duration.ZERO).writeTimeout(Duration.ZERO);
+            ownWithJvmTls = builtIn(patient, LazyTls::withDefaultContext);
         }
         return ownWithJvmTls;
     }
@@ -156,12 +159,12 @@ public final class BalancedClients implements AutoCloseable {
         }
     }
 
-    private OkHttpClient builtIn(Supplier<OkHttpClient> usual) {
+    private OkHttpClient builtIn(OkHttpClient.Builder builder, Supplier<OkHttpClient> usual) {
         if (ownDispatcher == null) {
             ownDispatcher = dispatcher(callThreads, VirtualThreads.ARE_USED);
         }
         LazyTls tls = new LazyTls(usual);
-        return tls.client(balancing(tls.addTo(new OkHttpClient.Builder())
+        return tls.client(balancing(tls.addTo(builder)
                 .dispatcher(ownDispatcher)
                 .connectTimeout(CONNECT_TIMEOUT)
                 .build()));

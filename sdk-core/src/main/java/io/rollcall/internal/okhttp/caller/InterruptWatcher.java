@@ -9,12 +9,15 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import okhttp3.Call;
+import okhttp3.MediaType;
 import okhttp3.Response;
 import okhttp3.ResponseBody;
 import okio.Buffer;
+import okio.BufferedSource;
 import okio.ForwardingSource;
 import okio.Okio;
 import okio.Source;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Cancels a call if the thread that waits for it is interrupted. An interrupt stops a call of the JDK's client, but it
@@ -50,10 +53,8 @@ public final class InterruptWatcher {
         } finally {
             waiting.remove(call);
         }
-        ResponseBody body = response.body();
-        Source watched = new WatchedSource(body.source(), call);
         return response.newBuilder()
-                .body(ResponseBody.create(Okio.buffer(watched), body.contentType(), body.contentLength()))
+                .body(new WatchedBody(response.body(), call))
                 .build();
     }
 
@@ -92,6 +93,31 @@ public final class InterruptWatcher {
                 call.cancel();
             }
         });
+    }
+
+    private final class WatchedBody extends ResponseBody {
+        private final ResponseBody body;
+        private final BufferedSource source;
+
+        WatchedBody(ResponseBody body, Call call) {
+            this.body = body;
+            this.source = Okio.buffer(new WatchedSource(body.source(), call));
+        }
+
+        @Override
+        public @Nullable MediaType contentType() {
+            return body.contentType();
+        }
+
+        @Override
+        public long contentLength() {
+            return body.contentLength();
+        }
+
+        @Override
+        public BufferedSource source() {
+            return source;
+        }
     }
 
     private final class WatchedSource extends ForwardingSource {

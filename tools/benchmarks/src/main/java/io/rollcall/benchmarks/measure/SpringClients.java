@@ -29,10 +29,11 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Compares Spring Cloud LoadBalancer with Rollcall for complete calls through Spring's HTTP clients.
  *
- * <p>Each load balancer runs in its own process of the same application, so both use the same HTTP libraries, except for Rollcall's built-in client. The two
- * processes take turns making calls. The called instances run in the benchmark's process. JIT compilation varies
- * between runs, so the experiment is repeated with a second pair of processes. A turn has a fixed number of calls
- * instead of a fixed duration, so that the JIT compiler can finish even on a busy machine.
+ * <p>Each load balancer runs in its own process of the same application, so both use the same HTTP libraries, except
+ * for Rollcall's built-in client. The two processes take turns making calls. The called instances run in the
+ * benchmark's process. JIT compilation varies between runs, so the experiment is repeated with a second pair of
+ * processes. A turn has a fixed number of calls instead of a fixed duration, so that the JIT compiler can finish even
+ * on a busy machine.
  */
 final class SpringClients implements Experiment {
     private static final int PAIRS = 2;
@@ -68,7 +69,9 @@ final class SpringClients implements Experiment {
 
     private enum Client {
         REST_CLIENT("RestClient"),
-        /** The {@code @RollcallBalanced} RestClient. Its baseline is Spring Cloud's RestClient over the JDK's client. */
+        /**
+         * The {@code @RollcallBalanced} RestClient. Its baseline is Spring Cloud's RestClient over the JDK's client.
+         */
         BUILT_IN("built-in"),
         WEB_CLIENT("WebClient"),
         FEIGN("Feign"),
