@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This client differs from the JDK's implementation as follows:
  *
  * <ul>
- *   <li>The OkHttp client controls redirects, proxies, cookies, TLS, authentication and protocols.
+ *   <li>The OkHttp client controls proxies, cookies, TLS, authentication, protocols and whether redirects are followed.
  *   <li>{@link #sslContext()}, push promises and WebSockets are not supported.
  *   <li>A request's {@code version} is ignored.
  *   <li>{@code GET} and {@code HEAD} requests cannot have a body.
