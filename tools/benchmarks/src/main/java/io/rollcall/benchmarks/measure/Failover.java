@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,10 +60,8 @@ final class Failover implements Experiment {
             for (Client client : Client.values()) {
                 String key = FailoverCaller.key(situation, client);
                 String figure = situation.text + ", " + client.text;
-                figures.add(
-                        client == Client.JDK
-                                ? reported(figure, ours.get(key))
-                                : judged(figure, situation, ours.get(key)));
+                Ending ending = Objects.requireNonNull(ours.get(key), key);
+                figures.add(client == Client.JDK ? reported(figure, ending) : judged(figure, situation, ending));
                 if (theirs.containsKey(key)) {
                     figures.add(reported("  the other build", theirs.get(key)));
                 }
