@@ -1,0 +1,179 @@
+package io.rollcall.loadbalancer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.rollcall.Balancers;
+import io.rollcall.Fleet;
+import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.InstanceStatus;
+import io.rollcall.model.Outcome;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests which calls and which peers a health score takes into account. The outlier is instance 0. */
+class ScoreSafeguardsTest {
+    private SimulatedService service = new SimulatedService(3, "round-robin");
+
+    @ParameterizedTest
+    @CsvSource({"REJECTED, 14, were rejected (4xx)", "SERVER_ERROR, 3, failed"})
+    void judgesInstanceAgainAfterAllInstancesHaveRecovered(Outcome bad, int calls, String reason) {
+        for (int round = 0; round < 100; round++) {
+            List.of(0, 1, 2).forEach(instance -> service.call(instance, 1, 0.1, bad));
+        }
+        for (int instance = 0; instance < 3; instance++) {
+            service.call(instance, 40, 0.1, Outcome.SUCCESS);
+        }
+        service.call(1, 1_500, 0, Outcome.SUCCESS);
+
+        service.call(0, calls, 0, bad);
+
+        assertThat(service.explanation()).contains(reason + ", against 0%");
+    }
+
+    @Test
+    void lowersShareOnlyOnceForOverload() {
+        service.status = instance -> instance == 0 ? 429 : 200;
+        service.traffic(300, 5);
+
+        assertThat(service.traffic(300, 10).shareOf(0)).isBetween(0.015, 0.04);
+    }
+
+    @Test
+    void reportsInstanceAsDegradedAfterThreeErrorsAndThenAsRecovered() {
+        service.call(0, 2, 0, Outcome.GATEWAY_ERROR);
+        assertThat(service.healthEvents).isEmpty();
+
+        service.call(0, 1, 0, Outcome.GATEWAY_ERROR);
+        service.call(0, 30, 0.1, Outcome.SUCCESS);
+
+        assertThat(service.healthEvents)
+                .extracting(InstanceHealthEvent::reason)
+                .containsExactly("3 of its last 3 calls failed, against 0% at the other instances", "recovered");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void countsSlowCallsOnceIfTheyOverlap(boolean overlap, boolean penalized) {
+        service = warm("least-request");
+
+        if (overlap) {
+            List<Selection> calls =
+                    Stream.generate(() -> service.start(0)).limit(8).toList();
+            service.pass(1);
+            for (Selection call : calls.subList(0, 7)) {
+                service.pass(0.02);
+                call.succeeded();
+            }
+        } else {
+            service.call(0, 7, 0.1, Outcome.SUCCESS);
+        }
+        service.pass(0.25);
+
+        assertThat(service.explanation().contains("were slow")).isEqualTo(penalized);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void ignoresSlowCallsOnlyIfLaterCallWasFast(boolean fastCallIsLater, boolean penalized) {
+        service = warm("least-request");
+
+        for (int i = 0; i < 10; i++) {
+            Selection slow = service.start(0);
+            service.pass(fastCallIsLater ? 0.98 : 0);
+            if (fastCallIsLater) {
+                service.call(0, 1, 0.02, Outcome.SUCCESS);
+            }
+            service.pass(fastCallIsLater ? 0 : 1);
+            slow.succeeded();
+        }
+        service.pass(0.25);
+
+        assertThat(service.explanation().contains("were slow")).isEqualTo(penalized);
+    }
+
+    @Test
+    void restoresShareOfSlowInstanceIfTheOnlyOtherInstanceFails() {
+        service = new SimulatedService(2, "least-request");
+        service.traffic(10, 10);
+        service.serviceTime = instance -> instance == 0 ? 0.5 : 0.02;
+        service.traffic(10, 30);
+        assertThat(service.explanation()).contains("were slow");
+
+        service.status = instance -> instance == 1 ? 500 : 200;
+        service.traffic(10, 5);
+
+        assertThat(service.explanation()).doesNotContain("were slow");
+    }
+
+    @Test
+    void doesNotCompareWithDrainingInstance() {
+        service.balancer.update(List.of(
+                Fleet.instance("i0").build(),
+                Fleet.instance("i1").status(InstanceStatus.DRAINING).build()));
+
+        service.call(0, 20, 0, Outcome.TIMEOUT);
+
+        assertThat(service.ejections).isEmpty();
+    }
+
+    @Test
+    void keepsHashKeysUntilInstanceIsEjected() {
+        service = new SimulatedService(3, "ring-hash");
+        List<String> owners = Balancers.owners(service.balancer, 200);
+
+        service.call(0, 3, 0, Outcome.SERVER_ERROR);
+        service.pass(0.25);
+        assertThat(Balancers.owners(service.balancer, 200)).isEqualTo(owners);
+
+        service.call(0, 1, 0, Outcome.SERVER_ERROR);
+        assertThat(Balancers.owners(service.balancer, 200)).doesNotContain("i0");
+
+        service.pass(76);
+        assertThat(Balancers.owners(service.balancer, 200)).isEqualTo(owners);
+    }
+
+    @Test
+    void remembersRejectionsLongerThanFailures() {
+        service.call(0, 100, 0, Outcome.REJECTED);
+
+        service.pass(400);
+        assertThat(service.explanation()).contains("were rejected");
+
+        service.pass(400);
+        assertThat(service.explanation()).doesNotContain("were rejected");
+    }
+
+    @Test
+    void ejectsForClientOnlyOnceAndOnlyKnownInstances() {
+        Selection removed = service.start(2);
+        service.balancer.update(Fleet.of(2));
+
+        removed.eject("its circuit breaker opened");
+        service.start(0).eject("its circuit breaker opened");
+        service.start(0).eject("its circuit breaker opened");
+
+        assertThat(service.ejections).extracting(event -> event.instance().id()).containsExactly("i0");
+    }
+
+    @Test
+    void keepsSmallShareOfHashKeysBeyondMaxEjected() {
+        service = new SimulatedService(
+                4, ServicePolicy.builder().strategy("rendezvous").outlierDetection(o -> o.maxEjected(0.25)));
+        service.status = instance -> instance < 2 ? 500 : 200;
+        service.traffic(50, 10);
+
+        assertThat(service.traffic(50, 100).failedShare()).isCloseTo(0.01, within(0.01));
+    }
+
+    private static SimulatedService warm(String strategy) {
+        SimulatedService service = new SimulatedService(3, strategy);
+        service.traffic(10, 10);
+        service.pass(1);
+        return service;
+    }
+}
