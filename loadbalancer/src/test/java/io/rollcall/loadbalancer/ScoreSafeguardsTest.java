@@ -9,6 +9,7 @@ import io.rollcall.loadbalancer.event.InstanceHealthEvent;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.Outcome;
+import io.rollcall.model.RequestContext;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -168,6 +169,61 @@ class ScoreSafeguardsTest {
         service.traffic(50, 10);
 
         assertThat(service.traffic(50, 100).failedShare()).isCloseTo(0.01, within(0.01));
+    }
+
+    @Test
+    void leavesMoreTrafficToSlightlySlowInstance() {
+        service = new SimulatedService(3, "least-request");
+        service.serviceTime = instance -> 0.1;
+        service.traffic(10, 10);
+        service.pass(1);
+
+        service.call(0, 150, 0.315, Outcome.SUCCESS);
+        service.call(1, 1, 0.1, Outcome.SUCCESS);
+        service.pass(0.25);
+
+        assertThat(service.explanation()).contains("i0 gets 3% of its share");
+    }
+
+    @Test
+    void doesNotPreferIdleInstanceWithErrorsToBusyInstances() {
+        service = new SimulatedService(3, "least-request");
+        for (int i = 0; i < 40; i++) {
+            service.start(1 + i % 2);
+        }
+
+        service.call(0, 2, 0, Outcome.SERVER_ERROR);
+
+        // The instance has 25% of its weight, which is 11% of the total weight.
+        assertThat(Balancers.shares(service.balancer, 2_000).getOrDefault("i0", 0))
+                .isLessThan(280);
+    }
+
+    @Test
+    void doesNotCompareWithUnreachableInstance() {
+        service = new SimulatedService(2, "round-robin");
+        service.start(1).complete(Outcome.CONNECTION_REFUSED);
+        service.balancer.update(Fleet.of(2));
+        service.ejections.clear();
+
+        for (int i = 0; i < 5; i++) {
+            service.balancer.select(RequestContext.empty()).complete(Outcome.TIMEOUT);
+        }
+
+        assertThat(service.ejections).isEmpty();
+    }
+
+    @Test
+    void honorsMaxEjectedIfSeveralInstancesFailWithinOneTick() {
+        service = new SimulatedService(150, ServicePolicy.builder().outlierDetection(o -> o.maxEjected(0.02)));
+
+        for (int instance = 0; instance < 6; instance++) {
+            service.call(instance, 2, 0, Outcome.TIMEOUT);
+            service.call(149, 500, 0, Outcome.SUCCESS);
+        }
+        service.pass(0.25);
+
+        assertThat(service.ejections).hasSize(3);
     }
 
     private static SimulatedService warm(String strategy) {
