@@ -129,7 +129,7 @@ public final class BalancedHttpClient extends HttpClient {
         if (body != null) {
             Cancellation.of(call).then(body::cancel);
         }
-        return new Exchange<>(call, request, handler, threads);
+        return new Exchange<>(client, call, request, handler, threads);
     }
 
     /** Sends {@code request} asynchronously. {@code pushes} is ignored, because push promises are not supported. */

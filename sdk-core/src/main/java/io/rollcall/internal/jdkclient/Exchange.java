@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import okhttp3.Call;
 import okhttp3.Callback;
+import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * never run on the thread that reads the body.
  */
 final class Exchange<T> implements Callback {
+    private final OkHttpClient client;
     private final Call call;
     private final HttpRequest request;
     private final BodyHandler<T> handler;
@@ -40,7 +42,8 @@ final class Exchange<T> implements Callback {
     /** Completes when the headers arrive or the call fails. Fails if the request's timeout expires first. */
     private final CompletableFuture<Void> responded = new CompletableFuture<>();
 
-    Exchange(Call call, HttpRequest request, BodyHandler<T> handler, Executor executor) {
+    Exchange(OkHttpClient client, Call call, HttpRequest request, BodyHandler<T> handler, Executor executor) {
+        this.client = client;
         this.call = call;
         this.request = request;
         this.handler = handler;
@@ -95,7 +98,7 @@ final class Exchange<T> implements Callback {
                 .orTimeout(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
                 .exceptionally(e -> {
                     if (e instanceof TimeoutException) {
-                        IOException failure = JdkFailures.timedOut(timeout, CallTimeouts.cancel(call, timeout));
+                        IOException failure = JdkFailures.timedOut(timeout, CallTimeouts.cancel(call, client, timeout));
                         // This is the JVM's only timer thread for futures, so it must not run the application's stages.
                         executor.execute(() -> result.completeExceptionally(failure));
                     }

@@ -21,6 +21,8 @@ import io.rollcall.internal.okhttp.caller.CallerTag;
 import io.rollcall.internal.okhttp.caller.Cancellation;
 import io.rollcall.internal.okhttp.caller.DispatcherExecutor;
 import io.rollcall.internal.okhttp.caller.InterruptWatcher;
+import io.rollcall.internal.okhttp.caller.LateCancellation;
+import io.rollcall.internal.okhttp.caller.ServiceResolver;
 import io.rollcall.internal.okhttp.request.CheckedBody;
 import io.rollcall.internal.okhttp.request.HttpRequestContext;
 import io.rollcall.internal.okhttp.request.JdkRules;
@@ -47,6 +49,7 @@ import okhttp3.HttpUrl;
 import okhttp3.Interceptor;
 import okhttp3.Request;
 import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
 
 /** The interceptor that load-balances calls to services. Calls to other hosts proceed unchanged. Thread-safe. */
 record BalancingInterceptor(
@@ -56,7 +59,7 @@ record BalancingInterceptor(
         EarlyConnections early,
         ServicePools pools,
         InterruptWatcher interrupts)
-        implements Interceptor {
+        implements Interceptor, ServiceResolver {
     /** The maximum number of redirects to follow, which is the same as in OkHttp. */
     private static final int MAX_FOLLOW_UPS = 20;
 
@@ -68,6 +71,11 @@ record BalancingInterceptor(
             Interruptions.check(e);
             throw e;
         }
+    }
+
+    @Override
+    public @Nullable String serviceOf(HttpUrl url) {
+        return hosts.serviceOf(url);
     }
 
     private Response directed(Chain chain) throws IOException {
@@ -87,9 +95,11 @@ record BalancingInterceptor(
         }
         calls.outgoing().begun();
         try {
-            return JdkRules.applyTo(chain.request())
+            Response response = JdkRules.applyTo(chain.request())
                     ? interrupts.watch(chain.call(), () -> followed(SocketTimeouts.withoutDefaults(chain), caller))
                     : followed(chain, caller);
+            chain.call().addEventListener(new LateCancellation(caller, calls.outgoing()));
+            return response;
         } catch (IOException e) {
             throw explained(e, chain.call(), caller);
         } finally {
@@ -130,7 +140,7 @@ record BalancingInterceptor(
         if (calls.outgoing().isClosed()) {
             return caller.history().failure(service, Reason.CLOSED, caller.summary(call, OutgoingCalls.CLOSED), e);
         }
-        String summary = caller.summary(call, BalancedCall.CALL_TIMEOUT);
+        String summary = caller.summary(call, CallTimeouts.EXPIRED);
         CallTimeouts.attachIfTimedOut(call, () -> caller.history().failure(service, Reason.TIMEOUT, summary, null));
         return e;
     }
@@ -254,6 +264,7 @@ record BalancingInterceptor(
     }
 
     private Response plain(Request request, Chain chain) throws IOException {
+        CallerTag.of(chain.call(), calls.runtime().time().nanoTime()).callingOrdinaryHost();
         try {
             return Redirects.restored(
                     LazyTls.preparedIn(withUsualSockets(chain)).proceed(request));

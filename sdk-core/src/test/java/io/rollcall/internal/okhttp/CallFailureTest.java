@@ -30,8 +30,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import okhttp3.Call;
 import okhttp3.MediaType;
+import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
+import okhttp3.Response;
+import okio.AsyncTimeout;
 import okio.Buffer;
 import okio.BufferedSink;
 import okio.ForwardingSink;
@@ -107,6 +110,67 @@ class CallFailureTest {
                 .cause()
                 .isInstanceOfSatisfying(
                         ServiceCallException.class, e -> assertThat(e.reason()).isEqualTo(Reason.TIMEOUT));
+    }
+
+    @Test
+    void callTimeoutAfterResponseCarriesDetails() {
+        users.start();
+        OkHttpClient base = new OkHttpClient.Builder()
+                .addInterceptor(chain -> {
+                    Response response = chain.proceed(chain.request());
+                    // Restart the call's timer with a limit that expires before this interceptor returns.
+                    AsyncTimeout timer = (AsyncTimeout) chain.call().timeout();
+                    timer.exit();
+                    timer.timeout(1, TimeUnit.NANOSECONDS);
+                    timer.enter();
+                    await().atMost(SOON).until(chain.call()::isCanceled);
+                    return response;
+                })
+                .build();
+
+        Throwable thrown = catchThrowable(users.clients.like(base).newCall(TestedService.post("order"))::execute);
+
+        assertThat(thrown).isInstanceOf(InterruptedIOException.class).hasMessage("timeout");
+        assertThat(ServiceCallException.find(thrown)).hasValueSatisfying(failure -> {
+            assertThat(failure.reason()).isEqualTo(Reason.TIMEOUT);
+            assertThat(failure.mayHaveBeenProcessed()).isTrue();
+        });
+    }
+
+    @Test
+    void closingAfterResponseCarriesDetails() {
+        users.start();
+        OkHttpClient.Builder client = users.client().newBuilder();
+        client.interceptors().add(0, chain -> {
+            Response response = chain.proceed(chain.request());
+            users.clients.close();
+            return response;
+        });
+
+        Throwable thrown = catchThrowable(client.build().newCall(TestedService.post("order"))::execute);
+
+        assertThat(ServiceCallException.find(thrown).orElseThrow().reason()).isEqualTo(Reason.CLOSED);
+    }
+
+    @Test
+    void jdkRequestTimeoutBeforeBalancingCarriesDetails() {
+        HttpInstance instance = users.start();
+        OkHttpClient base = new OkHttpClient.Builder()
+                .addInterceptor(chain -> {
+                    await().atMost(SOON).until(chain.call()::isCanceled);
+                    return chain.proceed(chain.request());
+                })
+                .build();
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://users/"))
+                .timeout(Duration.ofMillis(1))
+                .build();
+
+        Throwable thrown = catchThrowable(
+                () -> BalancedHttpClient.over(users.clients.like(base)).send(request, BodyHandlers.discarding()));
+
+        assertThat(thrown).isInstanceOf(HttpTimeoutException.class);
+        assertThat(ServiceCallException.find(thrown).orElseThrow().reason()).isEqualTo(Reason.TIMEOUT);
+        assertThat(instance.requests()).isEmpty();
     }
 
     @Test

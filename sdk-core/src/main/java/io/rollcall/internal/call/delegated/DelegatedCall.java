@@ -198,6 +198,13 @@ public final class DelegatedCall {
         return isClientsTimeout && call.attachFailure(last, reason) ? cause : call.failure(last, reason);
     }
 
+    /** Returns the exception for a call whose timer expired after the sender had reported a response, but no reply. */
+    IOException expiredAfterResponse(Throwable timeout) {
+        return bounds.isMissed()
+                ? call.timedOut(timeout)
+                : CallHistory.asTimeout(call.failure(Reason.TIMEOUT, "the attempt timeout has expired", timeout));
+    }
+
     private void pause(Duration delay, Selection next) throws IOException {
         outgoing().begun();
         try {

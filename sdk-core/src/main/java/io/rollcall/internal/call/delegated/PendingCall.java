@@ -34,6 +34,9 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
 
     private volatile boolean aborted;
 
+    /** The exception with which a timer of this call last tried to end a step. */
+    private volatile @Nullable Throwable expiry;
+
     public PendingCall(DelegatedCall call, AttemptSender<? extends CompletionStage<R>> sender) {
         this.call = call;
         this.sender = sender;
@@ -165,6 +168,9 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
         Selection next = decision.next();
         if (next == null) {
             Throwable failure = call.failure(attempt, decision.reason());
+            if (failure != null && failure.equals(expiry)) {
+                failure = call.expiredAfterResponse(failure);
+            }
             if (!(failure == null ? succeed(reply) : fail(failure))) {
                 call.discard(reply);
                 attempt.close();
@@ -187,16 +193,20 @@ public final class PendingCall<R extends @Nullable Object> extends CompletableFu
         });
     }
 
+    private void expire(CompletableFuture<?> step, Duration limit) {
+        if (!step.isDone()) {
+            Throwable timeout = new SocketTimeoutException("No response within " + limit);
+            expiry = timeout;
+            step.completeExceptionally(timeout);
+        }
+    }
+
     /** Waits for {@code stage} until {@code limit} expires or this call completes. */
     private <T extends @Nullable Object> void await(
             CompletionStage<T> stage, @Nullable Duration limit, BiConsumer<T, @Nullable Throwable> then) {
         CompletableFuture<T> result = new CompletableFuture<>();
         running = result;
-        Future<?> timer = limit == null
-                ? null
-                : call.later(
-                        limit,
-                        () -> result.completeExceptionally(new SocketTimeoutException("No response within " + limit)));
+        Future<?> timer = limit == null ? null : call.later(limit, () -> expire(result, limit));
         result.whenComplete((value, failure) -> {
             if (timer != null) {
                 timer.cancel(false);

@@ -8,6 +8,7 @@ import io.rollcall.model.Outcome;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.HttpRetryException;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.net.http.HttpTimeoutException;
@@ -45,6 +46,8 @@ public final class ConnectionFailures {
             // Reactor Netty found that a pooled connection was already closed. Do not add similar messages, because
             // Reactor Netty's server also uses them for incoming connections.
             "Connection has been closed BEFORE send operation", AttemptFailure.NOT_SENT,
+            // HttpURLConnection, which is Feign's default client, does not support this method.
+            "Invalid HTTP method: PATCH", AttemptFailure.CALLER,
             // The client of JDK 17 received REFUSED_STREAM.
             "Received RST_STREAM: Stream not processed", AttemptFailure.REFUSED,
             // Newer JDKs: REFUSED_STREAM, or a GOAWAY whose last stream precedes this one (RFC 9113, section 8.7).
@@ -105,6 +108,8 @@ public final class ConnectionFailures {
         if (e instanceof InterruptedException
                 || e instanceof InterruptedIOException
                 || e instanceof ClosedByInterruptException
+                // HttpURLConnection got a redirect or a 401 response, but cannot send its streamed body again.
+                || e instanceof HttpRetryException
                 || e instanceof FileNotFoundException // A file to upload is missing.
                 || e instanceof FileSystemException) {
             return AttemptFailure.CALLER;

@@ -41,6 +41,13 @@ public final class OkHttpFailures {
         return new IOException(CANCELED);
     }
 
+    /**
+     * Returns whether {@code e} is the exception that OkHttp throws if a cancelled call has not returned a response.
+     */
+    public static boolean isCanceled(@Nullable Throwable e) {
+        return e instanceof IOException && CANCELED.equals(e.getMessage());
+    }
+
     /** Creates the exception that OkHttp throws when its call timeout expires. */
     public static IOException callTimeout(Throwable cause) {
         IOException timeout = new InterruptedIOException(CALL_TIMEOUT);

@@ -8,6 +8,7 @@ import io.rollcall.internal.call.RetryDecision;
 import io.rollcall.internal.call.failure.OkHttpFailures;
 import io.rollcall.internal.call.shared.Bulkheads;
 import io.rollcall.internal.okhttp.caller.CallTime;
+import io.rollcall.internal.okhttp.caller.CallTimeouts;
 import io.rollcall.internal.okhttp.caller.Cancellation;
 import io.rollcall.internal.okhttp.request.HiddenRetryAfter;
 import io.rollcall.internal.okhttp.request.HttpRequestContext;
@@ -33,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Concurrency:</em> runs on the call's thread. Hedges start on other threads.
  */
 public final class BalancedCall {
-    /** The message for a call that exceeded OkHttp's call timeout. */
-    public static final String CALL_TIMEOUT = "OkHttp's call timeout has expired";
-
     private final HttpCall call;
     private final CallState state;
     private final CallTime time;
@@ -121,7 +119,7 @@ public final class BalancedCall {
 
     /** Returns the exception for OkHttp's call timeout, with the type and message that OkHttp uses. */
     private IOException callTimeout() {
-        return OkHttpFailures.callTimeout(state.failure(Reason.TIMEOUT, CALL_TIMEOUT, null));
+        return OkHttpFailures.callTimeout(state.failure(Reason.TIMEOUT, CallTimeouts.EXPIRED, null));
     }
 
     private Response result(OkHttpAttempt last, @Nullable String reason) throws IOException {

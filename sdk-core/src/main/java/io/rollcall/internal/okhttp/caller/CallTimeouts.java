@@ -5,10 +5,12 @@ import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.call.failure.OkHttpFailures;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import okhttp3.Call;
 import okhttp3.EventListener;
+import okhttp3.OkHttpClient;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * exception shows whether {@code callTimeout} expired.
  */
 public final class CallTimeouts extends EventListener {
+    /** The message for a call that exceeded OkHttp's call timeout. */
+    public static final String EXPIRED = "OkHttp's call timeout has expired";
+
     private final Consumer<Boolean> late;
 
     private CallTimeouts(Consumer<Boolean> late) {
@@ -27,19 +32,20 @@ public final class CallTimeouts extends EventListener {
      * Cancels {@code call} because it exceeded the request's {@code timeout}. Returns the call's exception, or null if
      * the call was not addressed to a service.
      */
-    public static @Nullable ServiceCallException cancel(Call call, Duration timeout) {
+    public static @Nullable ServiceCallException cancel(Call call, OkHttpClient client, Duration timeout) {
         call.tag(TimedOut.class, TimedOut::new);
         call.cancel();
-        CallerTag caller = call.tag(CallerTag.class);
-        String service = caller == null ? null : caller.service();
-        return caller == null || service == null
-                ? null
-                : caller.history()
-                        .failure(
-                                service,
-                                Reason.TIMEOUT,
-                                caller.summary(call, "the request's timeout of " + timeout + " has expired"),
-                                null);
+        CallerTag caller = Objects.requireNonNullElseGet(call.tag(CallerTag.class), CallerTag::unstarted);
+        String service = caller.service();
+        if (service == null && !caller.hasCalledOrdinaryHost()) {
+            // The timeout has expired before the call reached the load balancer, so nothing will be sent.
+            service = ServiceResolver.serviceOf(client, call.request().url());
+        }
+        if (service == null) {
+            return null;
+        }
+        String summary = CallerTag.summary(call, service, "the request's timeout of " + timeout + " has expired");
+        return caller.history().failure(service, Reason.TIMEOUT, summary, null);
     }
 
     /** Attaches {@code failure} to the exception of {@code call} if OkHttp's call timeout caused the cancellation. */

@@ -19,6 +19,7 @@ public final class CallerTag {
     private volatile @Nullable String service;
     private volatile long balancedNanos;
     private volatile boolean balanced;
+    private volatile boolean calledOrdinaryHost;
     private volatile @Nullable String admittedTo;
     private volatile @Nullable Reason abortReason;
     private @Nullable EventListener listener;
@@ -39,6 +40,20 @@ public final class CallerTag {
 
     static CallerTag of(Call call, long now, Deadline deadline) {
         return call.tag(CallerTag.class, () -> new CallerTag(now, deadline));
+    }
+
+    /** Returns the state of a call that has not started yet. */
+    static CallerTag unstarted() {
+        return new CallerTag(0, Deadline.none());
+    }
+
+    /** Records that the call is about to send a request to a host that is not a service. */
+    public void callingOrdinaryHost() {
+        calledOrdinaryHost = true;
+    }
+
+    boolean hasCalledOrdinaryHost() {
+        return calledOrdinaryHost;
     }
 
     public CallHistory history() {
@@ -71,6 +86,10 @@ public final class CallerTag {
 
     /** Returns the start of the exception message for {@code call}, with {@code why} as the explanation. */
     public String summary(Call call, String why) {
+        return summary(call, service, why);
+    }
+
+    static String summary(Call call, @Nullable String service, String why) {
         return call.request().method() + " " + call.request().url().redact() + " got no response from " + service + ": "
                 + why;
     }

@@ -87,6 +87,24 @@ class PendingCallTest extends DelegatedCalls {
     }
 
     @Test
+    void timeoutBetweenResponseAndReplyCarriesDetails() {
+        policy(policy -> policy.attemptTimeout(Duration.ofSeconds(1)));
+        PendingCall<Object> call = start(attempt -> {
+            attempt.responded(200);
+            return new CompletableFuture<>();
+        });
+
+        time.advance(Duration.ofSeconds(1));
+
+        assertThat(call.handle((reply, failure) -> failure).join())
+                .isInstanceOf(SocketTimeoutException.class)
+                .cause()
+                .isInstanceOfSatisfying(
+                        ServiceCallException.class,
+                        failure -> assertThat(failure.mayHaveBeenProcessed()).isTrue());
+    }
+
+    @Test
     void closesReplyBeforeRetry() {
         AtomicBoolean closed = new AtomicBoolean();
         PendingCall<Object> call = start(attempt -> {

@@ -1,9 +1,13 @@
 package io.rollcall.spring.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.internal.call.failure.ConnectionFailures;
+import java.io.IOException;
+import java.net.HttpRetryException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.channels.ClosedChannelException;
 import org.junit.jupiter.api.Test;
@@ -12,7 +16,7 @@ import org.springframework.http.HttpMethod;
 import org.springframework.web.reactive.function.client.WebClientRequestException;
 import reactor.netty.channel.AbortedException;
 
-/** Tests the exceptions that Reactor Netty throws for a closed pooled connection. None is an {@code IOException}. */
+/** Tests exceptions of HTTP libraries that look like failures of the instance, but may not be. */
 class ConnectionFailuresTest {
 
     @Test
@@ -33,6 +37,25 @@ class ConnectionFailuresTest {
     void doesNotBlameInstanceIfGatewayClientDisconnects() {
         assertThat(ConnectionFailures.of(new AbortedException("Connection has been closed")))
                 .isEqualTo(AttemptFailure.CALLER);
+    }
+
+    /** Feign's default client throws this exception before it connects. */
+    @Test
+    void doesNotBlameInstanceIfHttpUrlConnectionRejectsPatch() throws IOException {
+        HttpURLConnection connection =
+                (HttpURLConnection) URI.create("http://127.0.0.1/").toURL().openConnection();
+
+        Throwable thrown = catchThrowable(() -> connection.setRequestMethod("PATCH"));
+
+        assertThat(ConnectionFailures.of(thrown)).isEqualTo(AttemptFailure.CALLER);
+    }
+
+    /** The instance has responded, so its connection was not lost. */
+    @Test
+    void doesNotBlameInstanceIfHttpUrlConnectionCannotAuthenticate() {
+        Throwable thrown = new HttpRetryException("cannot retry due to server authentication, in streaming mode", 401);
+
+        assertThat(ConnectionFailures.of(thrown)).isEqualTo(AttemptFailure.CALLER);
     }
 
     private static WebClientRequestException ofWebClient(Throwable cause) {

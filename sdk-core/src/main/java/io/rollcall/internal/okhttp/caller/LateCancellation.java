@@ -1,0 +1,38 @@
+package io.rollcall.internal.okhttp.caller;
+
+import io.rollcall.http.ServiceCallException;
+import io.rollcall.http.ServiceCallException.Reason;
+import io.rollcall.internal.call.failure.OkHttpFailures;
+import io.rollcall.internal.call.shared.OutgoingCalls;
+import java.io.IOException;
+import okhttp3.Call;
+import okhttp3.EventListener;
+
+/**
+ * Explains a call that OkHttp fails after Rollcall has returned a response. OkHttp discards the response if its call
+ * timeout expires, or Rollcall is closed, before the last interceptor has returned. This class is immutable.
+ */
+public final class LateCancellation extends EventListener {
+    private final CallerTag caller;
+    private final OutgoingCalls outgoing;
+
+    public LateCancellation(CallerTag caller, OutgoingCalls outgoing) {
+        this.caller = caller;
+        this.outgoing = outgoing;
+    }
+
+    @Override
+    public void callFailed(Call call, IOException e) {
+        String service = caller.service();
+        if (service == null || ServiceCallException.find(e).isPresent()) {
+            return;
+        }
+        if (OkHttpFailures.isCallTimeout(e) && OkHttpFailures.isCanceled(e.getCause())) {
+            e.addSuppressed(caller.history()
+                    .failure(service, Reason.TIMEOUT, caller.summary(call, CallTimeouts.EXPIRED), null));
+        } else if (OkHttpFailures.isCanceled(e) && outgoing.isClosed()) {
+            e.addSuppressed(
+                    caller.history().failure(service, Reason.CLOSED, caller.summary(call, OutgoingCalls.CLOSED), null));
+        }
+    }
+}
