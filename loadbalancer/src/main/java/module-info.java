@@ -13,6 +13,10 @@ module io.rollcall.loadbalancer {
     exports io.rollcall.loadbalancer.strategy;
     exports io.rollcall.loadbalancer.internal.algorithm to
             io.rollcall.wasm;
+    exports io.rollcall.loadbalancer.internal.retry to
+            io.rollcall.consul,
+            io.rollcall.core,
+            io.rollcall.nacos;
     exports io.rollcall.loadbalancer.internal.text to
             io.rollcall.registry,
             io.rollcall.rules;

@@ -18,6 +18,8 @@ module io.rollcall.mock {
     exports io.rollcall.mock.clock;
     exports io.rollcall.mock.fault;
     exports io.rollcall.mock.instance;
+    exports io.rollcall.mock.internal.relay to
+            io.rollcall.relay;
     exports io.rollcall.mock.net;
     exports io.rollcall.mock.request;
     exports io.rollcall.mock.upstream;

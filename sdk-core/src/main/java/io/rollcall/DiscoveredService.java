@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.call.AttemptSender;
 import io.rollcall.call.CallRequest;
 import io.rollcall.call.Deadline;
@@ -143,6 +144,7 @@ public final class DiscoveredService {
      * @param requestsInFlight the number of requests that the instance is handling for all of its callers
      * @throws IllegalArgumentException if {@code requestsInFlight} is negative
      */
+    @Experimental
     public void reportedLoad(ServiceInstance instance, int requestsInFlight) {
         current().balancer().reportedLoad(instance, requestsInFlight);
     }

@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.EntriesRefusedEvent;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.internal.Pause;
@@ -52,8 +53,8 @@ final class Registries implements AutoCloseable {
      * @throws IllegalArgumentException if a URL is invalid, or a read-only registry is configured for registration
      */
     Registries(RollcallBuilder from, SdkThreads threads, Listeners listeners) {
-        ObjIntConsumer<String> refused = (service, count) -> listeners.notify(
-                RollcallListener::onEntriesRefused, new EntriesRefusedEvent(service.isEmpty() ? null : service, count));
+        ObjIntConsumer<String> refused = (service, count) -> listeners.notifyInstrumentation(
+                InstrumentationListener::onEntriesRefused, new EntriesRefusedEvent(service.isEmpty() ? null : service, count));
         List<RegistrySettings.Opened> opened = from.registry.open(from.time, refused);
         this.retry = new ReadRetry(from.registryRetry, from.retryRegistry, from.randomness);
         for (RegistrySettings.Opened one : opened) {

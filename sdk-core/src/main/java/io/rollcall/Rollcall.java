@@ -1,5 +1,7 @@
 package io.rollcall;
 
+import io.rollcall.model.Experimental;
+import io.rollcall.event.InstrumentationListener;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.rollcall.event.BulkheadCreatedEvent;
 import io.rollcall.event.RegistryReadEvent;
@@ -165,7 +167,7 @@ public final class Rollcall implements AutoCloseable {
 
     /** Starts the background tasks, which must not run before the constructor has finished. */
     void open(RollcallBuilder from) {
-        discoversFrom().forEach(url -> listeners.notify(RollcallListener::onRegistryRead, new RegistryReadEvent(url)));
+        discoversFrom().forEach(url -> listeners.notifyInstrumentation(InstrumentationListener::onRegistryRead, new RegistryReadEvent(url)));
         localCaller.open();
         registrations.start();
         if (from.probes != null) {
@@ -221,8 +223,8 @@ public final class Rollcall implements AutoCloseable {
      * registers several services can give each service its own health check.
      *
      * <pre>{@code
-     * rollcall.register(orders, options -> options.healthCheck("db", ordersDb::ping));
-     * rollcall.register(users, options -> options.healthCheck("ldap", ldap::ping));
+     * rollcall.register(orders, options -> options.healthCheck("db", HealthCheck.isTrue(ordersDb::ping)));
+     * rollcall.register(users, options -> options.healthCheck("ldap", HealthCheck.isTrue(ldap::ping)));
      * }</pre>
      *
      * @throws RegistryException if {@link RollcallBuilder#failFast} is set and the first attempt fails
@@ -252,6 +254,7 @@ public final class Rollcall implements AutoCloseable {
      * {@link #register(ServiceInstance)} fails. {@link Capability} describes how Rollcall works around other missing
      * features.
      */
+    @Experimental
     public Set<Capability> capabilities() {
         return registries.capabilities();
     }
@@ -533,14 +536,14 @@ public final class Rollcall implements AutoCloseable {
     private LoadBalancer newBalancer(String service) {
         LoadBalancer balancer = balancers.of(service);
         Bulkheads bulkheads = clients.calls().bulkheads();
-        listeners.notify(
-                RollcallListener::onBulkheadCreated,
+        listeners.notifyInstrumentation(
+                InstrumentationListener::onBulkheadCreated,
                 new BulkheadCreatedEvent(service, () -> bulkheads.running(service), () -> bulkheads.queued(service)));
         return balancer;
     }
 
     /** Removes the state of evicted services, so that the next lookup starts from scratch. */
-    private final class ForgottenServices implements RollcallListener {
+    private final class ForgottenServices implements InstrumentationListener {
         @Override
         public void onServiceForgotten(ServiceForgottenEvent event) {
             services.remove(event.service());

@@ -1,5 +1,7 @@
 package io.rollcall;
 
+import java.util.Objects;
+import io.rollcall.model.Experimental;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.retry.RetryConfig;
@@ -47,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * Rollcall rollcall = Rollcall.builder()
  *         .registry("http://localhost:8848")
- *         .healthCheck("db", db::ping)
+ *         .healthCheck("db", HealthCheck.isTrue(db::ping))
  *         .service("user-service", s -> s.prefer(zone("eu-1a")).retry(r -> r.attempts(3)))
  *         .build();
  * }</pre>
@@ -101,6 +103,9 @@ public final class RollcallBuilder {
     @Nullable
     RetryRegistry retryRegistry;
 
+    /** The changes of the services whose policies are based on the default policy. */
+    private final Map<String, Consumer<ServicePolicy.Builder>> changes = new HashMap<>();
+
     private final List<String> preferredNetworks = new ArrayList<>();
     private @Nullable String networkInterface;
     private @Nullable String host;
@@ -115,6 +120,7 @@ public final class RollcallBuilder {
      * a failure. A URL may contain a user name and a password, which are never logged.
      */
     public RollcallBuilder registry(String... urls) {
+        Objects.requireNonNull(urls, "registry");
         registry.add(urls);
         return this;
     }
@@ -130,6 +136,7 @@ public final class RollcallBuilder {
      * @param urls the endpoints of the additional registry
      */
     public RollcallBuilder alsoRegisterIn(String... urls) {
+        Objects.requireNonNull(urls, "alsoRegisterIn");
         registry.addFurther(RegistrySettings.Role.REGISTERS, urls);
         return this;
     }
@@ -143,6 +150,7 @@ public final class RollcallBuilder {
      * @param urls the endpoints of the additional registry, including any credentials
      */
     public RollcallBuilder alsoDiscoverFrom(String... urls) {
+        Objects.requireNonNull(urls, "alsoDiscoverFrom");
         registry.addFurther(RegistrySettings.Role.DISCOVERS, urls);
         return this;
     }
@@ -160,6 +168,7 @@ public final class RollcallBuilder {
      * @param urls the endpoints of the fallback, including any credentials
      */
     public RollcallBuilder fallback(String... urls) {
+        Objects.requireNonNull(urls, "fallback");
         registry.addFallback(urls);
         return this;
     }
@@ -168,6 +177,7 @@ public final class RollcallBuilder {
      * Returns whether a registry URL has been set. Frameworks can use this method to decide whether to apply a default
      * URL.
      */
+    @Experimental
     public boolean hasRegistry() {
         return registry.named();
     }
@@ -178,6 +188,7 @@ public final class RollcallBuilder {
      * @throws IllegalArgumentException if credentials of another kind are already set
      */
     public RollcallBuilder token(String token) {
+        Objects.requireNonNull(token, "token");
         return token(() -> token);
     }
 
@@ -188,6 +199,7 @@ public final class RollcallBuilder {
      * @throws IllegalArgumentException if credentials of another kind are already set
      */
     public RollcallBuilder token(Supplier<String> token) {
+        Objects.requireNonNull(token, "token");
         registry.credentials("token", clock -> Credentials.token(token));
         return this;
     }
@@ -200,6 +212,7 @@ public final class RollcallBuilder {
      * @throws IllegalArgumentException if credentials of another kind are already set
      */
     public RollcallBuilder tokenFile(Path file) {
+        Objects.requireNonNull(file, "tokenFile");
         registry.credentials("tokenFile", clock -> Credentials.tokenFile(file, clock));
         return this;
     }
@@ -211,6 +224,8 @@ public final class RollcallBuilder {
      *     or if credentials of another kind are already set
      */
     public RollcallBuilder basic(String user, String password) {
+        Objects.requireNonNull(user, "basic: user");
+        Objects.requireNonNull(password, "basic: password");
         Credentials basic = Credentials.basic(user, password);
         registry.credentials("basic", clock -> basic);
         return this;
@@ -223,6 +238,8 @@ public final class RollcallBuilder {
      * @throws IllegalArgumentException if credentials of another kind are already set
      */
     public RollcallBuilder basic(Supplier<String> user, Supplier<String> password) {
+        Objects.requireNonNull(user, "basic: user");
+        Objects.requireNonNull(password, "basic: password");
         registry.credentials("basic", clock -> Credentials.basic(user, password));
         return this;
     }
@@ -232,6 +249,7 @@ public final class RollcallBuilder {
      * default, Rollcall uses the JVM's TLS configuration.
      */
     public RollcallBuilder tls(Tls tls) {
+        Objects.requireNonNull(tls, "tls");
         registry.tls(tls);
         return this;
     }
@@ -242,6 +260,7 @@ public final class RollcallBuilder {
      * @throws IllegalArgumentException if a certificate or key file is unreadable or invalid
      */
     public RollcallBuilder tls(Consumer<Tls.Builder> tls) {
+        Objects.requireNonNull(tls, "tls");
         Tls.Builder builder = Tls.builder();
         tls.accept(builder);
         return tls(builder.build());
@@ -257,6 +276,7 @@ public final class RollcallBuilder {
      * To decide that yourself, also set {@link #expectedTlsName(String)}.
      */
     public RollcallBuilder serviceTls(Tls tls) {
+        Objects.requireNonNull(tls, "serviceTls");
         calls = calls.withTls(calls.tls().with(tls));
         return this;
     }
@@ -272,6 +292,7 @@ public final class RollcallBuilder {
      * @throws IllegalArgumentException if {@code name} is neither a DNS name nor a SPIFFE ID
      */
     public RollcallBuilder expectedTlsName(String name) {
+        Objects.requireNonNull(name, "expectedTlsName");
         calls = calls.withTls(calls.tls().expecting(name));
         return this;
     }
@@ -285,7 +306,9 @@ public final class RollcallBuilder {
      *     DNS name nor a SPIFFE ID
      */
     public RollcallBuilder expectedTlsName(String service, String name) {
-        String valid = ServiceInstance.named(service).port(1).build().service();
+        Objects.requireNonNull(service, "expectedTlsName: service");
+        Objects.requireNonNull(name, "expectedTlsName: name");
+        String valid = serviceName(service);
         calls = calls.withTls(calls.tls().expecting(valid, name));
         return this;
     }
@@ -329,6 +352,7 @@ public final class RollcallBuilder {
      * configured host never changes.
      */
     public RollcallBuilder host(String host) {
+        Objects.requireNonNull(host, "host");
         this.host = ServiceInstance.named("host").host(host).port(1).build().host();
         return this;
     }
@@ -338,6 +362,7 @@ public final class RollcallBuilder {
      * {@link #preferredNetworks} takes precedence. By default, no interface is preferred.
      */
     public RollcallBuilder networkInterface(String name) {
+        Objects.requireNonNull(name, "networkInterface");
         networkInterface = name;
         return this;
     }
@@ -349,6 +374,7 @@ public final class RollcallBuilder {
      * @param cidrs networks in CIDR notation, such as {@code 10.0.0.0/8}, in order of preference
      */
     public RollcallBuilder preferredNetworks(String... cidrs) {
+        Objects.requireNonNull(cidrs, "preferredNetworks");
         preferredNetworks.addAll(List.of(cidrs));
         return this;
     }
@@ -369,6 +395,7 @@ public final class RollcallBuilder {
      * @throws IllegalArgumentException if a network is not in CIDR notation
      */
     public RollcallBuilder allowedNetworks(String... cidrs) {
+        Objects.requireNonNull(cidrs, "allowedNetworks");
         calls = calls.withNetworks(calls.networks().and(cidrs));
         return this;
     }
@@ -410,6 +437,7 @@ public final class RollcallBuilder {
      * directory on a local disk that other users cannot write to. By default, snapshots are not stored.
      */
     public RollcallBuilder snapshotDirectory(Path directory) {
+        Objects.requireNonNull(directory, "snapshotDirectory");
         snapshotDirectory = directory;
         return this;
     }
@@ -428,8 +456,9 @@ public final class RollcallBuilder {
      * they have no instances.
      */
     public RollcallBuilder prefetch(String... services) {
+        Objects.requireNonNull(services, "prefetch");
         for (String service : services) {
-            prefetched.add(ServiceInstance.named(service).port(1).build().service());
+            prefetched.add(serviceName(service));
         }
         return this;
     }
@@ -444,6 +473,7 @@ public final class RollcallBuilder {
      * callers in each zone.
      */
     public RollcallBuilder ownService(String service) {
+        Objects.requireNonNull(service, "ownService");
         prefetch(service);
         ownService = service;
         return this;
@@ -478,9 +508,8 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Adds a health check that applies to all registrations of this process, such as {@code dataSource::getConnection}.
-     * The check fails if it throws an exception, or returns false, null or a {@linkplain HealthCheck.Result failed
-     * result}.
+     * Adds a health check that applies to all registrations of this process, such as
+     * {@code HealthCheck.doesNotThrow(dataSource::getConnection)}.
      *
      * <p>Instances are reported as UP only while all checks are up. If any check is down, the status is DOWN. If no
      * check is down but a check has no result yet, the status is STARTING. If you set a status other than UP with
@@ -492,6 +521,8 @@ public final class RollcallBuilder {
      * @throws IllegalArgumentException if another check has the same name
      */
     public RollcallBuilder healthCheck(String name, HealthCheck check) {
+        Objects.requireNonNull(name, "healthCheck: name");
+        Objects.requireNonNull(check, "healthCheck: check");
         registrationOptions.healthCheck(name, check);
         return this;
     }
@@ -551,48 +582,71 @@ public final class RollcallBuilder {
      * @param address the address to listen on. Port 0 picks a free port, which {@link Rollcall#probeAddress} returns.
      */
     public RollcallBuilder probes(InetSocketAddress address) {
+        Objects.requireNonNull(address, "probes");
         probes = address;
         return this;
     }
 
     /**
-     * Modifies the policy for calls to {@code service}. The builder passed to {@code change} starts with the current
-     * policy of the service. If the service has no policy yet, the builder starts with the current default policy.
+     * Modifies the policy for calls to {@code service}. Settings that {@code change} leaves alone come from the
+     * {@linkplain #defaultPolicy(Consumer) default policy}, whether you set that policy before or after this method.
+     * For that purpose, {@code change} runs again whenever the default policy changes.
      */
     public RollcallBuilder service(String service, Consumer<ServicePolicy.Builder> change) {
-        ServicePolicy.Builder builder = policies.of(service).toBuilder();
-        change.accept(builder);
-        return service(service, builder.build());
+        Objects.requireNonNull(service, "service");
+        Objects.requireNonNull(change, "service: change");
+        String name = serviceName(service);
+        boolean inherits = changes.containsKey(name) || !policies.services().containsKey(name);
+        policies = policies.with(Map.of(name, changed(policies.of(name), change)));
+        if (inherits) {
+            changes.merge(name, change, Consumer::andThen);
+        }
+        return this;
     }
 
-    /** Replaces the policy for calls to {@code service}. */
+    /** Replaces the whole policy for calls to {@code service}. The default policy then does not apply to the service. */
     public RollcallBuilder service(String service, ServicePolicy policy) {
-        String name = ServiceInstance.named(service).port(1).build().service();
+        Objects.requireNonNull(service, "service");
+        Objects.requireNonNull(policy, "service: policy");
+        String name = serviceName(service);
+        changes.remove(name);
         policies = policies.with(Map.of(name, policy));
         return this;
     }
 
     /**
-     * Sets the policy for services that have no policy of their own. The default is {@link ServicePolicy#defaults()}.
+     * Sets the default policy. That policy applies to services without a policy of their own, and is the basis for
+     * {@link #service(String, Consumer)}. The default is {@link ServicePolicy#defaults()}.
      */
     public RollcallBuilder defaultPolicy(ServicePolicy policy) {
-        policies = new ServicePolicies(policy, policies.services());
+        Objects.requireNonNull(policy, "defaultPolicy");
+        Map<String, ServicePolicy> services = new HashMap<>(policies.services());
+        changes.forEach((service, change) -> services.put(service, changed(policy, change)));
+        policies = new ServicePolicies(policy, services);
         return this;
     }
 
-    /**
-     * Modifies the policy for services that have no policy of their own. Call this method before
-     * {@link #service(String, Consumer)}, because a service that is already configured keeps the earlier defaults.
-     */
+    /** Modifies the {@linkplain #defaultPolicy(ServicePolicy) default policy}. */
     public RollcallBuilder defaultPolicy(Consumer<ServicePolicy.Builder> change) {
-        ServicePolicy.Builder builder = policies.defaultPolicy().toBuilder();
+        Objects.requireNonNull(change, "defaultPolicy");
+        return defaultPolicy(changed(policies.defaultPolicy(), change));
+    }
+
+    private static ServicePolicy changed(ServicePolicy policy, Consumer<ServicePolicy.Builder> change) {
+        ServicePolicy.Builder builder = policy.toBuilder();
         change.accept(builder);
-        return defaultPolicy(builder.build());
+        return builder.build();
+    }
+
+    private static String serviceName(String service) {
+        return ServiceInstance.named(service).port(1).build().service();
     }
 
     /** Replaces the policies of all services. */
     public RollcallBuilder policies(ServicePolicies policies) {
+        Objects.requireNonNull(policies, "policies");
         this.policies = policies;
+        changes.clear();
         return this;
     }
 
@@ -635,6 +689,7 @@ public final class RollcallBuilder {
      * {@link PortInUrl#SOCKET}, which calls the host directly without load balancing.
      */
     public RollcallBuilder portInUrl(PortInUrl meaning) {
+        Objects.requireNonNull(meaning, "portInUrl");
         calls = calls.withPortInUrl(meaning);
         return this;
     }
@@ -650,6 +705,7 @@ public final class RollcallBuilder {
      * @throws IllegalArgumentException if a name is not a valid HTTP header name
      */
     public RollcallBuilder deadlineHeaders(String... names) {
+        Objects.requireNonNull(names, "deadlineHeaders");
         for (String name : names) {
             if (!name.matches("[\\w!#$%&'*+.^`|~-]+")) {
                 throw new IllegalArgumentException(
@@ -670,6 +726,7 @@ public final class RollcallBuilder {
      * circuit breakers if you need a slow-call threshold, or if a recovering instance must pass trial calls first.
      */
     public RollcallBuilder circuitBreaker(CircuitBreakerConfig config) {
+        Objects.requireNonNull(config, "circuitBreaker");
         circuitBreaker = config;
         return this;
     }
@@ -681,7 +738,9 @@ public final class RollcallBuilder {
      * @throws IllegalArgumentException if the service name is invalid
      */
     public RollcallBuilder circuitBreaker(String service, CircuitBreakerConfig config) {
-        circuitBreakers.put(ServiceInstance.named(service).port(1).build().service(), config);
+        Objects.requireNonNull(service, "circuitBreaker: service");
+        Objects.requireNonNull(config, "circuitBreaker: config");
+        circuitBreakers.put(serviceName(service), config);
         return this;
     }
 
@@ -694,6 +753,7 @@ public final class RollcallBuilder {
      * configuration of the resilience4j registry does not apply.
      */
     public RollcallBuilder circuitBreakerRegistry(CircuitBreakerRegistry registry) {
+        Objects.requireNonNull(registry, "circuitBreakerRegistry");
         circuitBreakerRegistry = registry;
         return this;
     }
@@ -704,6 +764,7 @@ public final class RollcallBuilder {
      * credentials, are never retried. The default is one retry after 50 to 250 ms.
      */
     public RollcallBuilder registryRetry(RetryConfig config) {
+        Objects.requireNonNull(config, "registryRetry");
         registryRetry = config;
         return this;
     }
@@ -718,30 +779,36 @@ public final class RollcallBuilder {
      * apply.
      */
     public RollcallBuilder retryRegistry(RetryRegistry registry) {
+        Objects.requireNonNull(registry, "retryRegistry");
         retryRegistry = registry;
         return this;
     }
 
     /** Adds a listener for Rollcall's events. Listeners are notified in the order in which they were added. */
     public RollcallBuilder listener(RollcallListener listener) {
+        Objects.requireNonNull(listener, "listener");
         listeners.add(listener);
         return this;
     }
 
     /** Adds an observer of load-balanced calls. For tracing, add {@link io.rollcall.metrics.RollcallObservations}. */
+    @Experimental
     public RollcallBuilder callObserver(CallObserver observer) {
+        Objects.requireNonNull(observer, "callObserver");
         observers.add(observer);
         return this;
     }
 
     /** Sets the clock, typically for tests. The default is the system clock. */
     public RollcallBuilder clock(TimeSource time) {
+        Objects.requireNonNull(time, "clock");
         this.time = time;
         return this;
     }
 
     /** Sets the source of random numbers, typically for tests. By default, each thread has its own generator. */
     public RollcallBuilder randomness(Randomness randomness) {
+        Objects.requireNonNull(randomness, "randomness");
         this.randomness = randomness;
         return this;
     }

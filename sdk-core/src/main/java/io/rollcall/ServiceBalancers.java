@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceChangedEvent;
 import io.rollcall.event.ServiceFollowedEvent;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * therefore receive the same list twice, but never misses an update. Policy updates follow the same order. No lock is
  * held while listeners and strategies run, because they may look up other services.
  */
-final class ServiceBalancers implements RollcallListener {
+final class ServiceBalancers implements InstrumentationListener {
     private final BiFunction<String, ServicePolicy, LoadBalancer> factory;
     private final @Nullable String ownService;
     private final boolean ignoresCase;
@@ -61,7 +62,7 @@ final class ServiceBalancers implements RollcallListener {
     LoadBalancer of(String service) {
         ServicePolicy policy = policyOf(service, policies);
         if (announced.add(service)) {
-            listeners.notify(RollcallListener::onServiceFollowed, new ServiceFollowedEvent(service));
+            listeners.notifyInstrumentation(InstrumentationListener::onServiceFollowed, new ServiceFollowedEvent(service));
         }
         LoadBalancer balancer = all.get(service);
         if (balancer == null) {

@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import io.rollcall.event.InstrumentationListener;
 import static io.rollcall.mock.request.Operation.INSTANCES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -39,7 +40,7 @@ class AllowedInstancesTest {
     }
 
     private RollcallBuilder builder() {
-        return Patient.to(registry.uri()).listener(new RollcallListener() {
+        return Patient.to(registry.uri()).listener(new InstrumentationListener() {
             @Override
             public void onEntriesRefused(EntriesRefusedEvent event) {
                 refused.add(event);

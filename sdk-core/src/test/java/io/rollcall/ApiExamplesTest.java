@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import io.rollcall.health.HealthCheck;
 import static io.rollcall.loadbalancer.route.RequestMatch.attribute;
 import static io.rollcall.loadbalancer.route.Subset.env;
 import static io.rollcall.loadbalancer.route.Subset.version;
@@ -156,8 +157,8 @@ class ApiExamplesTest {
         };
         try (Rollcall rollcall = Rollcall.builder()
                 .registry(url)
-                .healthCheck("db", db::ping)
-                .healthCheck("pool", () -> db.isValid(1))
+                .healthCheck("db", HealthCheck.isTrue(db::ping))
+                .healthCheck("pool", HealthCheck.isTrue(() -> db.isValid(1)))
                 .healthCheck("lag", () -> db.lag() < 30 ? Result.up() : Result.down("lag " + db.lag() + " s"))
                 .listener(listener)
                 .build()) {
@@ -176,8 +177,8 @@ class ApiExamplesTest {
         ServiceInstance orders = ServiceInstance.named("orders").port(8080).build();
         ServiceInstance users = ServiceInstance.named("users").port(8081).build();
         try (Rollcall rollcall = Rollcall.connect(url)) {
-            rollcall.register(orders, own -> own.healthCheck("db", ordersDb::ping));
-            rollcall.register(users, own -> own.healthCheck("ldap", () -> ldap.isValid(1)));
+            rollcall.register(orders, own -> own.healthCheck("db", HealthCheck.isTrue(ordersDb::ping)));
+            rollcall.register(users, own -> own.healthCheck("ldap", HealthCheck.isTrue(() -> ldap.isValid(1))));
 
             await().atMost(ofSeconds(60))
                     .untilAsserted(() -> assertThat(rollcall.registrations())

@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import io.rollcall.event.InstrumentationListener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -30,7 +31,7 @@ class CallPathGarbageTest {
 
     @Test
     void countingACallAllocatesNothing() {
-        listeners.notify(RollcallListener::onServiceFollowed, new ServiceFollowedEvent("user-service"));
+        listeners.notifyInstrumentation(InstrumentationListener::onServiceFollowed, new ServiceFollowedEvent("user-service"));
         listeners.onPlanCompiled(new PlanCompiledEvent("user-service", "random", 1, 1, null));
         count(CALLS);
 

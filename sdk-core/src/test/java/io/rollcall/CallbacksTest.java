@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import io.rollcall.event.InstrumentationListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -161,7 +162,7 @@ class CallbacksTest {
     }
 
     private RollcallListener followed(BiConsumer<Rollcall, String> action) {
-        return new RollcallListener() {
+        return new InstrumentationListener() {
             @Override
             public void onServiceFollowed(ServiceFollowedEvent event) {
                 action.accept(listening.join(), event.service());

@@ -59,7 +59,7 @@ class RegistrationChecksOnSocketsTest {
     @Test
     @Tag("F11")
     void hungChecksAffectOnlyTheirService() {
-        Registration users = register("users", own -> own.healthCheck("ldap", () -> true));
+        Registration users = register("users", own -> own.healthCheck("ldap", HealthCheck.isTrue(() -> true)));
         users.awaitUp(SOON);
         Registration orders = register("orders", own -> {
             for (int i = 0; i < CHECKS; i++) {
@@ -83,7 +83,7 @@ class RegistrationChecksOnSocketsTest {
     @Test
     void closingTheRegistrationThatIsDownMakesTheProcessReady() {
         register("users", own -> {}).awaitUp(SOON);
-        Registration orders = register("orders", own -> own.healthCheck("db", () -> false));
+        Registration orders = register("orders", own -> own.healthCheck("db", HealthCheck.isTrue(() -> false)));
         await().atMost(SOON).until(() -> status("orders") == RegisteredStatus.DOWN);
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(ready()).startsWith("503").contains("db: returned false"));
@@ -107,7 +107,7 @@ class RegistrationChecksOnSocketsTest {
                     interrupts.incrementAndGet();
                 }
             }
-            return true;
+            return HealthCheck.Result.up();
         };
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import io.rollcall.event.InstrumentationListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -118,7 +119,7 @@ class SecureRollcallTest {
         List<String> services = new CopyOnWriteArrayList<>();
         try (Rollcall rollcall = Patient.to(registry.uri())
                 .prefetch("users", "orders")
-                .listener(new RollcallListener() {
+                .listener(new InstrumentationListener() {
                     @Override
                     public void onServiceRefreshed(ServiceRefreshedEvent event) {
                         services.add(event.snapshot().service());
@@ -136,7 +137,7 @@ class SecureRollcallTest {
                 {"serviceName":"users","revision":1,"instances":[{"ip":"evil/@host"},{},7]}""").untilCleared();
         List<Object> events = new CopyOnWriteArrayList<>();
         try (Rollcall rollcall = Patient.to(registry.uri())
-                .listener(new RollcallListener() {
+                .listener(new InstrumentationListener() {
                     @Override
                     public void onRegistryCall(RegistryCallEvent call) {
                         events.add(call.operation() + " " + call.service() + " " + (call.failure() == null));
@@ -165,7 +166,7 @@ class SecureRollcallTest {
         MeterRegistry meters = new SimpleMeterRegistry();
         try (Rollcall rollcall = Patient.to(registry.uri())
                 .listener(RollcallMetrics.in(meters))
-                .listener(new RollcallListener() {
+                .listener(new InstrumentationListener() {
                     @Override
                     public void onEntriesRefused(EntriesRefusedEvent event) {
                         events.add(event);

@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import io.rollcall.event.InstrumentationListener;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -98,7 +99,7 @@ class UnusablePushesOnSocketsTest {
     @Test
     @Tag("F37")
     void unusableEventsDoNotAffectOtherServices() {
-        RollcallListener listener = new RollcallListener() {
+        RollcallListener listener = new InstrumentationListener() {
             @Override
             public void onWatchFailed(WatchFailedEvent event) {
                 failures.add(event);

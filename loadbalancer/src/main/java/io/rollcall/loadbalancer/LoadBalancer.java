@@ -1,5 +1,8 @@
 package io.rollcall.loadbalancer;
 
+import io.rollcall.model.Experimental;
+import io.rollcall.loadbalancer.internal.retry.RecentLatencies;
+import io.rollcall.loadbalancer.internal.retry.RetryBudget;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.internal.candidate.PoolKey;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
@@ -97,6 +100,7 @@ public final class LoadBalancer {
 
     /** Returns a builder for a load balancer for {@code service}. */
     public static Builder builder(String service) {
+        Objects.requireNonNull(service, "builder");
         return new Builder(service);
     }
 
@@ -133,6 +137,7 @@ public final class LoadBalancer {
      * Sets the instances of the calling service. Zone-aware routing uses this list to compute the fraction of callers
      * in each zone. {@code InstancesPerCaller} uses the list to spread the callers evenly over the target instances.
      */
+    @Experimental
     public void setCallers(List<ServiceInstance> fleet) {
         CallerFleet callers = CallerFleet.of(fleet);
         plan.change(true, now -> Objects.equals(callers, now.callers()) ? now : now.with(callers));
@@ -147,6 +152,7 @@ public final class LoadBalancer {
      * Returns the budget for retries and hedged requests to this service. The client must record each of its calls in
      * this budget.
      */
+    @Experimental
     public RetryBudget retryBudget() {
         return retryBudget;
     }
@@ -155,6 +161,7 @@ public final class LoadBalancer {
      * Returns the histogram of recent call latencies, which hedging uses. The client must record the latency of each
      * call in this histogram.
      */
+    @Experimental
     public RecentLatencies latencies() {
         if (latencies.get() == null) {
             latencies.compareAndSet(null, new RecentLatencies());
@@ -239,6 +246,7 @@ public final class LoadBalancer {
      * @throws IllegalArgumentException if {@code requestsInFlight} is negative
      * @see Selection#reportedLoad(int)
      */
+    @Experimental
     public void reportedLoad(ServiceInstance instance, int requestsInFlight) {
         TrackedCandidate candidate = plan.get().inputs().find(instance.id());
         if (candidate != null) {
@@ -278,6 +286,7 @@ public final class LoadBalancer {
      * degraded or new. While the balancer is idle, you may stop calling {@link #tick()} until the next update. If you
      * stop, call {@code tick()} once before the next pick.
      */
+    @Experimental
     public boolean isIdle() {
         return plan.isAtRest()
                 && plan.get().inputs().all().stream()
@@ -364,30 +373,36 @@ public final class LoadBalancer {
 
         /** Sets the initial policy. Default: {@link ServicePolicy#defaults()}. */
         public Builder policy(ServicePolicy policy) {
+            Objects.requireNonNull(policy, "policy");
             this.policy = policy;
             return this;
         }
 
         /** Sets the clock for latencies, ejections and slow start. Default: {@link TimeSource#system()}. */
         public Builder clock(TimeSource clock) {
+            Objects.requireNonNull(clock, "clock");
             this.clock = clock;
             return this;
         }
 
         /** Sets the source of random numbers. Default: {@link Randomness#perThread()}. */
         public Builder randomness(Randomness randomness) {
+            Objects.requireNonNull(randomness, "randomness");
             this.randomness = randomness;
             return this;
         }
 
         /** Sets the listener for the balancer's events. Default: {@link LoadBalancerListener#NONE}. */
         public Builder listener(LoadBalancerListener listener) {
+            Objects.requireNonNull(listener, "listener");
             this.listener = listener;
             return this;
         }
 
         /** Sets the executor that ejects instances after failed calls. Default: the thread that reports the outcome. */
+        @Experimental
         public Builder executor(Executor executor) {
+            Objects.requireNonNull(executor, "executor");
             this.executor = executor;
             return this;
         }
@@ -398,7 +413,9 @@ public final class LoadBalancer {
          * several times for one instance. The callback should remove the instance from the next
          * {@linkplain LoadBalancer#update(ServiceSnapshot) snapshot}. The default callback does nothing.
          */
+        @Experimental
         public Builder refusals(Consumer<ServiceInstance> refusals) {
+            Objects.requireNonNull(refusals, "refusals");
             this.refusals = refusals;
             return this;
         }
@@ -410,7 +427,9 @@ public final class LoadBalancer {
          * the probe every few seconds, so the probe must not block. The default probe always returns true, so that the
          * next call tests the instance.
          */
+        @Experimental
         public Builder probe(Function<ServiceInstance, CompletionStage<Boolean>> probe) {
+            Objects.requireNonNull(probe, "probe");
             this.probe = probe;
             return this;
         }

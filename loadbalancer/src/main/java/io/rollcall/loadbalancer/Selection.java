@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.strategy.FinishedCall;
 import io.rollcall.model.LoadReport;
@@ -82,6 +83,7 @@ public sealed class Selection implements AutoCloseable {
      * Returns whether the last connection attempt to the instance failed. An unreachable instance is selected only if
      * all other instances are also unreachable.
      */
+    @Experimental
     public boolean isUnreachable() {
         return candidate.isUnreachable();
     }
@@ -135,6 +137,7 @@ public sealed class Selection implements AutoCloseable {
      *
      * @throws IllegalArgumentException if {@code requestsInFlight} is negative
      */
+    @Experimental
     public void reportedLoad(int requestsInFlight) {
         balancer.feedback().reported(candidate, requestsInFlight);
     }
@@ -143,6 +146,7 @@ public sealed class Selection implements AutoCloseable {
      * Records a load report from the instance, for {@linkplain io.rollcall.loadbalancer.policy.LoadWeights load-based
      * weights}.
      */
+    @Experimental
     public void reportedLoad(LoadReport report) {
         balancer.feedback().reported(candidate, report);
     }
@@ -155,6 +159,7 @@ public sealed class Selection implements AutoCloseable {
      *
      * @throws IllegalArgumentException if {@code wait} is negative
      */
+    @Experimental
     public void reportedWait(Duration wait) {
         if (wait.isNegative()) {
             throw new IllegalArgumentException("wait: " + wait + " (expected: 0 or more)");
@@ -167,6 +172,7 @@ public sealed class Selection implements AutoCloseable {
      * broken path or an exceeded quota. Every few seconds this method briefly returns false, so that a retry can detect
      * recovery.
      */
+    @Experimental
     public boolean isFailingEverywhere() {
         return balancer.feedback().isFailingEverywhere(request);
     }
@@ -183,6 +189,7 @@ public sealed class Selection implements AutoCloseable {
     }
 
     /** Selects the same instance for a retry, for example after its {@code Retry-After} delay. */
+    @Experimental
     public Selection again() {
         return balancer.selectAgain(this);
     }
@@ -196,6 +203,7 @@ public sealed class Selection implements AutoCloseable {
      * Returns an object that the client keeps for this instance, such as a circuit breaker. If the instance has no
      * object of this type yet, {@code initial} creates the object. The object is discarded when the instance leaves.
      */
+    @Experimental
     public <T> T memory(Class<T> type, Supplier<T> initial) {
         return candidate.stats().ofClient(type, initial);
     }

@@ -12,6 +12,7 @@ import java.util.Map;
  * @see <a href="https://github.com/grpc/proposal/blob/master/A51-custom-backend-metrics.md">gRPC A51</a>
  * @since 0.1
  */
+@Experimental
 public record LoadReport(Map<String, Double> metrics) {
     /** Creates a report with an unmodifiable copy of {@code metrics}. */
     public LoadReport {

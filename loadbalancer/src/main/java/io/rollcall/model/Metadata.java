@@ -18,6 +18,7 @@ public final class Metadata {
      * The key for the name of the instance's lane (a preview environment). An instance in a lane receives only the
      * requests for that lane.
      */
+    @Experimental
     public static final String LANE = "lane";
     /** The key for the instance's relative traffic weight, an integer from 0 to 10,000. */
     public static final String WEIGHT = "weight";
@@ -28,6 +29,7 @@ public final class Metadata {
      * discovery sets this key to {@code true} on the older instance if the newer process is not UP or has left.
      * Rollcall then treats the older instance as DRAINING, although that instance reported UP.
      */
+    @Experimental
     public static final String LAST_RESORT = "rollcall.last-resort";
 
     /**

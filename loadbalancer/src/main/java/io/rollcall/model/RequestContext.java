@@ -69,6 +69,7 @@ public interface RequestContext {
     }
 
     /** Returns the canonical form of an attribute name, which is lowercase unless the name is a query parameter. */
+    @Experimental
     static String canonical(String name) {
         return name.startsWith(QUERY_PREFIX) ? name : name.toLowerCase(Locale.ROOT);
     }

@@ -220,6 +220,7 @@ public final class ServiceInstance {
          * @throws IllegalArgumentException if {@code id} is not 1 to 128 characters of {@code A-Za-z0-9._-}
          */
         public Builder id(String id) {
+            Objects.requireNonNull(id, "id");
             this.id = InstanceLimits.id(id);
             return this;
         }
@@ -230,6 +231,7 @@ public final class ServiceInstance {
          * @throws IllegalArgumentException if {@code host} is not a valid host name or IP address
          */
         public Builder host(String host) {
+            Objects.requireNonNull(host, "host");
             this.host = InstanceLimits.host(host);
             return this;
         }
@@ -246,6 +248,7 @@ public final class ServiceInstance {
 
         /** Adds a named port, which clients read with {@link ServiceInstance#port(String)}. */
         public Builder port(String name, int port) {
+            Objects.requireNonNull(name, "port: name");
             String key = Metadata.PORT_PREFIX + name;
             return metadata(key, Integer.toString(InstanceLimits.port(key, port)));
         }
@@ -258,6 +261,7 @@ public final class ServiceInstance {
 
         /** Sets the status. Default: {@link InstanceStatus#UP}. */
         public Builder status(InstanceStatus status) {
+            Objects.requireNonNull(status, "status");
             this.status = status;
             return this;
         }
@@ -284,16 +288,19 @@ public final class ServiceInstance {
 
         /** Sets the version, preferably in SemVer format. */
         public Builder version(String version) {
+            Objects.requireNonNull(version, "version");
             return metadata(Metadata.VERSION, version);
         }
 
         /** Sets the environment, such as {@code prod}. */
         public Builder env(String env) {
+            Objects.requireNonNull(env, "env");
             return metadata(Metadata.ENV, env);
         }
 
         /** Sets the zone, such as {@code eu-1a}. */
         public Builder zone(String zone) {
+            Objects.requireNonNull(zone, "zone");
             return metadata(Metadata.ZONE, zone);
         }
 
@@ -313,6 +320,8 @@ public final class ServiceInstance {
          *     weight is not an integer from 0 to 10,000, or if there would be more than 64 entries
          */
         public Builder metadata(String key, String value) {
+            Objects.requireNonNull(key, "metadata: key");
+            Objects.requireNonNull(value, "metadata: value");
             InstanceLimits.entry(key, value);
             if (key.equals(Metadata.WEIGHT)) {
                 InstanceLimits.weight(value);
@@ -329,12 +338,14 @@ public final class ServiceInstance {
 
         /** Sets several metadata entries, as if by calling {@link #metadata(String, String)} for each. */
         public Builder metadata(Map<String, String> entries) {
+            Objects.requireNonNull(entries, "metadata");
             entries.forEach(this::metadata);
             return this;
         }
 
         /** Removes the metadata entry {@code key}, if it exists. */
         public Builder removeMetadata(String key) {
+            Objects.requireNonNull(key, "removeMetadata");
             metadata.remove(key);
             return this;
         }

@@ -86,6 +86,7 @@ public final class ServiceSnapshot {
     }
 
     /** Returns a copy that lists the registry entries that Rollcall rejected. */
+    @Experimental
     public ServiceSnapshot withRefused(List<RefusedEntry> entries) {
         return new ServiceSnapshot(service, revision, instances, unconfirmed, entries, source, time, receivedNanos);
     }
@@ -96,6 +97,7 @@ public final class ServiceSnapshot {
     }
 
     /** Returns a copy in which the given instances are marked as unconfirmed. */
+    @Experimental
     public ServiceSnapshot with(UnconfirmedInstances unconfirmed) {
         return new ServiceSnapshot(service, revision, instances, unconfirmed, refused, source, time, receivedNanos);
     }

@@ -2,8 +2,8 @@ package io.rollcall.mock;
 
 import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.clock.RegistryClock.Repeating;
-import io.rollcall.mock.instance.InstanceSource;
-import io.rollcall.mock.instance.LeasedInstance;
+import io.rollcall.mock.internal.relay.InstanceSource;
+import io.rollcall.mock.internal.relay.LeasedInstance;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.data.RegistryData;
 import io.rollcall.mock.internal.dialect.Dialect;

@@ -3,7 +3,7 @@ package io.rollcall.mock;
 import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.clock.RegistryClock.Repeating;
 import io.rollcall.mock.fault.Faults;
-import io.rollcall.mock.instance.LeasedInstance;
+import io.rollcall.mock.internal.relay.LeasedInstance;
 import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredService;
@@ -277,6 +277,7 @@ public final class MockRegistry implements AutoCloseable {
      *     clients that the instances are not known yet.
      * @throws RefusedException if the instances exceed the registry's capacity
      */
+    @Experimental
     public void hold(String service, @Nullable Collection<RegisteredInstance> instances) {
         current.store().hold(service, instances);
         refreshCallers(service);
@@ -286,6 +287,7 @@ public final class MockRegistry implements AutoCloseable {
      * Returns the instances of a service that have a lease. Instances that were supplied through {@link #hold} are
      * excluded.
      */
+    @Experimental
     public List<LeasedInstance> leased(String service) {
         return current.store().leased(service);
     }

@@ -1,7 +1,7 @@
 package io.rollcall.mock;
 
 import io.rollcall.mock.clock.RegistryClock;
-import io.rollcall.mock.instance.InstanceSource;
+import io.rollcall.mock.internal.relay.InstanceSource;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.check.Require;
 import io.rollcall.mock.internal.routes.RegistryConfig;
@@ -274,6 +274,7 @@ public final class MockRegistryBuilder {
     }
 
     /** Sets an external source of additional instances. By default, the registry lists only its own registrations. */
+    @Experimental
     public MockRegistryBuilder source(InstanceSource newSource) {
         config.source = Objects.requireNonNull(newSource);
         return this;

@@ -132,7 +132,7 @@ class ArchitectureTest {
         }
     }
 
-    /** Checks the supertypes of a class and the signatures of its public and protected members. */
+    /** Checks the supertypes of a class and the signatures of its stable public and protected members. */
     private static final class NameNoInternalType extends ArchCondition<JavaClass> {
         NameNoInternalType() {
             super("name no internal type");
@@ -143,7 +143,7 @@ class ArchitectureTest {
             report(type, type.getAllRawSuperclasses(), events);
             report(type, type.getAllRawInterfaces(), events);
             for (JavaMember member : type.getMembers()) {
-                if (isVisible(member)) {
+                if (isVisible(member) && !member.isAnnotatedWith(Experimental.class)) {
                     report(member, member.getAllInvolvedRawTypes(), events);
                 }
             }

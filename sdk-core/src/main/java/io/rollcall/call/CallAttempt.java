@@ -1,5 +1,6 @@
 package io.rollcall.call;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.ServiceInstance;
 import java.time.Duration;
 import java.util.Map;
@@ -39,7 +40,7 @@ public interface CallAttempt extends AutoCloseable {
     /**
      * Reports that the HTTP response headers have arrived. The status determines the attempt's outcome and whether the
      * request is retried. Rollcall reads the headers {@code Retry-After}, {@code Content-Type},
-     * {@value io.rollcall.http.RequestsInFlight#HEADER} and {@value io.rollcall.http.RefusedRequest#HEADER}.
+     * {@value io.rollcall.http.RollcallHeaders#REQUESTS_IN_FLIGHT} and {@value io.rollcall.http.RollcallHeaders#REFUSED}.
      *
      * @param headers returns the value of a response header, or null if it is absent; not used after this method
      *     returns
@@ -57,6 +58,7 @@ public interface CallAttempt extends AutoCloseable {
      * completed.
      */
     @Nullable
+    @Experimental
     String shorterRetryAfter();
 
     /**

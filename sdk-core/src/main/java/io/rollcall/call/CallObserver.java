@@ -1,5 +1,6 @@
 package io.rollcall.call;
 
+import io.rollcall.model.Experimental;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.1
  */
+@Experimental
 public interface CallObserver {
 
     /**

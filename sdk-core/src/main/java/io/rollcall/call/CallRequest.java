@@ -1,6 +1,8 @@
 package io.rollcall.call;
 
-import io.rollcall.http.Idempotency;
+import io.rollcall.model.Experimental;
+import io.rollcall.http.RollcallHeaders;
+import io.rollcall.internal.call.Idempotency;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.net.URI;
@@ -30,7 +32,7 @@ public interface CallRequest {
     RequestContext context();
 
     /**
-     * Returns whether the request is idempotent. For HTTP requests, use {@link io.rollcall.http.Idempotency} to decide.
+     * Returns whether the request is idempotent. For HTTP requests, use {@link io.rollcall.internal.call.Idempotency} to decide.
      */
     boolean isIdempotent();
 
@@ -50,6 +52,7 @@ public interface CallRequest {
      * Returns the instance that was already {@linkplain io.rollcall.DiscoveredService#choose(RequestContext) chosen}
      * for the first attempt, or null to let the load balancer choose. The default is null.
      */
+    @Experimental
     default @Nullable ServiceInstance chosen() {
         return null;
     }
@@ -58,6 +61,7 @@ public interface CallRequest {
      * Returns whether retries and hedged attempts must use the same instance as the first attempt. For example, that
      * instance may hold a session. The default is false.
      */
+    @Experimental
     default boolean isPinned() {
         return false;
     }
@@ -108,10 +112,10 @@ public interface CallRequest {
 
         /**
          * Returns a copy of this request with an additional routing attribute, such as a header. Adding the
-         * {@value Idempotency#KEY} header makes the request idempotent.
+         * {@value RollcallHeaders#IDEMPOTENCY_KEY} header makes the request idempotent.
          */
         public Described and(String attribute, String value) {
-            boolean repeatable = isIdempotent || attribute.equalsIgnoreCase(Idempotency.KEY);
+            boolean repeatable = isIdempotent || attribute.equalsIgnoreCase(RollcallHeaders.IDEMPOTENCY_KEY);
             return new Described(name, context.and(attribute, value), repeatable, isSecure);
         }
 

@@ -1,5 +1,6 @@
 package io.rollcall.call;
 
+import io.rollcall.model.Experimental;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.1
  */
+@Experimental
 public interface ObservedAttempt {
     /** A callback that ignores the result. */
     ObservedAttempt IGNORED = new ObservedAttempt() {};

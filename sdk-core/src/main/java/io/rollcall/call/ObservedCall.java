@@ -1,5 +1,6 @@
 package io.rollcall.call;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.model.ServiceInstance;
 import java.util.function.BiConsumer;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.1
  */
+@Experimental
 public interface ObservedCall {
     /** A callback that ignores the call. */
     ObservedCall IGNORED = new ObservedCall() {};

@@ -1,5 +1,6 @@
 package io.rollcall.event;
 
+import io.rollcall.model.Experimental;
 import java.util.function.IntSupplier;
 
 /**
@@ -13,4 +14,5 @@ import java.util.function.IntSupplier;
  * @param queuedCalls returns the number of calls that are waiting to enter the bulkhead
  * @since 0.1
  */
+@Experimental
 public record BulkheadCreatedEvent(String service, IntSupplier runningCalls, IntSupplier queuedCalls) {}

@@ -1,5 +1,6 @@
 package io.rollcall.event;
 
+import io.rollcall.model.Experimental;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,4 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param count the number of ignored entries in one response
  * @since 0.1
  */
+@Experimental
 public record EntriesRefusedEvent(@Nullable String service, int count) {}

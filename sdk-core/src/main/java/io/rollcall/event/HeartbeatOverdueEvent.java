@@ -1,5 +1,6 @@
 package io.rollcall.event;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.registration.Registration;
 import java.time.Duration;
 
@@ -10,4 +11,5 @@ import java.time.Duration;
  * @param overdue how late the request was when Rollcall detected the delay
  * @since 0.1
  */
+@Experimental
 public record HeartbeatOverdueEvent(Registration registration, Duration overdue) {}

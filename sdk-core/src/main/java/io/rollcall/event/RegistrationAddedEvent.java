@@ -1,5 +1,6 @@
 package io.rollcall.event;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.registration.Registration;
 
 /**
@@ -8,4 +9,5 @@ import io.rollcall.registration.Registration;
  * @param registration the new registration
  * @since 0.1
  */
+@Experimental
 public record RegistrationAddedEvent(Registration registration) {}

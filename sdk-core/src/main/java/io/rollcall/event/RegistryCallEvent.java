@@ -1,5 +1,6 @@
 package io.rollcall.event;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.registry.RegistryException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure the failure, or null if the request succeeded
  * @since 0.1
  */
+@Experimental
 public record RegistryCallEvent(
         Operation operation,
         @Nullable String service,

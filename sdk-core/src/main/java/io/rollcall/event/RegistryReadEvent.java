@@ -1,5 +1,6 @@
 package io.rollcall.event;
 
+import io.rollcall.model.Experimental;
 /**
  * Signals that Rollcall has started to use a registry for discovery.
  *
@@ -7,4 +8,5 @@ package io.rollcall.event;
  *     {@code eureka://10.0.0.5:8761}
  * @since 0.1
  */
+@Experimental
 public record RegistryReadEvent(String registry) {}

@@ -1,5 +1,6 @@
 package io.rollcall.event;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public record ServiceChangedEvent(
     }
 
     /** Returns an event that describes the differences between two snapshots of a service. */
+    @Experimental
     public static ServiceChangedEvent between(ServiceSnapshot before, ServiceSnapshot after) {
         List<ServiceInstance> old = before.instances();
         List<ServiceInstance> now = after.instances();

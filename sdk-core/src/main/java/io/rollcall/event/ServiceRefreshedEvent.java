@@ -1,5 +1,6 @@
 package io.rollcall.event;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.ServiceSnapshot;
 
 /**
@@ -8,4 +9,5 @@ import io.rollcall.model.ServiceSnapshot;
  * @param snapshot the new snapshot
  * @since 0.1
  */
+@Experimental
 public record ServiceRefreshedEvent(ServiceSnapshot snapshot) {}

@@ -1,5 +1,6 @@
 package io.rollcall.event;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.registry.RegistryException;
 import org.jspecify.annotations.Nullable;
 
@@ -11,4 +12,5 @@ import org.jspecify.annotations.Nullable;
  * @param failure the cause of the failure
  * @since 0.1
  */
+@Experimental
 public record WatchFailedEvent(@Nullable String service, RegistryException failure) {}

@@ -1,5 +1,8 @@
 package io.rollcall.health;
 
+import java.util.concurrent.Future;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Callable;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -9,13 +12,9 @@ import org.jspecify.annotations.Nullable;
  * {@link io.rollcall.registration.RegistrationOptions.Builder#healthCheck}. A check can take any of these forms:
  *
  * <pre>{@code
- * .healthCheck("db", dataSource::getConnection)       // up unless it throws; Rollcall closes the connection
- * .healthCheck("pool", () -> connection.isValid(1))    // up if true
- * .healthCheck("lag", () -> lag() < 30 ? up() : down("lag " + lag() + " s"))
- * .healthCheck("ldap", () -> {
- *     ldap.bind(); // returns nothing
- *     return true;
- * })
+ * .healthCheck("db", HealthCheck.doesNotThrow(dataSource::getConnection))
+ * .healthCheck("pool", HealthCheck.isTrue(() -> connection.isValid(1)))
+ * .healthCheck("lag", () -> lag() < 30 ? Result.up() : Result.down("lag " + lag() + " s"))
  * }</pre>
  *
  * <p>Checks run on a shared thread pool and may block. A check never runs concurrently with itself. If a check exceeds
@@ -28,23 +27,44 @@ import org.jspecify.annotations.Nullable;
 public interface HealthCheck {
 
     /**
-     * Runs the check. Rollcall interprets the return value as follows:
+     * Runs the check.
      *
-     * <ul>
-     *   <li>A {@link Result} is used as is.
-     *   <li>False or null means that the check failed.
-     *   <li>If the value is a future or a {@link java.util.concurrent.CompletionStage}, Rollcall waits for its result.
-     *       A future that completes with null counts as a success.
-     *   <li>Any other value means that the check succeeded. If the value is {@link AutoCloseable}, Rollcall closes it.
-     * </ul>
-     *
-     * <p>Rollcall does not subscribe to reactive types, so a reactive check must block until it has a result.
-     *
-     * @return the result of the check
      * @throws Exception if the check fails. The type and message of the exception become the failure reason.
      */
-    @Nullable
-    Object check() throws Exception;
+    Result check() throws Exception;
+
+    /** Returns a check that is up if {@code condition} returns true. The check is down after false, null or an exception. */
+    static HealthCheck isTrue(Callable<Boolean> condition) {
+        Objects.requireNonNull(condition, "condition");
+        return () -> {
+            Boolean value = condition.call();
+            return Boolean.TRUE.equals(value) ? Result.up() : Result.down("returned " + value);
+        };
+    }
+
+    /**
+     * Returns a check that is up unless {@code action} throws an exception. <strong>The returned value does not
+     * matter</strong>, so a 503 response or {@code false} counts as up.
+     *
+     * <p>If the value is a {@link Future} or a {@link CompletionStage}, the check waits for it, and is down if it fails.
+     * If the value or the future's value is {@link AutoCloseable}, the check closes it. The check does not subscribe to
+     * reactive types, so a reactive action must block.
+     */
+    static HealthCheck doesNotThrow(Callable<?> action) {
+        Objects.requireNonNull(action, "action");
+        return () -> {
+            Object value = action.call();
+            if (value instanceof CompletionStage<?> stage) {
+                value = stage.toCompletableFuture().get(); // Some stages throw an exception from their own get().
+            } else if (value instanceof Future<?> future) {
+                value = future.get();
+            }
+            if (value instanceof AutoCloseable opened) {
+                opened.close();
+            }
+            return Result.up();
+        };
+    }
 
     /**
      * The result of a health check.

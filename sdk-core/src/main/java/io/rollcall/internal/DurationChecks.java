@@ -1,5 +1,6 @@
 package io.rollcall.internal;
 
+import java.util.Objects;
 import java.time.Duration;
 
 /**
@@ -17,6 +18,7 @@ public final class DurationChecks {
      * @throws IllegalArgumentException if the value is out of range. The message starts with {@code name}.
      */
     public static Duration positive(String name, Duration value) {
+        Objects.requireNonNull(value, name);
         return checked(name, value, "> 0", !value.isNegative() && !value.isZero());
     }
 
@@ -26,6 +28,7 @@ public final class DurationChecks {
      * @throws IllegalArgumentException if the value is out of range. The message starts with {@code name}.
      */
     public static Duration notNegative(String name, Duration value) {
+        Objects.requireNonNull(value, name);
         return checked(name, value, ">= 0", !value.isNegative());
     }
 

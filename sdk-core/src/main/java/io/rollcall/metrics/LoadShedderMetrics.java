@@ -1,5 +1,6 @@
 package io.rollcall.metrics;
 
+import io.rollcall.model.Experimental;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -20,6 +21,7 @@ import io.rollcall.server.Priority;
  *
  * @since 0.1
  */
+@Experimental
 public final class LoadShedderMetrics implements MeterBinder {
     private final LoadShedder shedder;
 

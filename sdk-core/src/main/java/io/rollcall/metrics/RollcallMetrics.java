@@ -1,5 +1,7 @@
 package io.rollcall.metrics;
 
+import io.rollcall.model.Experimental;
+import io.rollcall.event.InstrumentationListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
@@ -52,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.1
  */
-public final class RollcallMetrics implements RollcallListener, AutoCloseable {
+public final class RollcallMetrics implements InstrumentationListener, AutoCloseable {
     /** The maximum number of services that appear by name in tags. */
     static final int MAX_SERVICES = 200;
 
@@ -92,6 +94,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
 
     /** Creates the gauges of the registration immediately, so that they exist even if registration never succeeds. */
     @Override
+    @Experimental
     public void onRegistrationAdded(RegistrationAddedEvent event) {
         String own = event.registration().instance().zone();
         zone = own == null ? CallMeters.NO_ZONE : own;
@@ -121,6 +124,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     }
 
     @Override
+    @Experimental
     public void onHeartbeatOverdue(HeartbeatOverdueEvent event) {
         meters.counter(
                         "rollcall.registration.overdue",
@@ -167,6 +171,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
      * Adds a gauge for the registry. During a migration, the gauge shows which processes still use the old registry.
      */
     @Override
+    @Experimental
     public void onRegistryRead(RegistryReadEvent event) {
         meters.gauge(
                 "rollcall.discovery.registry",
@@ -178,6 +183,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     }
 
     @Override
+    @Experimental
     public void onRegistryCall(RegistryCallEvent call) {
         String outcome = call.failure() == null ? "success" : "failure";
         String error = call.failure() == null ? "none" : lower(call.failure().kind());
@@ -229,11 +235,13 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     }
 
     @Override
+    @Experimental
     public void onServiceRefreshed(ServiceRefreshedEvent event) {
         count(event.snapshot().service(), event.snapshot(), ServiceMeters::refreshed);
     }
 
     @Override
+    @Experimental
     public void onServiceForgotten(ServiceForgottenEvent event) {
         forget(event.service());
     }
@@ -250,6 +258,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
      * Counts ignored registry entries. Entries of services that this process does not call are tagged as {@code other}.
      */
     @Override
+    @Experimental
     public void onEntriesRefused(EntriesRefusedEvent event) {
         ServiceMeters known = event.service() == null ? null : services.get(event.service());
         (known == null ? new ServiceMeters(others, false) : known).refused(event.count());
@@ -257,6 +266,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
 
     /** Counts a watch failure. Failures of unknown or uncalled services are tagged as {@code other}. */
     @Override
+    @Experimental
     public void onWatchFailed(WatchFailedEvent event) {
         ServiceMeters known = event.service() == null ? null : services.get(event.service());
         (known == null ? new ServiceMeters(others, false) : known).watchFailed(event.failure());
@@ -273,21 +283,25 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     }
 
     @Override
+    @Experimental
     public void onSelected(ServiceInstance instance) {
         count(instance.service(), instance, (service, own) -> service.calls.selected(own.zone()));
     }
 
     @Override
+    @Experimental
     public void onNoInstance(String service) {
         count(service, service, ServiceMeters::missed);
     }
 
     @Override
+    @Experimental
     public void onLaneMissed(String service, boolean hasInstances) {
         count(service, hasInstances, ServiceMeters::missedLane);
     }
 
     @Override
+    @Experimental
     public void onTransferred(ServiceInstance instance, long bytes) {
         ServiceMeters known = services.get(instance.service());
         if (known != null) {
@@ -296,6 +310,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     }
 
     @Override
+    @Experimental
     public void onFinished(ServiceInstance instance, Outcome outcome) {
         count(instance.service(), outcome, (service, own) -> service.calls.finished(own));
     }
@@ -321,11 +336,13 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     }
 
     @Override
+    @Experimental
     public void onPlanCompiled(PlanCompiledEvent event) {
         count(event.service(), event, (service, planned) -> service.planned(planned, zone));
     }
 
     @Override
+    @Experimental
     public void onStrategyFailure(StrategyFailureEvent event) {
         count(event.service(), event, ServiceMeters::strategyFailed);
     }
@@ -343,6 +360,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
 
     /** Creates the meters of the service. Earlier events for the service are not recorded. */
     @Override
+    @Experimental
     public void onServiceFollowed(ServiceFollowedEvent event) {
         if (watchIsShown.compareAndSet(false, true)) {
             meters.gauge(
@@ -355,6 +373,7 @@ public final class RollcallMetrics implements RollcallListener, AutoCloseable {
     }
 
     @Override
+    @Experimental
     public void onBulkheadCreated(BulkheadCreatedEvent event) {
         count(event.service(), event, ServiceMeters::bulkheadCreated);
     }

@@ -1,5 +1,6 @@
 package io.rollcall.metrics;
 
+import io.rollcall.model.Experimental;
 import io.micrometer.common.KeyValue;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.1
  */
+@Experimental
 public final class RollcallObservations implements CallObserver {
     /** The name of the observation that spans a whole call. */
     public static final String NAME = "rollcall.client.calls";

@@ -1,5 +1,6 @@
 package io.rollcall.registration;
 
+import java.util.Objects;
 import io.rollcall.Rollcall;
 import io.rollcall.health.HealthCheck;
 import java.util.Collections;
@@ -60,6 +61,8 @@ public final class RegistrationOptions {
          * @throws IllegalArgumentException if this registration already has a check with that name
          */
         public Builder healthCheck(String name, HealthCheck check) {
+            Objects.requireNonNull(name, "healthCheck: name");
+            Objects.requireNonNull(check, "healthCheck: check");
             if (checks.putIfAbsent(name, check) != null) {
                 throw new IllegalArgumentException("healthCheck: \"" + name + "\" is in use (expected: a unique name)");
             }

@@ -1,7 +1,7 @@
 package io.rollcall.server;
 
-import io.rollcall.http.LoadHeaders;
-import io.rollcall.http.RefusedRequest;
+import io.rollcall.http.RollcallHeaders;
+import io.rollcall.internal.call.LoadHeaders;
 import io.rollcall.internal.call.LongLivedRequests;
 import io.rollcall.time.TimeSource;
 import java.util.Optional;
@@ -127,11 +127,11 @@ public final class LoadShedder {
      */
     public static void refuse(BiConsumer<String, String> headers) {
         headers.accept("Retry-After", "1");
-        headers.accept(RefusedRequest.HEADER, "true");
+        headers.accept(RollcallHeaders.REFUSED, "true");
     }
 
     /**
-     * Returns the load during the last second, as a value for the {@value LoadHeaders#METRICS} header. Returns null
+     * Returns the load during the last second, as a value for the {@value RollcallHeaders#LOAD_METRICS} header. Returns null
      * during the first second.
      */
     public @Nullable String report() {

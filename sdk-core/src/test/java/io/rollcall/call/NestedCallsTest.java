@@ -31,8 +31,7 @@ class NestedCallsTest {
     private final Rollcall rollcall = Rollcall.builder()
             .registry("static:accounts=" + accounts.instance().build().authority())
             .lookupTimeout(SOON)
-            .defaultPolicy(policy -> policy.bulkhead(
-                    Bulkhead.defaults().withMaxConcurrentCalls(1).withMaxQueuedCalls(0)))
+            .defaultPolicy(policy -> policy.bulkhead(b -> b.maxConcurrentCalls(1).maxQueuedCalls(0)))
             .build();
 
     @AfterEach

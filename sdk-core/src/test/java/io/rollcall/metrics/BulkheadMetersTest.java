@@ -27,7 +27,7 @@ class BulkheadMetersTest {
                 .build()) {
             DiscoveredService users = rollcall.service("users");
             users.setPolicy(ServicePolicy.builder()
-                    .bulkhead(Bulkhead.defaults().withMaxConcurrentCalls(2))
+                    .bulkhead(b -> b.maxConcurrentCalls(2))
                     .build());
             users.awaitInstances(1, TIMEOUT);
             CompletableFuture<String> reply = new CompletableFuture<>();

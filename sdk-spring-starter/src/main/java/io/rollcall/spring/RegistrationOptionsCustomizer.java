@@ -9,7 +9,7 @@ import io.rollcall.registration.RegistrationOptions;
  * <pre>{@code
  * @Bean
  * RegistrationOptionsCustomizer warm(Cache cache) {
- *     return options -> options.healthCheck("cache", cache::isWarm);
+ *     return options -> options.healthCheck("cache", HealthCheck.isTrue(cache::isWarm));
  * }
  * }</pre>
  *

@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import io.rollcall.health.HealthCheck;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -159,7 +160,7 @@ class ProbesTest {
         CountDownLatch never = new CountDownLatch(1);
         Rollcall hung = rollcall(builder -> builder.healthTimeout(ofMillis(50))
                 .heartbeat(ofMillis(100))
-                .healthCheck("db", () -> never.await(1, TimeUnit.DAYS)));
+                .healthCheck("db", HealthCheck.isTrue(() -> never.await(1, TimeUnit.DAYS))));
         hung.register(orders());
 
         await().atMost(SOON)

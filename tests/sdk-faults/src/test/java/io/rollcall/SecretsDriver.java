@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import io.rollcall.event.InstrumentationListener;
 import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.any;
 import static com.github.tomakehurst.wiremock.client.WireMock.temporaryRedirect;
@@ -165,7 +166,7 @@ final class SecretsDriver {
     }
 
     /** Prints events. */
-    private static final class PrintingListener implements RollcallListener {
+    private static final class PrintingListener implements InstrumentationListener {
         @Override
         public void onRegistryCall(RegistryCallEvent call) {
             print(call);

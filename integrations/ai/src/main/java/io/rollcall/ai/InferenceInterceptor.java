@@ -1,9 +1,9 @@
 package io.rollcall.ai;
 
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
-import io.rollcall.http.Idempotency;
-import io.rollcall.http.RefusedRequest;
+import io.rollcall.internal.call.Idempotency;
 import io.rollcall.internal.okhttp.caller.Cancellation;
 import io.rollcall.internal.okhttp.request.HttpRequestContext;
 import io.rollcall.model.RequestContext;
@@ -67,8 +67,8 @@ record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> 
         if (request.tag(RequestContext.class) == null) {
             inference.tag(RequestContext.class, RequestContext.keyed(conversation));
         }
-        if (request.header(Idempotency.KEY) == null && isFirst(request)) {
-            inference.header(Idempotency.KEY, UUID.randomUUID().toString());
+        if (request.header(RollcallHeaders.IDEMPOTENCY_KEY) == null && isFirst(request)) {
+            inference.header(RollcallHeaders.IDEMPOTENCY_KEY, UUID.randomUUID().toString());
         }
         Response response = chain.proceed(inference.build());
         return isFinal(response)
@@ -121,7 +121,7 @@ record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> 
         Response response = attempt.proceed(attempt.request());
         return (response.code() == UNAVAILABLE || response.code() == TOO_MANY_REQUESTS)
                         && attempt.request().tag(InferenceInterceptor.class) != null
-                ? response.newBuilder().header(RefusedRequest.HEADER, "true").build()
+                ? response.newBuilder().header(RollcallHeaders.REFUSED, "true").build()
                 : response;
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.grpc;
 
+import io.rollcall.event.InstrumentationListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -51,7 +52,7 @@ final class GreeterFleet implements AutoCloseable {
                 .requestTimeout(Duration.ofMinutes(1))
                 .lookupTimeout(Duration.ofMinutes(1))
                 .drainDelay(Duration.ZERO)
-                .listener(new RollcallListener() {
+                .listener(new InstrumentationListener() {
                     @Override
                     public void onFinished(ServiceInstance instance, Outcome outcome) {
                         outcomes.add(instance.id() + " " + outcome);

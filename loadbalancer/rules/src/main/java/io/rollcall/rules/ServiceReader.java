@@ -42,14 +42,10 @@ record ServiceReader(CallerIdentity caller) {
     }
 
     private static Bulkhead bulkhead(Value value, Bulkhead base) {
-        Bulkhead[] limits = {base};
-        value.fields(fields -> fields.read(
-                        "maxConcurrentCalls",
-                        v -> v.integer(1, MAX_CALLS, calls -> limits[0] = limits[0].withMaxConcurrentCalls(calls)))
-                .read(
-                        "maxQueuedCalls",
-                        v -> v.integer(0, MAX_CALLS, calls -> limits[0] = limits[0].withMaxQueuedCalls(calls))));
-        return limits[0];
+        Bulkhead.Builder limits = base.toBuilder();
+        value.fields(fields -> fields.read("maxConcurrentCalls", v -> v.integer(1, MAX_CALLS, limits::maxConcurrentCalls))
+                .read("maxQueuedCalls", v -> v.integer(0, MAX_CALLS, limits::maxQueuedCalls)));
+        return limits.build();
     }
 
     private static List<Subset> subsets(Value value) {

@@ -122,7 +122,7 @@ class RuleDocumentTest {
         assertThat(policy.timeout()).isEqualTo(Duration.ofSeconds(2));
         assertThat(policy.attemptTimeout()).isEqualTo(Duration.ofMillis(300));
         assertThat(policy.bulkhead())
-                .isEqualTo(Bulkhead.defaults().withMaxConcurrentCalls(50).withMaxQueuedCalls(0));
+                .isEqualTo(Bulkhead.builder().maxConcurrentCalls(50).maxQueuedCalls(0).build());
         assertThat(policy.retry())
                 .usingRecursiveComparison()
                 .isEqualTo(RetryPolicy.builder()

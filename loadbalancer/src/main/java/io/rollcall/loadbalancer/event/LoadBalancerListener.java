@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.event;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
 
@@ -20,9 +21,11 @@ public interface LoadBalancerListener {
     LoadBalancerListener NONE = new LoadBalancerListener() {};
 
     /** Called when {@code instance} is selected for a call. */
+    @Experimental
     default void onSelected(ServiceInstance instance) {}
 
     /** Called when a call fails because {@code service} has no eligible instance. */
+    @Experimental
     default void onNoInstance(String service) {}
 
     /**
@@ -31,12 +34,15 @@ public interface LoadBalancerListener {
      *
      * @param hasInstances true if the lane has instances, but all of them are ejected, draining or down
      */
+    @Experimental
     default void onLaneMissed(String service, boolean hasInstances) {}
 
     /** Called when a call has exchanged {@code bytes} bytes with {@code instance}, possibly several times per call. */
+    @Experimental
     default void onTransferred(ServiceInstance instance, long bytes) {}
 
     /** Called when a call to {@code instance} has completed, including its response body. */
+    @Experimental
     default void onFinished(ServiceInstance instance, Outcome outcome) {}
 
     /** Called when an instance becomes degraded or recovers. */
@@ -55,8 +61,10 @@ public interface LoadBalancerListener {
     default void onPanic(PanicEvent event) {}
 
     /** Called when the balancer has compiled a new routing plan, after any {@link #onPanic} events for that plan. */
+    @Experimental
     default void onPlanCompiled(PlanCompiledEvent event) {}
 
     /** Called when the strategy fails and a fallback takes over, and again when the strategy recovers. */
+    @Experimental
     default void onStrategyFailure(StrategyFailureEvent event) {}
 }

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.event;
 
+import io.rollcall.model.Experimental;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     routing} is disabled
  * @since 0.1
  */
+@Experimental
 public record PlanCompiledEvent(
         String service,
         String strategy,

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.event;
 
+import io.rollcall.model.Experimental;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,5 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param failure a description of the failure and the fallback, or null if the strategy has recovered
  * @since 0.1
  */
+@Experimental
 public record StrategyFailureEvent(
         String service, String strategy, @Nullable String failure) {}

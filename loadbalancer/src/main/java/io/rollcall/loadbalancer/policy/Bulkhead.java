@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.policy;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,18 +9,23 @@ import org.jspecify.annotations.Nullable;
  * immediately. The pattern is from Michael Nygard's <em>Release It!</em>
  *
  * <pre>{@code
- * ServicePolicy.builder().bulkhead(Bulkhead.defaults().withMaxConcurrentCalls(50).withMaxQueuedCalls(100))
+ * ServicePolicy.builder().bulkhead(b -> b.maxConcurrentCalls(50).maxQueuedCalls(0))
  * }</pre>
  *
- * <p>This record is immutable and thread-safe. Start from {@link #defaults()}, because the constructor may change.
+ * <p>This class is immutable and thread-safe.
  *
- * @param maxConcurrentCalls the maximum number of running calls, or null for the default
- * @param maxQueuedCalls the maximum number of waiting calls, or null for the default
  * @since 0.1
  */
-public record Bulkhead(
-        @Nullable Integer maxConcurrentCalls, @Nullable Integer maxQueuedCalls) {
+public final class Bulkhead {
     private static final Bulkhead DEFAULTS = new Bulkhead(null, null);
+
+    private final @Nullable Integer maxConcurrentCalls;
+    private final @Nullable Integer maxQueuedCalls;
+
+    private Bulkhead(@Nullable Integer maxConcurrentCalls, @Nullable Integer maxQueuedCalls) {
+        this.maxConcurrentCalls = maxConcurrentCalls;
+        this.maxQueuedCalls = maxQueuedCalls;
+    }
 
     /**
      * Returns the default bulkhead, which limits only asynchronous calls that occupy one of Rollcall's threads. Each
@@ -31,22 +37,81 @@ public record Bulkhead(
         return DEFAULTS;
     }
 
-    /**
-     * Returns a copy that limits the number of running calls. The limit is shared by all HTTP clients and includes
-     * blocking calls. A blocking call that is nested in another call to the same service uses the outer call's permit.
-     *
-     * @throws IllegalArgumentException if {@code calls} is less than 1
-     */
-    public Bulkhead withMaxConcurrentCalls(int calls) {
-        return new Bulkhead(PolicyChecks.atLeast("maxConcurrentCalls", calls, 1), maxQueuedCalls);
+    /** Returns a builder initialized with the defaults. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** Returns a builder initialized with these settings. */
+    public Builder toBuilder() {
+        Builder builder = new Builder();
+        builder.maxConcurrentCalls = maxConcurrentCalls;
+        builder.maxQueuedCalls = maxQueuedCalls;
+        return builder;
+    }
+
+    /** Returns the maximum number of running calls, or null for the default. */
+    public @Nullable Integer maxConcurrentCalls() {
+        return maxConcurrentCalls;
+    }
+
+    /** Returns the maximum number of waiting calls, or null for the default. */
+    public @Nullable Integer maxQueuedCalls() {
+        return maxQueuedCalls;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Bulkhead that && Objects.equals(maxConcurrentCalls, that.maxConcurrentCalls) && Objects.equals(maxQueuedCalls, that.maxQueuedCalls);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(maxConcurrentCalls, maxQueuedCalls);
+    }
+
+    @Override
+    public String toString() {
+        return "Bulkhead[maxConcurrentCalls=" + maxConcurrentCalls + ", maxQueuedCalls=" + maxQueuedCalls + "]";
     }
 
     /**
-     * Returns a copy that rejects a call if this many calls are already waiting. With 0, no call waits.
+     * A builder for {@link Bulkhead}. This class is not thread-safe.
      *
-     * @throws IllegalArgumentException if {@code calls} is negative
+     * @since 0.1
      */
-    public Bulkhead withMaxQueuedCalls(int calls) {
-        return new Bulkhead(maxConcurrentCalls, PolicyChecks.atLeast("maxQueuedCalls", calls, 0));
+    public static final class Builder {
+        private @Nullable Integer maxConcurrentCalls;
+        private @Nullable Integer maxQueuedCalls;
+
+        private Builder() {}
+
+        /**
+         * Sets the maximum number of running calls. The limit is shared by all HTTP clients and includes blocking calls.
+         * A blocking call that is nested in another call to the same service uses the outer call's permit.
+         * {@link Bulkhead#defaults()} describes the default.
+         *
+         * @throws IllegalArgumentException if {@code calls} is less than 1
+         */
+        public Builder maxConcurrentCalls(int calls) {
+            this.maxConcurrentCalls = PolicyChecks.atLeast("maxConcurrentCalls", calls, 1);
+            return this;
+        }
+
+        /**
+         * Sets how many calls may wait. Further calls are rejected. With 0, no call waits. {@link Bulkhead#defaults()}
+         * describes the default.
+         *
+         * @throws IllegalArgumentException if {@code calls} is negative
+         */
+        public Builder maxQueuedCalls(int calls) {
+            this.maxQueuedCalls = PolicyChecks.atLeast("maxQueuedCalls", calls, 0);
+            return this;
+        }
+
+        /** Creates the bulkhead settings. */
+        public Bulkhead build() {
+            return new Bulkhead(maxConcurrentCalls, maxQueuedCalls);
+        }
     }
 }

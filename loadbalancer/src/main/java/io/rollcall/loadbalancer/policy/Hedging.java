@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.policy;
 
+import java.util.Objects;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -7,15 +8,21 @@ import org.jspecify.annotations.Nullable;
  * Configures hedged requests. If a response is slow, the client sends the request to a second instance and uses the
  * first response. Hedged requests count against the retry budget.
  *
- * <p>Use hedging for short reads that are occasionally slow. The client hedges only retryable requests. This record is
- * immutable and thread-safe. Use the factory methods, because the constructor may change between versions.
+ * <p>Use hedging for short reads that are occasionally slow. The client hedges only retryable requests. This class is
+ * immutable and thread-safe.
  *
- * @param delay the fixed delay before the second request, or null if a percentile is used
- * @param percentile the percentile of recent latencies that triggers the second request, or 0 if unused
  * @since 0.1
  */
-public record Hedging(@Nullable Duration delay, double percentile) {
+public final class Hedging {
     private static final Hedging OFF = new Hedging(null, 0);
+
+    private final @Nullable Duration delay;
+    private final double percentile;
+
+    private Hedging(@Nullable Duration delay, double percentile) {
+        this.delay = delay;
+        this.percentile = percentile;
+    }
 
     /** Returns settings that disable hedging. This is the default. */
     public static Hedging off() {
@@ -44,6 +51,26 @@ public record Hedging(@Nullable Duration delay, double percentile) {
     /** Returns whether hedging is enabled. */
     public boolean isOn() {
         return delay != null || percentile > 0;
+    }
+
+    /** Returns the fixed delay before the second request, or null if a percentile is used. */
+    public @Nullable Duration delay() {
+        return delay;
+    }
+
+    /** Returns the percentile of recent latencies that triggers the second request, or 0 if unused. */
+    public double percentile() {
+        return percentile;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Hedging that && Objects.equals(delay, that.delay) && Double.compare(percentile, that.percentile) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(delay, percentile);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.policy;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,15 +9,20 @@ import org.jspecify.annotations.Nullable;
  * different callers get different instances.
  *
  * <p>Use this setting if connecting every caller to every instance is too expensive. To select instances by metadata,
- * use {@link io.rollcall.loadbalancer.route.Subset} instead. This record is immutable and thread-safe. Use the factory
- * methods, because the constructor may change between versions.
+ * use {@link io.rollcall.loadbalancer.route.Subset} instead. This class is immutable and thread-safe.
  *
- * @param size the maximum number of instances that a caller uses
- * @param caller the unique name of this caller, or null if subsetting is disabled
  * @since 0.1
  */
-public record InstancesPerCaller(int size, @Nullable String caller) {
+public final class InstancesPerCaller {
     private static final InstancesPerCaller OFF = new InstancesPerCaller(Integer.MAX_VALUE, null);
+
+    private final int size;
+    private final @Nullable String caller;
+
+    private InstancesPerCaller(int size, @Nullable String caller) {
+        this.size = size;
+        this.caller = caller;
+    }
 
     /** Returns settings that let a caller use all instances. This is the default. */
     public static InstancesPerCaller off() {
@@ -36,6 +42,26 @@ public record InstancesPerCaller(int size, @Nullable String caller) {
     /** Returns whether subsetting is enabled. */
     public boolean isOn() {
         return caller != null;
+    }
+
+    /** Returns the maximum number of instances that a caller uses. */
+    public int size() {
+        return size;
+    }
+
+    /** Returns the unique name of this caller, or null if subsetting is disabled. */
+    public @Nullable String caller() {
+        return caller;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof InstancesPerCaller that && size == that.size && Objects.equals(caller, that.caller);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(size, caller);
     }
 
     @Override

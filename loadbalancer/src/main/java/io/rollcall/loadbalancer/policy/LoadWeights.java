@@ -1,5 +1,7 @@
 package io.rollcall.loadbalancer.policy;
 
+import io.rollcall.model.Experimental;
+import java.util.Objects;
 import io.rollcall.model.LoadReport;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -15,30 +17,28 @@ import org.jspecify.annotations.Nullable;
  * used.
  *
  * <p>The load-based weight is multiplied by the instance's registered weight. Load-based weights work with every
- * strategy that supports slow start. This record is immutable and thread-safe.
+ * strategy that supports slow start. This class is immutable and thread-safe.
  *
- * @param metric the name of the metric that holds the utilization, or null if load-based weights are disabled
  * @see <a href="https://github.com/grpc/proposal/blob/master/A58-client-side-weighted-round-robin-lb-policy.md">gRPC
  *     A58</a>
  * @since 0.1
  */
-public record LoadWeights(@Nullable String metric) {
+@Experimental
+public final class LoadWeights {
     /** The default metric. If a report lacks this metric, CPU utilization is used instead. */
     private static final String UTILIZATION = "application_utilization";
 
     private static final Pattern NAME = Pattern.compile("[\\w./:-]{1,200}");
     private static final LoadWeights OFF = new LoadWeights(null);
 
-    /**
-     * Validates the metric name.
-     *
-     * @throws IllegalArgumentException if {@code metric} is not a valid metric name
-     */
-    public LoadWeights {
+    private final @Nullable String metric;
+
+    private LoadWeights(@Nullable String metric) {
         if (metric != null && !NAME.matcher(metric).matches()) {
             throw new IllegalArgumentException("metric: \"" + metric
                     + "\" (expected: 1 to 200 of A-Z a-z 0-9 _ . / : -," + " such as named_metrics.queue)");
         }
+        this.metric = metric;
     }
 
     /** Returns settings that ignore load reports. This is the default. */
@@ -57,7 +57,7 @@ public record LoadWeights(@Nullable String metric) {
      * @throws IllegalArgumentException if {@code metric} is not a valid metric name
      */
     public static LoadWeights by(String metric) {
-        return new LoadWeights(metric);
+        return new LoadWeights(Objects.requireNonNull(metric, "metric"));
     }
 
     /** Returns whether load-based weights are enabled. */
@@ -69,6 +69,21 @@ public record LoadWeights(@Nullable String metric) {
     public double utilization(LoadReport report) {
         double stated = metric == null ? 0 : report.get(metric);
         return stated > 0 || !UTILIZATION.equals(metric) ? stated : report.get("cpu_utilization");
+    }
+
+    /** Returns the name of the metric that holds the utilization, or null if load-based weights are disabled. */
+    public @Nullable String metric() {
+        return metric;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof LoadWeights that && Objects.equals(metric, that.metric);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(metric);
     }
 
     @Override

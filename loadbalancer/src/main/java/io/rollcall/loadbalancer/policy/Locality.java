@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.policy;
 
+import java.util.Objects;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -8,21 +9,22 @@ import org.jspecify.annotations.Nullable;
  * go to zones with spare capacity. Rollcall uses Envoy's algorithm, and treats instance weights as capacity.
  *
  * <p>Use this setting if several zones share the load of a service. To send all calls to one zone until it has no
- * instances left, use {@link ServicePolicy.Builder#prefer} instead. This record is immutable and thread-safe. Use the
- * factory methods, because the constructor may change between versions.
+ * instances left, use {@link ServicePolicy.Builder#prefer} instead. This class is immutable and thread-safe.
  *
- * @param zone the caller's zone, or null if zone-aware routing is disabled
- * @param minInstances the minimum number of eligible instances for zone-aware routing to apply
- * @param fallback an unmodifiable list of the zones that receive excess calls first, each up to its spare capacity
  * @since 0.1
  */
-public record Locality(@Nullable String zone, int minInstances, List<String> fallback) {
+public final class Locality {
     private static final int ENVOYS_MINIMUM = 6;
     private static final Locality OFF = new Locality(null, ENVOYS_MINIMUM, List.of());
 
-    /** Creates the settings with an unmodifiable copy of {@code fallback}. */
-    public Locality {
-        fallback = List.copyOf(fallback);
+    private final @Nullable String zone;
+    private final int minInstances;
+    private final List<String> fallback;
+
+    private Locality(@Nullable String zone, int minInstances, List<String> fallback) {
+        this.zone = zone;
+        this.minInstances = minInstances;
+        this.fallback = List.copyOf(fallback);
     }
 
     /** Returns settings that ignore zones. This is the default. */
@@ -68,6 +70,31 @@ public record Locality(@Nullable String zone, int minInstances, List<String> fal
         return zone != null;
     }
 
+    /** Returns the caller's zone, or null if zone-aware routing is disabled. */
+    public @Nullable String zone() {
+        return zone;
+    }
+
+    /** Returns the minimum number of eligible instances for zone-aware routing to apply. */
+    public int minInstances() {
+        return minInstances;
+    }
+
+    /** Returns an unmodifiable list of the zones that receive excess calls first, each up to its spare capacity. */
+    public List<String> fallback() {
+        return fallback;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Locality that && Objects.equals(zone, that.zone) && minInstances == that.minInstances && fallback.equals(that.fallback);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(zone, minInstances, fallback);
+    }
+
     @Override
     public String toString() {
         return isOn() ? "in " + zone + ", from " + minInstances + " instances, then " + fallback : "off";
@@ -110,11 +137,13 @@ public record Locality(@Nullable String zone, int minInstances, List<String> fal
          * proportion to their spare capacity.
          */
         public Builder fallback(String... zones) {
+            Objects.requireNonNull(zones, "fallback");
             return fallback(List.of(zones));
         }
 
         /** Sets the zones that receive excess calls first, like {@link #fallback(String...)}. */
         public Builder fallback(List<String> zones) {
+            Objects.requireNonNull(zones, "fallback");
             this.fallback = List.copyOf(zones);
             return this;
         }

@@ -1,5 +1,7 @@
 package io.rollcall.loadbalancer.policy;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import java.time.Duration;
 
 /**
@@ -12,18 +14,25 @@ import java.time.Duration;
  * {@code maxEjected} do not apply to such an instance.
  *
  * <p>Outlier detection is enabled by default and needs no tuning. Use {@link #off()} if another layer, such as a
- * service mesh, already ejects instances. This record is immutable and thread-safe. Use {@link #builder}, because the
- * constructor may change between versions.
+ * service mesh, already ejects instances. This class is immutable and thread-safe.
  *
- * @param isOn whether outlier detection is enabled
- * @param slowness whether slow instances receive fewer calls if the strategy balances load
- * @param maxEjection the maximum duration of an ejection
- * @param maxEjected the maximum fraction of instances that may be ejected at the same time
  * @since 0.1
  */
-public record OutlierDetection(boolean isOn, boolean slowness, Duration maxEjection, double maxEjected) {
+public final class OutlierDetection {
     private static final OutlierDetection DEFAULTS = builder().build();
     private static final OutlierDetection OFF = builder().enabled(false).build();
+
+    private final boolean isOn;
+    private final boolean slowness;
+    private final Duration maxEjection;
+    private final double maxEjected;
+
+    private OutlierDetection(boolean isOn, boolean slowness, Duration maxEjection, double maxEjected) {
+        this.isOn = isOn;
+        this.slowness = slowness;
+        this.maxEjection = maxEjection;
+        this.maxEjected = maxEjected;
+    }
 
     /** Returns the default settings, which are documented in {@link Builder}. */
     public static OutlierDetection defaults() {
@@ -47,6 +56,41 @@ public record OutlierDetection(boolean isOn, boolean slowness, Duration maxEject
                 .slowness(slowness)
                 .maxEjection(maxEjection)
                 .maxEjected(maxEjected);
+    }
+
+    /** Returns whether outlier detection is enabled. */
+    public boolean isOn() {
+        return isOn;
+    }
+
+    /** Returns whether slow instances receive fewer calls if the strategy balances load. */
+    public boolean slowness() {
+        return slowness;
+    }
+
+    /** Returns the maximum duration of an ejection. */
+    public Duration maxEjection() {
+        return maxEjection;
+    }
+
+    /** Returns the maximum fraction of instances that may be ejected at the same time. */
+    public double maxEjected() {
+        return maxEjected;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof OutlierDetection that && isOn == that.isOn && slowness == that.slowness && maxEjection.equals(that.maxEjection) && Double.compare(maxEjected, that.maxEjected) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(isOn, slowness, maxEjection, maxEjected);
+    }
+
+    @Override
+    public String toString() {
+        return !isOn ? "off" : "OutlierDetection[slowness=" + slowness + ", maxEjection=" + maxEjection + ", maxEjected=" + maxEjected + "]";
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.policy;
 
+import java.util.Objects;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +29,12 @@ final class PolicyChecks {
     }
 
     static Duration positive(String name, Duration value) {
+        Objects.requireNonNull(value, name);
         return notTooLong(name, check(!value.isNegative() && !value.isZero(), name, value, "> 0"));
     }
 
     static Duration notNegative(String name, Duration value) {
+        Objects.requireNonNull(value, name);
         return notTooLong(name, check(!value.isNegative(), name, value, "0 or more"));
     }
 

@@ -1,5 +1,7 @@
 package io.rollcall.loadbalancer.policy;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
@@ -14,36 +16,34 @@ import java.util.TreeSet;
  * ServicePolicy.builder().retry(r -> r.attempts(3).budget(0.2))
  * }</pre>
  *
- * <p>This record is immutable and thread-safe. Use {@link #builder}, because the constructor may change between
- * versions.
+ * <p>This class is immutable and thread-safe.
  *
- * @param attempts the maximum number of attempts per call, including the first
- * @param budget the maximum ratio of retries to calls
- * @param minPerSecond the number of retries per second that are allowed regardless of the budget
- * @param statuses an unmodifiable set of the HTTP status codes that trigger a retry
- * @param onTimeout whether a retryable request is retried after a timeout
- * @param nonIdempotentOnTooManyRequests whether a non-idempotent request is retried after any 429 response
- * @param backoffBase the initial backoff after a retryable status code, which doubles with each retry
- * @param backoffMax the maximum backoff after a retryable status code
- * @param maxRetryAfter the longest {@code Retry-After} delay that the client waits for
  * @since 0.1
  */
-public record RetryPolicy(
-        int attempts,
-        double budget,
-        int minPerSecond,
-        Set<Integer> statuses,
-        boolean onTimeout,
-        boolean nonIdempotentOnTooManyRequests,
-        Duration backoffBase,
-        Duration backoffMax,
-        Duration maxRetryAfter) {
+public final class RetryPolicy {
     private static final RetryPolicy DEFAULTS = builder().build();
     private static final RetryPolicy OFF = builder().attempts(1).build();
 
-    /** Creates a policy with an unmodifiable copy of {@code statuses}. */
-    public RetryPolicy {
-        statuses = Collections.unmodifiableSet(new TreeSet<>(statuses));
+    private final int attempts;
+    private final double budget;
+    private final int minPerSecond;
+    private final Set<Integer> statuses;
+    private final boolean onTimeout;
+    private final boolean nonIdempotentOnTooManyRequests;
+    private final Duration backoffBase;
+    private final Duration backoffMax;
+    private final Duration maxRetryAfter;
+
+    private RetryPolicy(int attempts, double budget, int minPerSecond, Set<Integer> statuses, boolean onTimeout, boolean nonIdempotentOnTooManyRequests, Duration backoffBase, Duration backoffMax, Duration maxRetryAfter) {
+        this.attempts = attempts;
+        this.budget = budget;
+        this.minPerSecond = minPerSecond;
+        this.statuses = Collections.unmodifiableSet(new TreeSet<>(statuses));
+        this.onTimeout = onTimeout;
+        this.nonIdempotentOnTooManyRequests = nonIdempotentOnTooManyRequests;
+        this.backoffBase = backoffBase;
+        this.backoffMax = backoffMax;
+        this.maxRetryAfter = maxRetryAfter;
     }
 
     /** Returns the default policy, which is documented in {@link Builder}. */
@@ -69,6 +69,66 @@ public record RetryPolicy(
     /** Returns whether retries are enabled. */
     public boolean isOn() {
         return attempts > 1;
+    }
+
+    /** Returns the maximum number of attempts per call, including the first. */
+    public int attempts() {
+        return attempts;
+    }
+
+    /** Returns the maximum ratio of retries to calls. */
+    public double budget() {
+        return budget;
+    }
+
+    /** Returns the number of retries per second that are allowed regardless of the budget. */
+    public int minPerSecond() {
+        return minPerSecond;
+    }
+
+    /** Returns an unmodifiable set of the HTTP status codes that trigger a retry. */
+    public Set<Integer> statuses() {
+        return statuses;
+    }
+
+    /** Returns whether a retryable request is retried after a timeout. */
+    public boolean onTimeout() {
+        return onTimeout;
+    }
+
+    /** Returns whether a non-idempotent request is retried after any 429 response. */
+    public boolean nonIdempotentOnTooManyRequests() {
+        return nonIdempotentOnTooManyRequests;
+    }
+
+    /** Returns the initial backoff after a retryable status code, which doubles with each retry. */
+    public Duration backoffBase() {
+        return backoffBase;
+    }
+
+    /** Returns the maximum backoff after a retryable status code. */
+    public Duration backoffMax() {
+        return backoffMax;
+    }
+
+    /** Returns the longest {@code Retry-After} delay that the client waits for. */
+    public Duration maxRetryAfter() {
+        return maxRetryAfter;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof RetryPolicy that && attempts == that.attempts && Double.compare(budget, that.budget) == 0 && minPerSecond == that.minPerSecond && statuses.equals(that.statuses) && onTimeout == that.onTimeout && nonIdempotentOnTooManyRequests == that.nonIdempotentOnTooManyRequests && backoffBase.equals(that.backoffBase) && backoffMax.equals(that.backoffMax) && maxRetryAfter.equals(that.maxRetryAfter);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(attempts, budget, minPerSecond, statuses, onTimeout, nonIdempotentOnTooManyRequests, backoffBase, backoffMax, maxRetryAfter);
+    }
+
+    @Override
+    public String toString() {
+        return "RetryPolicy[attempts=" + attempts + ", budget=" + budget + ", minPerSecond=" + minPerSecond + ", statuses=" + statuses + ", onTimeout=" + onTimeout + ", nonIdempotentOnTooManyRequests=" + nonIdempotentOnTooManyRequests + ", backoffBase=" + backoffBase + ", backoffMax=" + backoffMax + ", maxRetryAfter=" + maxRetryAfter + "]";
     }
 
     /**
@@ -132,6 +192,7 @@ public record RetryPolicy(
          * @throws IllegalArgumentException if a status code is not between 400 and 599
          */
         public Builder onStatus(int... statuses) {
+            Objects.requireNonNull(statuses, "onStatus");
             Set<Integer> wanted = new TreeSet<>();
             for (int status : statuses) {
                 if (status < 400 || status > 599) {
@@ -168,6 +229,8 @@ public record RetryPolicy(
          * @throws IllegalArgumentException if {@code base} is not positive, or {@code max} is less than {@code base}
          */
         public Builder backoff(Duration base, Duration max) {
+            Objects.requireNonNull(base, "backoff: base");
+            Objects.requireNonNull(max, "backoff: max");
             PolicyChecks.positive("base", base);
             PolicyChecks.ordered("base", base, "max", max);
             this.backoffBase = base;

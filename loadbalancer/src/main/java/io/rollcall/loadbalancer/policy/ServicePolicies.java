@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.policy;
 
+import java.util.Objects;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -21,6 +22,7 @@ public record ServicePolicies(ServicePolicy defaultPolicy, Map<String, ServicePo
     private static final ServicePolicies DEFAULTS = new ServicePolicies(ServicePolicy.defaults(), Map.of());
 
     public ServicePolicies {
+        Objects.requireNonNull(defaultPolicy, "defaultPolicy");
         services = Map.copyOf(services);
     }
 

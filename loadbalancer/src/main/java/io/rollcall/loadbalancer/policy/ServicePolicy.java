@@ -1,5 +1,7 @@
 package io.rollcall.loadbalancer.policy;
 
+import io.rollcall.model.Experimental;
+import java.util.Objects;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.loadbalancer.strategy.Strategies;
@@ -32,53 +34,49 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For nested settings such as the {@link RetryPolicy}, the builder has two methods. One method replaces the whole
  * setting, and the other takes a lambda that modifies the current setting. Policies are compared by value, so a custom
- * strategy must implement {@code equals}. This record is immutable and thread-safe. Use the builder, because the
- * constructor may change between versions.
+ * strategy must implement {@code equals}. This class is immutable and thread-safe.
  *
- * @param strategy the load balancing strategy
- * @param hashKey the request attribute that hashing strategies use, or null to use the request's key
- * @param routes an unmodifiable list of the routes, in the order in which they are tried
- * @param laneHeader the request attribute that selects a lane, or null if lanes are disabled
- * @param required an unmodifiable list of the subsets to which every called instance must belong
- * @param preferred an unmodifiable list of the preferred subsets, in order of priority
- * @param outlierDetection the settings for ejecting failing instances
- * @param drainingAsLastResort whether draining instances are used if no instance is up
- * @param slowStart the settings for ramping up traffic to new instances
- * @param loadWeights the settings for weighting instances by their reported load
- * @param locality the settings for zone-aware routing
- * @param instancesPerCaller the limit on the number of instances that this caller uses
- * @param timeout the maximum time for a call until the response headers arrive, or null for no limit
- * @param attemptTimeout the maximum time for one attempt until the response headers arrive, or null for no limit
- * @param bulkhead the limits on concurrent and queued calls
- * @param retry the retry policy
- * @param hedging the settings for hedged requests
  * @since 0.1
  */
-public record ServicePolicy(
-        Strategy strategy,
-        @Nullable String hashKey,
-        List<Route> routes,
-        @Nullable String laneHeader,
-        List<Subset> required,
-        List<Subset> preferred,
-        OutlierDetection outlierDetection,
-        boolean drainingAsLastResort,
-        SlowStart slowStart,
-        LoadWeights loadWeights,
-        Locality locality,
-        InstancesPerCaller instancesPerCaller,
-        @Nullable Duration timeout,
-        @Nullable Duration attemptTimeout,
-        Bulkhead bulkhead,
-        RetryPolicy retry,
-        Hedging hedging) {
+public final class ServicePolicy {
     private static final ServicePolicy DEFAULTS = builder().build();
 
-    /** Creates a policy with unmodifiable copies of the lists. */
-    public ServicePolicy {
-        routes = List.copyOf(routes);
-        required = List.copyOf(required);
-        preferred = List.copyOf(preferred);
+    private final Strategy strategy;
+    private final @Nullable String hashKey;
+    private final List<Route> routes;
+    private final @Nullable String laneHeader;
+    private final List<Subset> required;
+    private final List<Subset> preferred;
+    private final OutlierDetection outlierDetection;
+    private final boolean drainingAsLastResort;
+    private final SlowStart slowStart;
+    private final LoadWeights loadWeights;
+    private final Locality locality;
+    private final InstancesPerCaller instancesPerCaller;
+    private final @Nullable Duration timeout;
+    private final @Nullable Duration attemptTimeout;
+    private final Bulkhead bulkhead;
+    private final RetryPolicy retry;
+    private final Hedging hedging;
+
+    private ServicePolicy(Strategy strategy, @Nullable String hashKey, List<Route> routes, @Nullable String laneHeader, List<Subset> required, List<Subset> preferred, OutlierDetection outlierDetection, boolean drainingAsLastResort, SlowStart slowStart, LoadWeights loadWeights, Locality locality, InstancesPerCaller instancesPerCaller, @Nullable Duration timeout, @Nullable Duration attemptTimeout, Bulkhead bulkhead, RetryPolicy retry, Hedging hedging) {
+        this.strategy = strategy;
+        this.hashKey = hashKey;
+        this.routes = List.copyOf(routes);
+        this.laneHeader = laneHeader;
+        this.required = List.copyOf(required);
+        this.preferred = List.copyOf(preferred);
+        this.outlierDetection = outlierDetection;
+        this.drainingAsLastResort = drainingAsLastResort;
+        this.slowStart = slowStart;
+        this.loadWeights = loadWeights;
+        this.locality = locality;
+        this.instancesPerCaller = instancesPerCaller;
+        this.timeout = timeout;
+        this.attemptTimeout = attemptTimeout;
+        this.bulkhead = bulkhead;
+        this.retry = retry;
+        this.hedging = hedging;
     }
 
     /**
@@ -99,6 +97,103 @@ public record ServicePolicy(
         return new Builder(this);
     }
 
+    /** Returns the load balancing strategy. */
+    public Strategy strategy() {
+        return strategy;
+    }
+
+    /** Returns the request attribute that hashing strategies use, or null to use the request's key. */
+    public @Nullable String hashKey() {
+        return hashKey;
+    }
+
+    /** Returns an unmodifiable list of the routes, in the order in which they are tried. */
+    public List<Route> routes() {
+        return routes;
+    }
+
+    /** Returns the request attribute that selects a lane, or null if lanes are disabled. */
+    @Experimental
+    public @Nullable String laneHeader() {
+        return laneHeader;
+    }
+
+    /** Returns an unmodifiable list of the subsets to which every called instance must belong. */
+    public List<Subset> required() {
+        return required;
+    }
+
+    /** Returns an unmodifiable list of the preferred subsets, in order of priority. */
+    public List<Subset> preferred() {
+        return preferred;
+    }
+
+    /** Returns the settings for ejecting failing instances. */
+    public OutlierDetection outlierDetection() {
+        return outlierDetection;
+    }
+
+    /** Returns whether draining instances are used if no instance is up. */
+    public boolean drainingAsLastResort() {
+        return drainingAsLastResort;
+    }
+
+    /** Returns the settings for ramping up traffic to new instances. */
+    public SlowStart slowStart() {
+        return slowStart;
+    }
+
+    /** Returns the settings for weighting instances by their reported load. */
+    @Experimental
+    public LoadWeights loadWeights() {
+        return loadWeights;
+    }
+
+    /** Returns the settings for zone-aware routing. */
+    public Locality locality() {
+        return locality;
+    }
+
+    /** Returns the limit on the number of instances that this caller uses. */
+    public InstancesPerCaller instancesPerCaller() {
+        return instancesPerCaller;
+    }
+
+    /** Returns the maximum time for a call until the response headers arrive, or null for no limit. */
+    public @Nullable Duration timeout() {
+        return timeout;
+    }
+
+    /** Returns the maximum time for one attempt until the response headers arrive, or null for no limit. */
+    public @Nullable Duration attemptTimeout() {
+        return attemptTimeout;
+    }
+
+    /** Returns the limits on concurrent and queued calls. */
+    public Bulkhead bulkhead() {
+        return bulkhead;
+    }
+
+    /** Returns the retry policy. */
+    public RetryPolicy retry() {
+        return retry;
+    }
+
+    /** Returns the settings for hedged requests. */
+    public Hedging hedging() {
+        return hedging;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ServicePolicy that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
     /** Returns a description of the values that differ from the defaults. */
     @Override
     public String toString() {
@@ -115,7 +210,7 @@ public record ServicePolicy(
         values.put("laneHeader", laneHeader);
         values.put("required", required);
         values.put("preferred", preferred);
-        values.put("outlierDetection", outlierDetection.isOn() ? outlierDetection : "off");
+        values.put("outlierDetection", outlierDetection);
         values.put("drainingAsLastResort", drainingAsLastResort);
         values.put("slowStart", slowStart);
         values.put("loadWeights", loadWeights);
@@ -177,6 +272,7 @@ public record ServicePolicy(
 
         /** Sets the load balancing strategy. Default: {@link Strategies#leastRequest()}. */
         public Builder strategy(Strategy strategy) {
+            Objects.requireNonNull(strategy, "strategy");
             this.strategy = strategy;
             return this;
         }
@@ -187,6 +283,7 @@ public record ServicePolicy(
          * @throws IllegalArgumentException if no strategy has this name
          */
         public Builder strategy(String name) {
+            Objects.requireNonNull(name, "strategy");
             return strategy(Strategies.named(name));
         }
 
@@ -206,12 +303,14 @@ public record ServicePolicy(
          * @throws IllegalArgumentException if the route has no destination with a positive weight
          */
         public Builder route(Route route) {
+            Objects.requireNonNull(route, "route");
             routes.add(route.validated());
             return this;
         }
 
         /** Replaces all routes. Each route is validated as in {@link #route(Route)}. */
         public Builder routes(List<Route> routes) {
+            Objects.requireNonNull(routes, "routes");
             this.routes.clear();
             routes.forEach(this::route);
             return this;
@@ -224,6 +323,7 @@ public record ServicePolicy(
          * the instances that belong to no lane. {@linkplain #route Routes} apply only to requests that do not go to a
          * lane's instances. Default: null, which disables lanes.
          */
+        @Experimental
         public Builder laneHeader(@Nullable String attribute) {
             this.laneHeader = attribute == null ? null : RequestContext.canonical(attribute);
             return this;
@@ -234,12 +334,14 @@ public record ServicePolicy(
          * you require several subsets, an instance must belong to all of them.
          */
         public Builder require(Subset subset) {
+            Objects.requireNonNull(subset, "require");
             required.add(subset.forAllRequests());
             return this;
         }
 
         /** Replaces all required subsets with {@code subsets}. */
         public Builder requireOnly(List<Subset> subsets) {
+            Objects.requireNonNull(subsets, "requireOnly");
             required.clear();
             subsets.forEach(this::require);
             return this;
@@ -250,12 +352,14 @@ public record ServicePolicy(
          * order. To spread the load across zones, use {@link #locality(Locality)} instead.
          */
         public Builder prefer(Subset subset) {
+            Objects.requireNonNull(subset, "prefer");
             preferred.add(subset.forAllRequests());
             return this;
         }
 
         /** Replaces all preferred subsets with {@code subsets}. */
         public Builder preferOnly(List<Subset> subsets) {
+            Objects.requireNonNull(subsets, "preferOnly");
             preferred.clear();
             subsets.forEach(this::prefer);
             return this;
@@ -263,12 +367,14 @@ public record ServicePolicy(
 
         /** Sets how failing instances are detected and ejected. Default: {@link OutlierDetection#defaults()}. */
         public Builder outlierDetection(OutlierDetection outlierDetection) {
+            Objects.requireNonNull(outlierDetection, "outlierDetection");
             this.outlierDetection = outlierDetection;
             return this;
         }
 
         /** Modifies the current outlier detection settings. */
         public Builder outlierDetection(Consumer<OutlierDetection.Builder> change) {
+            Objects.requireNonNull(change, "outlierDetection");
             return outlierDetection(
                     changed(outlierDetection.toBuilder(), change).build());
         }
@@ -284,34 +390,41 @@ public record ServicePolicy(
 
         /** Sets how traffic to new instances ramps up. Default: {@link SlowStart#earned()}. */
         public Builder slowStart(SlowStart slowStart) {
+            Objects.requireNonNull(slowStart, "slowStart");
             this.slowStart = slowStart;
             return this;
         }
 
         /** Modifies the current slow start settings. */
         public Builder slowStart(Consumer<SlowStart.Builder> change) {
+            Objects.requireNonNull(change, "slowStart");
             return slowStart(changed(slowStart.toBuilder(), change).build());
         }
 
         /** Sets whether instances are weighted by their reported load. Default: {@link LoadWeights#off()}. */
+        @Experimental
         public Builder loadWeights(LoadWeights loadWeights) {
+            Objects.requireNonNull(loadWeights, "loadWeights");
             this.loadWeights = loadWeights;
             return this;
         }
 
         /** Sets the zone-aware routing settings. Default: {@link Locality#off()}. */
         public Builder locality(Locality locality) {
+            Objects.requireNonNull(locality, "locality");
             this.locality = locality;
             return this;
         }
 
         /** Modifies the current zone-aware routing settings. */
         public Builder locality(Consumer<Locality.Builder> change) {
+            Objects.requireNonNull(change, "locality");
             return locality(changed(locality.toBuilder(), change).build());
         }
 
         /** Limits the number of instances that this caller uses. Default: {@link InstancesPerCaller#off()}. */
         public Builder instancesPerCaller(InstancesPerCaller instancesPerCaller) {
+            Objects.requireNonNull(instancesPerCaller, "instancesPerCaller");
             this.instancesPerCaller = instancesPerCaller;
             return this;
         }
@@ -342,23 +455,33 @@ public record ServicePolicy(
 
         /** Sets how many calls to the service may run and wait concurrently. Default: {@link Bulkhead#defaults()}. */
         public Builder bulkhead(Bulkhead bulkhead) {
+            Objects.requireNonNull(bulkhead, "bulkhead");
             this.bulkhead = bulkhead;
             return this;
         }
 
+        /** Modifies the current bulkhead settings. */
+        public Builder bulkhead(Consumer<Bulkhead.Builder> change) {
+            Objects.requireNonNull(change, "bulkhead");
+            return bulkhead(changed(bulkhead.toBuilder(), change).build());
+        }
+
         /** Sets the retry policy. Default: {@link RetryPolicy#defaults()}. */
         public Builder retry(RetryPolicy retry) {
+            Objects.requireNonNull(retry, "retry");
             this.retry = retry;
             return this;
         }
 
         /** Modifies the current retry policy. */
         public Builder retry(Consumer<RetryPolicy.Builder> change) {
+            Objects.requireNonNull(change, "retry");
             return retry(changed(retry.toBuilder(), change).build());
         }
 
         /** Sets when a slow request is also sent to a second instance. Default: {@link Hedging#off()}. */
         public Builder hedging(Hedging hedging) {
+            Objects.requireNonNull(hedging, "hedging");
             this.hedging = hedging;
             return this;
         }

@@ -1,5 +1,8 @@
 package io.rollcall.loadbalancer.policy;
 
+import io.rollcall.model.Experimental;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import java.time.Duration;
 
 /**
@@ -14,23 +17,30 @@ import java.time.Duration;
  * </ul>
  *
  * <p>The first instances that the client discovers get their full weight immediately. Slow start has no effect if all
- * instances are equally new. This record is immutable and thread-safe. Use the factory methods, because the constructor
- * may change between versions.
+ * instances are equally new. This class is immutable and thread-safe.
  *
- * @param isEarned whether the ramp-up depends on latency instead of time
- * @param window the duration of the ramp-up, or zero if slow start is disabled or {@linkplain #earned() adaptive}
- * @param aggression the shape of the ramp-up, where 1 is linear and higher values rise faster at first
- * @param minShare the minimum weight factor, from 0 to 1
  * @since 0.1
  */
-public record SlowStart(boolean isEarned, Duration window, double aggression, double minShare) {
-    private static final SlowStart OFF = builder().build();
-    private static final SlowStart EARNED = new Builder(true).build();
+public final class SlowStart {
+    private static final SlowStart OFF = builder().window(Duration.ZERO).build();
+    private static final SlowStart EARNED = builder().build();
     /**
      * A new instance's weight rises in this many steps instead of continuously, because every change recompiles the
      * routing plan.
      */
     private static final int STEPS = 20;
+
+    private final boolean isEarned;
+    private final Duration window;
+    private final double aggression;
+    private final double minShare;
+
+    private SlowStart(boolean isEarned, Duration window, double aggression, double minShare) {
+        this.isEarned = isEarned;
+        this.window = window;
+        this.aggression = aggression;
+        this.minShare = minShare;
+    }
 
     /** Returns settings that give new instances their full weight immediately. */
     public static SlowStart off() {
@@ -66,9 +76,9 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
         return builder().window(window).build();
     }
 
-    /** Returns a builder for a time-based slow start, which is disabled until you set a window. */
+    /** Returns a builder initialized with the default, which is adaptive slow start until you set a window. */
     public static Builder builder() {
-        return new Builder(false);
+        return new Builder(true);
     }
 
     /** Returns a builder initialized with these settings. */
@@ -86,12 +96,43 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
     }
 
     /** Returns the weight factor after {@code nanos} nanoseconds, rounded down to a multiple of 5%. */
+    @Experimental
     public double factor(long nanos) {
         if (nanos >= window.toNanos()) {
             return 1;
         }
         double exact = Math.pow((double) Math.max(0, nanos) / window.toNanos(), 1 / aggression);
         return Math.max(minShare, Math.floor(exact * STEPS) / STEPS);
+    }
+
+    /** Returns whether the ramp-up depends on latency instead of time. */
+    public boolean isEarned() {
+        return isEarned;
+    }
+
+    /** Returns the duration of the ramp-up, or zero if slow start is disabled or {@linkplain #earned() adaptive}. */
+    public Duration window() {
+        return window;
+    }
+
+    /** Returns the shape of the ramp-up, where 1 is linear and higher values rise faster at first. */
+    public double aggression() {
+        return aggression;
+    }
+
+    /** Returns the minimum weight factor, from 0 to 1. */
+    public double minShare() {
+        return minShare;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof SlowStart that && isEarned == that.isEarned && window.equals(that.window) && Double.compare(aggression, that.aggression) == 0 && Double.compare(minShare, that.minShare) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(isEarned, window, aggression, minShare);
     }
 
     @Override
@@ -120,7 +161,7 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
         }
 
         /**
-         * Sets the duration of the ramp-up. Default: zero, which disables the time-based ramp-up.
+         * Sets the duration of a time-based ramp-up, which replaces adaptive slow start. Zero disables slow start.
          *
          * @throws IllegalArgumentException if {@code window} is negative
          */
@@ -163,7 +204,7 @@ public record SlowStart(boolean isEarned, Duration window, double aggression, do
                 throw new IllegalArgumentException("minShare and aggression apply only to a slow start with a window."
                         + " Next: set window, or remove them.");
             }
-            return new SlowStart(earned && window.isZero(), window, aggression, minShare);
+            return new SlowStart(earned && !hasWindow, window, aggression, minShare);
         }
     }
 }

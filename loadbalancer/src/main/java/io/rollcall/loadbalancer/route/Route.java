@@ -1,5 +1,7 @@
 package io.rollcall.loadbalancer.route;
 
+import io.rollcall.model.Experimental;
+import java.util.Objects;
 import io.rollcall.model.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,35 +28,34 @@ import org.jspecify.annotations.Nullable;
  * Rollcall tries the next matching route, and finally any instance that the policy allows. A {@linkplain #strict()
  * strict} route tries only its fallbacks and then fails the request.
  *
- * <p>This record is immutable and thread-safe, and each method returns a new route. Use the factory methods, because
- * the constructor may change between versions.
+ * <p>This class is immutable and thread-safe, and each method returns a new route.
  *
- * @param condition the condition that requests must match, or null to match all requests
- * @param destinations an unmodifiable list of the weighted destinations
- * @param fallbacks an unmodifiable list of the subsets to try, in order, if no destination has an eligible instance
- * @param stickyBy the request attribute that pins requests to a destination, or null
- * @param isStrict whether requests fail instead of going to instances outside this route
  * @since 0.1
  */
-public record Route(
-        @Nullable RequestMatch condition,
-        List<Destination> destinations,
-        List<Subset> fallbacks,
-        @Nullable String stickyBy,
-        boolean isStrict) {
-    /** Creates a route with unmodifiable copies of the lists. */
-    public Route {
-        destinations = List.copyOf(destinations);
-        fallbacks = List.copyOf(fallbacks);
+public final class Route {
+    private final @Nullable RequestMatch condition;
+    private final List<Destination> destinations;
+    private final List<Subset> fallbacks;
+    private final @Nullable String stickyBy;
+    private final boolean isStrict;
+
+    private Route(@Nullable RequestMatch condition, List<Destination> destinations, List<Subset> fallbacks, @Nullable String stickyBy, boolean isStrict) {
+        this.condition = condition;
+        this.destinations = List.copyOf(destinations);
+        this.fallbacks = List.copyOf(fallbacks);
+        this.stickyBy = stickyBy;
+        this.isStrict = isStrict;
     }
 
     /** Starts a route for requests that match {@code condition}. */
     public static When when(RequestMatch condition) {
+        Objects.requireNonNull(condition, "when");
         return new When(condition);
     }
 
     /** Returns a route that sends all requests to {@code subset}. */
     public static Route to(Subset subset) {
+        Objects.requireNonNull(subset, "to");
         return split().add(1, subset);
     }
 
@@ -70,6 +71,7 @@ public record Route(
      * @throws IllegalArgumentException if the weight is out of range
      */
     public Route add(int weight, Subset subset) {
+        Objects.requireNonNull(subset, "add: subset");
         return new Route(condition, with(destinations, new Destination(weight, subset)), fallbacks, stickyBy, isStrict);
     }
 
@@ -82,6 +84,7 @@ public record Route(
      * nor a key are split round-robin.
      */
     public Route stickyBy(String attribute) {
+        Objects.requireNonNull(attribute, "stickyBy");
         String name = RequestContext.canonical(attribute);
         return new Route(condition, destinations, fallbacks, name, isStrict);
     }
@@ -91,6 +94,7 @@ public record Route(
      * in order.
      */
     public Route orElse(Subset subset) {
+        Objects.requireNonNull(subset, "orElse");
         return new Route(condition, destinations, with(fallbacks, subset), stickyBy, isStrict);
     }
 
@@ -107,6 +111,7 @@ public record Route(
      *
      * @throws IllegalArgumentException if the route has no destination with a positive weight
      */
+    @Experimental
     public Route validated() {
         if (destinations.stream().mapToInt(Destination::weight).sum() == 0) {
             throw new IllegalArgumentException(
@@ -116,6 +121,7 @@ public record Route(
     }
 
     /** Returns the first {@link Subset.Entry#sameAs sameAs} condition in this route, or null if there is none. */
+    @Experimental
     public Subset.@Nullable Comparison comparison() {
         return Stream.concat(destinations.stream().map(Destination::subset), fallbacks.stream())
                 .flatMap(Subset::comparisons)
@@ -124,7 +130,9 @@ public record Route(
     }
 
     /** Returns a copy in which {@code change} has been applied to each destination and fallback. */
+    @Experimental
     public Route withSubsets(UnaryOperator<Subset> change) {
+        Objects.requireNonNull(change, "withSubsets");
         return new Route(
                 condition,
                 destinations.stream()
@@ -133,6 +141,41 @@ public record Route(
                 fallbacks.stream().map(change).toList(),
                 stickyBy,
                 isStrict);
+    }
+
+    /** Returns the condition that requests must match, or null to match all requests. */
+    public @Nullable RequestMatch condition() {
+        return condition;
+    }
+
+    /** Returns an unmodifiable list of the weighted destinations. */
+    public List<Destination> destinations() {
+        return destinations;
+    }
+
+    /** Returns an unmodifiable list of the subsets to try, in order, if no destination has an eligible instance. */
+    public List<Subset> fallbacks() {
+        return fallbacks;
+    }
+
+    /** Returns the request attribute that pins requests to a destination, or null. */
+    public @Nullable String stickyBy() {
+        return stickyBy;
+    }
+
+    /** Returns whether requests fail instead of going to instances outside this route. */
+    public boolean isStrict() {
+        return isStrict;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Route that && Objects.equals(condition, that.condition) && destinations.equals(that.destinations) && fallbacks.equals(that.fallbacks) && Objects.equals(stickyBy, that.stickyBy) && isStrict == that.isStrict;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(condition, destinations, fallbacks, stickyBy, isStrict);
     }
 
     @Override
@@ -169,6 +212,7 @@ public record Route(
 
         /** Returns a route that sends the matching requests to {@code subset}. */
         public Route to(Subset subset) {
+            Objects.requireNonNull(subset, "to");
             return split().add(1, subset);
         }
 

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.route;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.Metadata;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
@@ -80,6 +81,7 @@ public final class Subset {
      * Explains why {@code instance} is not in this subset. The result is the metadata entry that does not match, such
      * as {@code version 1.4.0}. Returns an empty string if the instance is a member.
      */
+    @Experimental
     public String mismatch(ServiceInstance instance) {
         Condition failed = failed(instance);
         if (failed == null) {
@@ -103,6 +105,7 @@ public final class Subset {
      *
      * @throws IllegalArgumentException if the subset contains a {@link Entry#sameAs sameAs} condition
      */
+    @Experimental
     public Subset forAllRequests() {
         if (comparisons().findAny().isPresent()) {
             throw new IllegalArgumentException(
@@ -119,6 +122,7 @@ public final class Subset {
     }
 
     /** Returns a copy in which the given {@code sameAs} condition is replaced by an equality test for {@code value}. */
+    @Experimental
     public Subset bound(Comparison comparison, String value) {
         Condition open = new Condition(comparison.key, new ValueMatch.SameAs(comparison.attribute));
         Condition bound = new Condition(comparison.key, new ValueMatch.Is(value));
@@ -151,6 +155,7 @@ public final class Subset {
      * @param attribute the name of the request attribute or header
      * @since 0.1
      */
+    @Experimental
     public record Comparison(String key, String attribute) {}
 
     private record Condition(String key, ValueMatch test) {

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.strategy;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.ServiceInstance;
 import java.util.function.Supplier;
 
@@ -9,6 +10,7 @@ import java.util.function.Supplier;
  *
  * @since 0.1
  */
+@Experimental
 public interface Candidate {
 
     /** Returns the instance. */

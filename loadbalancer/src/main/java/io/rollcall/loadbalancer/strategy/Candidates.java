@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.strategy;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.RequestContext;
 import io.rollcall.random.Randomness;
 import io.rollcall.time.TimeSource;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.1
  */
+@Experimental
 public interface Candidates {
 
     /** Returns the candidates in registry order, as an unmodifiable list that is never empty. */

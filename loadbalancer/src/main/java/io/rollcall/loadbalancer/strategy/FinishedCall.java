@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.strategy;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 
@@ -8,6 +9,7 @@ import io.rollcall.model.RequestContext;
  *
  * @since 0.1
  */
+@Experimental
 public interface FinishedCall {
 
     /** Returns the candidate that was called. */

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.strategy;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.RequestContext;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 @FunctionalInterface
+@Experimental
 public interface Picker {
 
     /**

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.strategy;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.RequestContext;
 import org.jspecify.annotations.Nullable;
 
@@ -47,11 +48,13 @@ public interface Strategy {
      * @param candidates one or more eligible candidates, all with positive weights
      * @return a thread-safe picker that neither locks nor allocates, and returns only the given candidates
      */
+    @Experimental
     Picker compile(Candidates candidates);
 
     /**
      * Returns whether this strategy balances load. If true, slow instances get a lower weight. The default is false.
      */
+    @Experimental
     default boolean balancesLoad() {
         return false;
     }
@@ -60,6 +63,7 @@ public interface Strategy {
      * Returns whether this strategy sends equal keys to the same instance. If true, health scores do not change an
      * instance's weight until the instance is ejected. The default is false.
      */
+    @Experimental
     default boolean hashesKeys() {
         return false;
     }
@@ -68,6 +72,7 @@ public interface Strategy {
      * Returns whether the balancer measures latencies and calls {@link #finished}. Measuring reads the clock twice per
      * call. The default is false.
      */
+    @Experimental
     default boolean timed() {
         return false;
     }
@@ -76,12 +81,14 @@ public interface Strategy {
      * Records the outcome of a call if {@link #timed()} returns true. This method runs on the thread that reports the
      * outcome. The default implementation does nothing.
      */
+    @Experimental
     default void finished(FinishedCall call) {}
 
     /**
      * Performs periodic work for one candidate. The balancer calls this method at least once per second while there is
      * traffic. The default implementation does nothing.
      */
+    @Experimental
     default void tick(Candidate candidate, long nowNanos) {}
 
     /**
@@ -89,6 +96,7 @@ public interface Strategy {
      * fallback in use. Override this method if the strategy depends on an external resource, such as a file. The result
      * appears in explanations, events and metrics. This method must return quickly. The default is null.
      */
+    @Experimental
     default @Nullable String failure() {
         return null;
     }
@@ -97,6 +105,7 @@ public interface Strategy {
      * Describes a candidate for explanations, for example as {@code cost 3.1 ms}. The default implementation returns
      * the number of in-flight calls.
      */
+    @Experimental
     default String describe(Candidate candidate, RequestContext request) {
         return candidate.inFlight() + " in flight";
     }

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.strategy;
 
+import io.rollcall.model.Experimental;
 /**
  * Creates strategies whose names start with a scheme, such as {@code wasm:/etc/rollcall/p2c.wasm}. The rest of the name
  * locates or configures the strategy. A strategy with a fixed name needs no provider.
@@ -10,6 +11,7 @@ package io.rollcall.loadbalancer.strategy;
  *
  * @since 0.1
  */
+@Experimental
 public interface StrategyProvider {
 
     /** Returns the scheme that this provider handles, in lowercase letters and without the colon. */

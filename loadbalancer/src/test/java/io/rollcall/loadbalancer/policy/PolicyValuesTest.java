@@ -35,7 +35,7 @@ class PolicyValuesTest {
                 .retry(r -> r.attempts(4).budget(0.4))
                 .timeout(Duration.ofSeconds(70))
                 .attemptTimeout(Duration.ofSeconds(7))
-                .bulkhead(Bulkhead.defaults().withMaxConcurrentCalls(7))
+                .bulkhead(b -> b.maxConcurrentCalls(7))
                 .hedging(Hedging.atPercentile(0.9));
     }
 

@@ -1,6 +1,6 @@
 package io.rollcall.consul;
 
-import io.rollcall.time.Backoff;
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import java.time.Duration;
 
 /**

@@ -1,5 +1,6 @@
 package io.rollcall.consul;
 
+import io.rollcall.event.InstrumentationListener;
 import static io.rollcall.consul.Backend.assertKind;
 import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
 import static io.rollcall.consul.Connected.orders;
@@ -149,7 +150,7 @@ class ConsulAclTest {
         JsonNode policy = agent.put("/v1/acl/policy", readable("secret", "open"));
         String token = secret(agent.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"reader\"}]}"));
         List<WatchFailedEvent> failures = new CopyOnWriteArrayList<>();
-        RollcallListener listener = new RollcallListener() {
+        RollcallListener listener = new InstrumentationListener() {
             @Override
             public void onWatchFailed(WatchFailedEvent event) {
                 failures.add(event);

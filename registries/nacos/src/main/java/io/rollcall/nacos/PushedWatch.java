@@ -5,7 +5,7 @@ import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.Watch;
 import io.rollcall.registry.internal.watch.FetchingPoll;
 import io.rollcall.registry.internal.watch.PollingWatch;
-import io.rollcall.time.Backoff;
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;

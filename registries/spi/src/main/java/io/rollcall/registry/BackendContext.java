@@ -1,5 +1,6 @@
 package io.rollcall.registry;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.registry.security.Credentials;
 import io.rollcall.registry.security.Tls;
 import io.rollcall.time.TimeSource;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     the list of services. {@link io.rollcall.registry.support.RefusedEntries} invokes this callback
  * @since 0.1
  */
+@Experimental
 public record BackendContext(
         TimeSource clock,
         Duration requestTimeout,

@@ -1,5 +1,6 @@
 package io.rollcall.registry;
 
+import io.rollcall.model.Experimental;
 /**
  * An optional feature of a registry. Each backend declares its capabilities, and the SDK emulates some of the missing
  * features.
@@ -7,6 +8,7 @@ package io.rollcall.registry;
  * @see RegistryBackend#capabilities()
  * @since 0.1
  */
+@Experimental
 public enum Capability {
     /**
      * The backend can register instances. Without this capability, the instance list is maintained externally, for

@@ -1,10 +1,12 @@
 package io.rollcall.registry;
 
+import io.rollcall.model.Experimental;
 /**
  * The reason why an instance left a registry.
  *
  * @since 0.1
  */
+@Experimental
 public enum Departure {
     /** The instance was deregistered. */
     DEREGISTERED,

@@ -1,5 +1,6 @@
 package io.rollcall.registry;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.InstanceStatus;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param operatorStatus the status override that an operator has set in the registry, or null if there is no override
  * @since 0.1
  */
+@Experimental
 public record Lease(
         Duration ttl, Duration heartbeat, @Nullable InstanceStatus operatorStatus) {
 

@@ -1,5 +1,6 @@
 package io.rollcall.registry;
 
+import io.rollcall.model.Experimental;
 import java.time.Duration;
 
 /**
@@ -10,4 +11,5 @@ import java.time.Duration;
  * @param age how long the newer generation has been registered. The actual time may be longer
  * @param left the time until the lease of the newer generation expires, unless the lease is renewed
  */
+@Experimental
 public record NewerGeneration(long number, Duration age, Duration left) {}

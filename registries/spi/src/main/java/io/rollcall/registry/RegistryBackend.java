@@ -1,5 +1,6 @@
 package io.rollcall.registry;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.ServiceInstance;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,7 @@ import org.jspecify.annotations.Nullable;
  * @see RegistryBackendProvider
  * @since 0.1
  */
+@Experimental
 public interface RegistryBackend extends AutoCloseable {
 
     /**

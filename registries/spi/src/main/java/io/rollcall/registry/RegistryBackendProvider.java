@@ -1,5 +1,6 @@
 package io.rollcall.registry;
 
+import io.rollcall.model.Experimental;
 import java.net.URI;
 import java.util.Set;
 
@@ -11,6 +12,7 @@ import java.util.Set;
  * @see RegistryBackend
  * @since 0.1
  */
+@Experimental
 public interface RegistryBackendProvider {
 
     /** Returns the supported URL schemes in lower case, such as {@code http} or {@code consul}. */

@@ -1,5 +1,6 @@
 package io.rollcall.registry;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.RollcallException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,7 @@ public final class RegistryException extends RollcallException {
      * Returns details of the newer generation that caused a {@link Kind#CONFLICT}. The result is empty for other kinds
      * of failure, and if the registry reports no details.
      */
+    @Experimental
     public Optional<NewerGeneration> newerGeneration() {
         return Optional.ofNullable(newerGeneration);
     }

@@ -1,5 +1,6 @@
 package io.rollcall.registry;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.RefusedEntry;
 import io.rollcall.model.ServiceInstance;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *     invalid entries
  * @since 0.1
  */
+@Experimental
 public record ServiceView(
         String service,
         @Nullable String incarnation,

@@ -1,10 +1,12 @@
 package io.rollcall.registry;
 
+import io.rollcall.model.Experimental;
 /**
  * A handle to a running watch of a {@link RegistryBackend}. Implementations must be thread-safe.
  *
  * @since 0.1
  */
+@Experimental
 public interface Watch extends AutoCloseable {
 
     /**

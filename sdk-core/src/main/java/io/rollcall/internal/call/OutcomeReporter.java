@@ -3,7 +3,7 @@ package io.rollcall.internal.call;
 import io.rollcall.call.ObservedAttempt;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.CallAttemptEvent.Kind;
-import io.rollcall.http.LoadHeaders;
+import io.rollcall.internal.call.LoadHeaders;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.internal.call.failure.ConnectErrors;
 import io.rollcall.internal.call.failure.ConnectionFailures;

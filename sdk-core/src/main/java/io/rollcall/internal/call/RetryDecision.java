@@ -9,7 +9,7 @@ import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;
 import io.rollcall.random.Randomness;
-import io.rollcall.time.Backoff;
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.rollcall.internal.discovery;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceChangedEvent;
 import io.rollcall.event.ServiceRefreshedEvent;
@@ -115,7 +116,7 @@ final class ChangeNotifier {
                     RollcallListener::onUnconfirmedChanged,
                     new UnconfirmedChangedEvent(after.service(), before.unconfirmed(), after.unconfirmed()));
         }
-        listeners.notify(RollcallListener::onServiceRefreshed, new ServiceRefreshedEvent(after));
+        listeners.notifyInstrumentation(InstrumentationListener::onServiceRefreshed, new ServiceRefreshedEvent(after));
     }
 
     private void notifySubscribers(ServiceChangedEvent event) {

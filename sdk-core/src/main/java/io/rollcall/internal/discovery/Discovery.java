@@ -1,5 +1,6 @@
 package io.rollcall.internal.discovery;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceForgottenEvent;
 import io.rollcall.event.WatchChangedEvent;
@@ -193,7 +194,7 @@ public final class Discovery implements AutoCloseable {
         CachedService entry = entries.remove(service);
         if (entry != null) {
             entry.forget();
-            listeners.notify(RollcallListener::onServiceForgotten, new ServiceForgottenEvent(service));
+            listeners.notifyInstrumentation(InstrumentationListener::onServiceForgotten, new ServiceForgottenEvent(service));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.rollcall.internal.discovery;
 
 import io.rollcall.random.Randomness;
-import io.rollcall.time.Backoff;
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import java.time.Duration;
 
 /**

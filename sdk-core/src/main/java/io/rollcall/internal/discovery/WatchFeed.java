@@ -1,5 +1,6 @@
 package io.rollcall.internal.discovery;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.event.WatchFailedEvent;
 import io.rollcall.internal.SdkRuntime;
@@ -7,7 +8,7 @@ import io.rollcall.internal.event.Listeners;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.ServiceView;
-import io.rollcall.time.Backoff;
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -257,8 +258,8 @@ final class WatchFeed implements AutoCloseable {
      * Handles an error or invalid data for {@code service}. An empty name means that the affected service is unknown.
      */
     void serviceFailed(String service, RegistryException cause) {
-        listeners.notify(
-                RollcallListener::onWatchFailed, new WatchFailedEvent(service.isEmpty() ? null : service, cause));
+        listeners.notifyInstrumentation(
+                InstrumentationListener::onWatchFailed, new WatchFailedEvent(service.isEmpty() ? null : service, cause));
         if (service.isEmpty()) {
             services.values().forEach(any -> any.watchFailed(registry, cause, true));
             return;

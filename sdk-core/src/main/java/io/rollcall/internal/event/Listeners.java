@@ -1,5 +1,6 @@
 package io.rollcall.internal.event;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
 import io.rollcall.loadbalancer.event.InstanceHealthEvent;
@@ -20,13 +21,20 @@ import org.slf4j.LoggerFactory;
  * Notifies a list of listeners in order, without allocating. Exceptions from listeners are logged and never propagate.
  * This class is thread-safe.
  */
-public record Listeners(List<RollcallListener> all) implements LoadBalancerListener {
+public final class Listeners implements LoadBalancerListener {
     private static final Logger LOG = LoggerFactory.getLogger(RollcallListener.class);
     private static final Outcome[] OUTCOMES = Outcome.values();
     private static final ThreadLocal<Boolean> UNDER_LOCK = ThreadLocal.withInitial(() -> false);
 
-    public Listeners {
-        all = List.copyOf(all);
+    private final List<RollcallListener> all;
+    private final List<InstrumentationListener> instrumentation;
+
+    public Listeners(List<? extends RollcallListener> all) {
+        this.all = List.copyOf(all);
+        this.instrumentation = all.stream()
+                .filter(InstrumentationListener.class::isInstance)
+                .map(InstrumentationListener.class::cast)
+                .toList();
     }
 
     /** Returns a copy that notifies {@code first} before the current listeners. */
@@ -36,12 +44,12 @@ public record Listeners(List<RollcallListener> all) implements LoadBalancerListe
 
     @Override
     public void onSelected(ServiceInstance instance) {
-        notify(RollcallListener::onSelected, instance);
+        notifyInstrumentation(InstrumentationListener::onSelected, instance);
     }
 
     @Override
     public void onNoInstance(String service) {
-        notify(RollcallListener::onNoInstance, service);
+        notifyInstrumentation(InstrumentationListener::onNoInstance, service);
     }
 
     @Override
@@ -59,7 +67,7 @@ public record Listeners(List<RollcallListener> all) implements LoadBalancerListe
 
     @Override
     public void onTransferred(ServiceInstance instance, long bytes) {
-        notify(RollcallListener::onTransferred, instance, bytes);
+        notify(InstrumentationListener::onTransferred, instance, bytes);
     }
 
     @Override
@@ -69,27 +77,27 @@ public record Listeners(List<RollcallListener> all) implements LoadBalancerListe
 
     @Override
     public void onEjected(InstanceEjectedEvent event) {
-        notifyUnderLock(RollcallListener::onEjected, event);
+        notifyUnderLock(all, RollcallListener::onEjected, event);
     }
 
     @Override
     public void onReturned(InstanceReturnedEvent event) {
-        notifyUnderLock(RollcallListener::onReturned, event);
+        notifyUnderLock(all, RollcallListener::onReturned, event);
     }
 
     @Override
     public void onPanic(PanicEvent event) {
-        notifyUnderLock(RollcallListener::onPanic, event);
+        notifyUnderLock(all, RollcallListener::onPanic, event);
     }
 
     @Override
     public void onPlanCompiled(PlanCompiledEvent event) {
-        notifyUnderLock(RollcallListener::onPlanCompiled, event);
+        notifyUnderLock(instrumentation, InstrumentationListener::onPlanCompiled, event);
     }
 
     @Override
     public void onStrategyFailure(StrategyFailureEvent event) {
-        notifyUnderLock(RollcallListener::onStrategyFailure, event);
+        notifyUnderLock(instrumentation, InstrumentationListener::onStrategyFailure, event);
     }
 
     /** Returns whether this thread is running a listener while holding a balancer's lock. */
@@ -97,10 +105,10 @@ public record Listeners(List<RollcallListener> all) implements LoadBalancerListe
         return UNDER_LOCK.get();
     }
 
-    private <E> void notifyUnderLock(BiConsumer<RollcallListener, E> notification, E event) {
+    private static <L, E> void notifyUnderLock(List<L> listeners, BiConsumer<L, E> notification, E event) {
         boolean before = UNDER_LOCK.get();
         UNDER_LOCK.set(true);
-        notify(notification, event);
+        notify(listeners, notification, event);
         UNDER_LOCK.set(before);
     }
 
@@ -110,31 +118,40 @@ public record Listeners(List<RollcallListener> all) implements LoadBalancerListe
      * @param notification a non-capturing lambda, to avoid an allocation for each event
      */
     public <E> void notify(BiConsumer<RollcallListener, E> notification, E event) {
-        for (int i = 0; i < all.size(); i++) {
+        notify(all, notification, event);
+    }
+
+    /** Notifies the listeners that receive detailed events, like {@link #notify(BiConsumer, Object)}. */
+    public <E> void notifyInstrumentation(BiConsumer<InstrumentationListener, E> notification, E event) {
+        notify(instrumentation, notification, event);
+    }
+
+    private static <L, E> void notify(List<L> listeners, BiConsumer<L, E> notification, E event) {
+        for (int i = 0; i < listeners.size(); i++) {
             try {
-                notification.accept(all.get(i), event);
+                notification.accept(listeners.get(i), event);
             } catch (RuntimeException | Error e) {
-                failed(all.get(i), e);
+                failed(listeners.get(i), e);
             }
         }
     }
 
-    /** Notifies all listeners of an event that includes a number, without boxing the number. */
+    /** Notifies the listeners of an event that includes a number, without boxing the number. */
     private <E> void notify(NumberedNotification<E> notification, E event, long number) {
-        for (int i = 0; i < all.size(); i++) {
+        for (int i = 0; i < instrumentation.size(); i++) {
             try {
-                notification.accept(all.get(i), event, number);
+                notification.accept(instrumentation.get(i), event, number);
             } catch (RuntimeException | Error e) {
-                failed(all.get(i), e);
+                failed(instrumentation.get(i), e);
             }
         }
     }
 
     private interface NumberedNotification<E> {
-        void accept(RollcallListener listener, E event, long number);
+        void accept(InstrumentationListener listener, E event, long number);
     }
 
-    private static void failed(RollcallListener listener, Throwable e) {
+    private static void failed(Object listener, Throwable e) {
         LOG.warn("A listener failed; the SDK and the other listeners continue. Next: fix {}.", listener, e);
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.internal.health;
 
+import java.util.Objects;
 import io.rollcall.health.HealthCheck;
 import io.rollcall.health.HealthCheck.Result;
 import io.rollcall.model.InstanceStatus;
@@ -101,37 +102,12 @@ final class PeriodicCheck {
 
     private Result runCheck() {
         try {
-            return result(check.check());
+            return Objects.requireNonNullElse(check.check(), Result.down("returned null"));
         } catch (Throwable e) {
             LOG.debug("Health check {} failed", name, e);
             String type = e.getClass().getSimpleName();
             return Result.down(e.getMessage() == null ? type : type + ": " + e.getMessage());
         }
-    }
-
-    private static Result result(@Nullable Object returned) throws Exception {
-        if (returned instanceof Result result) {
-            return result;
-        }
-        if (returned instanceof CompletionStage<?> stage) {
-            // Convert the stage first, because some stages throw an exception from get().
-            // CompletableFuture.minimalCompletionStage() is an example.
-            return awaited(stage.toCompletableFuture());
-        }
-        if (returned instanceof Future<?> later) {
-            return awaited(later);
-        }
-        if (returned instanceof AutoCloseable opened) {
-            opened.close();
-        }
-        return returned == null || Boolean.FALSE.equals(returned) ? Result.down("returned " + returned) : Result.up();
-    }
-
-    private static Result awaited(Future<?> later) throws Exception {
-        Object value = later.get();
-        // A future that completes with null counts as a success, because many futures, such as Future<Void>,
-        // have no value.
-        return value == null ? Result.up() : result(value);
     }
 
     /** A single run of the check. The monitor of the enclosing object guards its fields. */

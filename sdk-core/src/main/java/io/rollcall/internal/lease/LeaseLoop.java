@@ -1,5 +1,6 @@
 package io.rollcall.internal.lease;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.HeartbeatOverdueEvent;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.internal.health.Health;
@@ -183,8 +184,8 @@ public final class LeaseLoop implements ManagedRegistration {
         if (firstReport) {
             log.overdue();
             context.listeners()
-                    .notify(
-                            RollcallListener::onHeartbeatOverdue,
+                    .notifyInstrumentation(
+                            InstrumentationListener::onHeartbeatOverdue,
                             new HeartbeatOverdueEvent(this, Duration.ofNanos(lateBy)));
         }
         if (late) {

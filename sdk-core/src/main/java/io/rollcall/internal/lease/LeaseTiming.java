@@ -2,7 +2,7 @@ package io.rollcall.internal.lease;
 
 import io.rollcall.random.Randomness;
 import io.rollcall.registry.Lease;
-import io.rollcall.time.Backoff;
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

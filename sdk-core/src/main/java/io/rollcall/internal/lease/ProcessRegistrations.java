@@ -1,5 +1,6 @@
 package io.rollcall.internal.lease;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RegistrationAddedEvent;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.health.HealthCheck;
@@ -93,7 +94,7 @@ public final class ProcessRegistrations implements AutoCloseable {
                 registrars.register(completed, () -> health.health().and(own.health()));
         own.start(added::healthChanged);
         added.whenOver().thenRun(own::close);
-        listeners.notify(RollcallListener::onRegistrationAdded, new RegistrationAddedEvent(added));
+        listeners.notifyInstrumentation(InstrumentationListener::onRegistrationAdded, new RegistrationAddedEvent(added));
         return added;
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.internal.lease;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.HealthChangedEvent;
 import io.rollcall.event.HeartbeatOverdueEvent;
 import io.rollcall.event.RegistrationStateChangedEvent;
@@ -118,7 +119,7 @@ public final class Registrars implements AutoCloseable {
      * Receives the events of the registration in each registry, and passes them to the {@code JointRegistration} that
      * combines those registrations.
      */
-    private final class PartListener implements RollcallListener {
+    private final class PartListener implements InstrumentationListener {
         private void with(Registration part, Consumer<JointRegistration> action) {
             JointRegistration joint = joints.get(part);
             if (joint != null) {
@@ -148,8 +149,8 @@ public final class Registrars implements AutoCloseable {
         public void onHeartbeatOverdue(HeartbeatOverdueEvent event) {
             with(
                     event.registration(),
-                    joint -> listeners.notify(
-                            RollcallListener::onHeartbeatOverdue, new HeartbeatOverdueEvent(joint, event.overdue())));
+                    joint -> listeners.notifyInstrumentation(
+                            InstrumentationListener::onHeartbeatOverdue, new HeartbeatOverdueEvent(joint, event.overdue())));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.internal.discovery;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceChangedEvent;
 import io.rollcall.event.ServiceForgottenEvent;
@@ -137,7 +138,7 @@ final class DiscoveryFixture implements AutoCloseable {
                 .build();
     }
 
-    private final class Recording implements RollcallListener {
+    private final class Recording implements InstrumentationListener {
         @Override
         public void onUnconfirmedChanged(UnconfirmedChangedEvent event) {
             retentions.add(event);

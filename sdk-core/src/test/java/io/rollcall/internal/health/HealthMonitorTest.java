@@ -78,9 +78,9 @@ class HealthMonitorTest {
         DataSource dataSource = made(DataSource.class, () -> connection);
         AtomicBoolean db = new AtomicBoolean();
         checks.putAll(RegistrationOptions.builder()
-                .healthCheck("connection", dataSource::getConnection)
-                .healthCheck("condition", db::get)
-                .healthCheck("later", () -> CompletableFuture.completedFuture(db.get()))
+                .healthCheck("connection", HealthCheck.doesNotThrow(dataSource::getConnection))
+                .healthCheck("condition", HealthCheck.isTrue(db::get))
+                .healthCheck("later", HealthCheck.doesNotThrow(() -> CompletableFuture.completedFuture(connection)))
                 .healthCheck("nothing", () -> null)
                 .healthCheck("failure", () -> {
                     throw new SQLException("refused");
@@ -92,14 +92,14 @@ class HealthMonitorTest {
         time.runDue();
 
         assertThat(monitor.health().reason())
-                .isEqualTo("condition: returned false; later: returned false; nothing: returned null;"
+                .isEqualTo("condition: returned false; nothing: returned null;"
                         + " failure: SQLException: refused; details: lag 31 s");
-        assertThat(closed).hasValue(1);
+        assertThat(closed).hasValue(2);
     }
 
     @Test
     void treatsFutureCompletedWithoutValueAsUp() {
-        checks.put("ping", () -> CompletableFuture.runAsync(() -> {}, Runnable::run));
+        checks.put("ping", HealthCheck.doesNotThrow(() -> CompletableFuture.runAsync(() -> {}, Runnable::run)));
         HealthMonitor monitor = started();
         time.runDue();
 
@@ -108,12 +108,12 @@ class HealthMonitorTest {
 
     @Test
     void awaitsCompletionStageLikeFuture() {
-        checks.put("up", () -> CompletableFuture.completedStage(true));
-        checks.put("down", () -> CompletableFuture.completedStage(false));
+        checks.put("up", HealthCheck.doesNotThrow(() -> CompletableFuture.completedStage(true)));
+        checks.put("down", HealthCheck.doesNotThrow(() -> CompletableFuture.failedStage(new SQLException("refused"))));
         HealthMonitor monitor = started();
         time.runDue();
 
-        assertThat(monitor.health().reason()).isEqualTo("down: returned false");
+        assertThat(monitor.health().reason()).startsWith("down: ").endsWith("SQLException: refused");
     }
 
     private static <T> T made(Class<T> type, Callable<?> result) {

@@ -45,7 +45,7 @@ class JdkClientThreadsTest {
     private final Rollcall rollcall = Rollcall.builder()
             .registry("static:users=" + address)
             .outgoingCallsTimeout(Duration.ZERO)
-            .service("users", policy -> policy.bulkhead(Bulkhead.defaults().withMaxConcurrentCalls(1)))
+            .service("users", policy -> policy.bulkhead(b -> b.maxConcurrentCalls(1)))
             .build();
     private final HttpClient client = rollcall.javaHttpClient();
 

@@ -1,5 +1,6 @@
 package io.rollcall.internal.lease;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.HealthChangedEvent;
 import io.rollcall.event.HeartbeatOverdueEvent;
 import io.rollcall.event.RegistrationStateChangedEvent;
@@ -103,7 +104,7 @@ class OnVirtualTime {
         }
     }
 
-    private final class Recording implements RollcallListener {
+    private final class Recording implements InstrumentationListener {
 
         @Override
         public void onRegistrationStateChanged(RegistrationStateChangedEvent event) {

@@ -1,12 +1,12 @@
 package io.rollcall.internal.okhttp;
 
+import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.http.RefusedRequest;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.jdkclient.BalancedHttpClient;
@@ -59,7 +59,7 @@ class CallFailureTest {
     void listsEachAttemptWithOutcomeAndDuration() {
         users.start(exchange -> {
             time.advance(Duration.ofMillis(40));
-            exchange.getResponseHeaders().set(RefusedRequest.HEADER, "true");
+            exchange.getResponseHeaders().set(RollcallHeaders.REFUSED, "true");
             HttpInstance.answer(exchange, 429, "full");
         });
         users.start().close();

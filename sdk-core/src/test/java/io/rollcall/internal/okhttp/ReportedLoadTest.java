@@ -1,9 +1,9 @@
 package io.rollcall.internal.okhttp;
 
+import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.http.LoadHeaders;
-import io.rollcall.http.RequestsInFlight;
+import io.rollcall.internal.call.LoadHeaders;
 import io.rollcall.internal.okhttp.request.ServiceNames;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.policy.LoadWeights;
@@ -55,7 +55,7 @@ class ReportedLoadTest {
                 .build();
         AtomicReference<String> wanted = new AtomicReference<>("");
         try (HttpInstance instance = HttpInstance.start("user-service", "u-1", exchange -> {
-                    wanted.set(exchange.getRequestHeaders().getFirst(LoadHeaders.WANTED));
+                    wanted.set(exchange.getRequestHeaders().getFirst(RollcallHeaders.LOAD_METRICS_FORMAT));
                     exchange.sendResponseHeaders(200, -1);
                 });
                 BalancedClients clients = new BalancedClients(
@@ -72,7 +72,7 @@ class ReportedLoadTest {
 
     private static HttpInstance saying(String id, String load) {
         return HttpInstance.start("user-service", id, exchange -> {
-            exchange.getResponseHeaders().set(RequestsInFlight.HEADER, load);
+            exchange.getResponseHeaders().set(RollcallHeaders.REQUESTS_IN_FLIGHT, load);
             exchange.sendResponseHeaders(200, -1);
         });
     }

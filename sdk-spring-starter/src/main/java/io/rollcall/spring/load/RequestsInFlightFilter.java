@@ -1,6 +1,6 @@
 package io.rollcall.spring.load;
 
-import io.rollcall.http.RequestsInFlight;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.server.LoadShedder;
 import io.rollcall.spring.internal.propagation.RequestEnd;
 import io.rollcall.time.TimeSource;
@@ -12,7 +12,7 @@ import java.io.IOException;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Reports the number of in-flight requests to clients in the {@value io.rollcall.http.RequestsInFlight#HEADER} response
+ * Reports the number of in-flight requests to clients in the {@value io.rollcall.http.RollcallHeaders#REQUESTS_IN_FLIGHT} response
  * header.
  *
  * <p>The requests are counted by a load shedder that has no limit. If the container never reports that an asynchronous
@@ -28,7 +28,7 @@ final class RequestsInFlightFilter extends OncePerRequestFilter {
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        response.setHeader(RequestsInFlight.HEADER, Integer.toString(inFlight.inProgress()));
+        response.setHeader(RollcallHeaders.REQUESTS_IN_FLIGHT, Integer.toString(inFlight.inProgress()));
         LoadShedder.Admitted counted = inFlight.admit(header -> null).orElseThrow();
         RequestEnd.serve(request, response, chain, counted::end);
     }

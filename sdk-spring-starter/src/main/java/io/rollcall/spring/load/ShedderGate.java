@@ -1,6 +1,7 @@
 package io.rollcall.spring.load;
 
-import io.rollcall.http.LoadHeaders;
+import io.rollcall.http.RollcallHeaders;
+import io.rollcall.internal.call.LoadHeaders;
 import io.rollcall.server.LoadShedder;
 import io.rollcall.server.LoadShedder.Admitted;
 import java.util.List;
@@ -26,7 +27,7 @@ record ShedderGate(LoadShedder shedder, List<String> neverRefused, boolean repor
         }
         String report = reporting ? shedder.report() : null;
         if (report != null) {
-            response.accept(LoadHeaders.METRICS, report);
+            response.accept(RollcallHeaders.LOAD_METRICS, report);
         }
         Optional<Admitted> admitted = shedder.admit(request);
         if (admitted.isEmpty()) {

@@ -1,10 +1,10 @@
 package io.rollcall.spring.http;
 
+import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.Rollcall;
-import io.rollcall.http.RefusedRequest;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
@@ -296,7 +296,7 @@ class GivenLibraryTest {
     void clientsRemoveRejectionMarker() {
         users.kill(2);
         users.add("1.0.0", exchange -> {
-            exchange.getResponseHeaders().set(RefusedRequest.HEADER, "true");
+            exchange.getResponseHeaders().set(RollcallHeaders.REFUSED, "true");
             HttpInstance.answer(exchange, 429, "busy");
         });
         app.withPropertyValues("rollcall.defaults.retry.on-status=503").run(context -> {
@@ -316,7 +316,7 @@ class GivenLibraryTest {
                                             Mono.just(response.headers().asHttpHeaders()))
                                     .block(SOON)))
                     .allSatisfy(headers ->
-                            assertThat(headers.getFirst(RefusedRequest.HEADER)).isNull());
+                            assertThat(headers.getFirst(RollcallHeaders.REFUSED)).isNull());
         });
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.Rollcall;
 import io.rollcall.event.EntriesRefusedEvent;
 import io.rollcall.event.RollcallListener;
@@ -22,7 +23,7 @@ final class RegistrySeed {
     /** @throws IllegalArgumentException if the file is unreadable, or contains an invalid service or instance */
     static List<RegistrationRequest> read(Path file) {
         List<EntriesRefusedEvent> refused = new CopyOnWriteArrayList<>();
-        RollcallListener listener = new RollcallListener() {
+        RollcallListener listener = new InstrumentationListener() {
             @Override
             public void onEntriesRefused(EntriesRefusedEvent event) {
                 refused.add(event);

@@ -2,7 +2,7 @@ package io.rollcall.relay;
 
 import io.rollcall.internal.lease.ManagedRegistration;
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.mock.instance.LeasedInstance;
+import io.rollcall.mock.internal.relay.LeasedInstance;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.Metadata;

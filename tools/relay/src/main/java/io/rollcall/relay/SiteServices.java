@@ -4,7 +4,7 @@ import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.event.Subscription;
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.mock.instance.InstanceSource;
+import io.rollcall.mock.internal.relay.InstanceSource;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.relay.StoredServices.Ended;
 import java.time.Duration;

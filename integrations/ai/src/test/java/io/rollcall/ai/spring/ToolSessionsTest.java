@@ -1,10 +1,10 @@
 package io.rollcall.ai.spring;
 
+import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.rollcall.Rollcall;
-import io.rollcall.http.RefusedRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -74,7 +74,7 @@ class ToolSessionsTest {
             Integer rejection = rejections.poll();
             exchange.getResponseHeaders().set(SESSION, name);
             if (rejection != null) {
-                exchange.getResponseHeaders().set(RefusedRequest.HEADER, "true");
+                exchange.getResponseHeaders().set(RollcallHeaders.REFUSED, "true");
                 exchange.sendResponseHeaders(rejection, -1);
             } else {
                 exchange.sendResponseHeaders(session == null || session.equals(name) ? 200 : 404, -1);

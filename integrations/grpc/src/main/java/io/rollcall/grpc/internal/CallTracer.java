@@ -4,7 +4,7 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.rollcall.http.LoadHeaders;
+import io.rollcall.internal.call.LoadHeaders;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import java.time.Duration;

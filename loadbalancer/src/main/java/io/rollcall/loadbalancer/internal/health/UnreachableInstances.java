@@ -5,7 +5,7 @@ import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Ejection;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.internal.plan.PlanInputs;
 import io.rollcall.random.Randomness;
-import io.rollcall.time.Backoff;
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

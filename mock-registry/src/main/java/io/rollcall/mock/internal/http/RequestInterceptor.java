@@ -1,7 +1,7 @@
 package io.rollcall.mock.internal.http;
 
 import io.rollcall.mock.fault.FaultEffect;
-import io.rollcall.mock.instance.InstanceSource;
+import io.rollcall.mock.internal.relay.InstanceSource;
 import io.rollcall.mock.instance.InstanceValidator;
 import io.rollcall.mock.internal.dialect.StoreAccess;
 import io.rollcall.mock.internal.fault.FaultPlan;

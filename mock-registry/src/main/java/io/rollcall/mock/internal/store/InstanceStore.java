@@ -1,7 +1,7 @@
 package io.rollcall.mock.internal.store;
 
 import io.rollcall.mock.clock.RegistryClock;
-import io.rollcall.mock.instance.LeasedInstance;
+import io.rollcall.mock.internal.relay.LeasedInstance;
 import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;

@@ -3,7 +3,7 @@ package io.rollcall.mock.internal.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.mock.instance.InstanceSource;
+import io.rollcall.mock.internal.relay.InstanceSource;
 import io.rollcall.mock.instance.RegistrationRequest;
 import java.io.IOException;
 import java.util.List;

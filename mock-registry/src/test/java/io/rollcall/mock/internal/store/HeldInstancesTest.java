@@ -3,7 +3,7 @@ package io.rollcall.mock.internal.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.mock.instance.LeasedInstance;
+import io.rollcall.mock.internal.relay.LeasedInstance;
 import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegistrationRequest;

@@ -1,5 +1,6 @@
 package io.rollcall.registry.security;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.time.TimeSource;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.1
  */
+@Experimental
 public final class Credentials {
     private static final Credentials NONE = new Credentials("none", null, null, () -> {});
     /** Matches tokens that are safe in an HTTP header. Line breaks and spaces are not allowed. */

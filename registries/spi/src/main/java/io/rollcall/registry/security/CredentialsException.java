@@ -1,5 +1,6 @@
 package io.rollcall.registry.security;
 
+import io.rollcall.model.Experimental;
 import io.rollcall.model.RollcallException;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.1
  */
+@Experimental
 public final class CredentialsException extends RollcallException {
     private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,6 @@
 package io.rollcall.registry.security;
 
+import java.util.Objects;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -106,12 +107,14 @@ public final class Tls {
          * trust store is used.
          */
         public Builder trust(Path certificates) {
+            Objects.requireNonNull(certificates, "trust");
             trusted = () -> PemFile.read(certificates);
             return this;
         }
 
         /** Sets the trusted CA certificates from a PEM string. No other authorities are trusted. */
         public Builder trustPem(String certificates) {
+            Objects.requireNonNull(certificates, "trustPem");
             trusted = () -> new PemFile("trusted certificates", certificates);
             return this;
         }
@@ -123,6 +126,8 @@ public final class Tls {
          * @param privateKey the PEM file with the unencrypted private key, which may be the same file as the chain
          */
         public Builder identity(Path certificateChain, Path privateKey) {
+            Objects.requireNonNull(certificateChain, "identity: certificateChain");
+            Objects.requireNonNull(privateKey, "identity: privateKey");
             chain = () -> PemFile.read(certificateChain);
             key = () -> PemFile.read(privateKey);
             return this;
@@ -130,6 +135,8 @@ public final class Tls {
 
         /** Sets the client certificate chain and the unencrypted private key for mutual TLS from PEM strings. */
         public Builder identityPem(String certificateChain, String privateKey) {
+            Objects.requireNonNull(certificateChain, "identityPem: certificateChain");
+            Objects.requireNonNull(privateKey, "identityPem: privateKey");
             chain = () -> new PemFile("client certificate", certificateChain);
             key = () -> new PemFile("client key", privateKey);
             return this;

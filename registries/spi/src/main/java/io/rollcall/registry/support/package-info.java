@@ -12,6 +12,7 @@
  * </ul>
  */
 @Experimental
+@Experimental
 @NullMarked
 package io.rollcall.registry.support;
 

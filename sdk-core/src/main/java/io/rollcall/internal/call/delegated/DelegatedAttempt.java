@@ -1,8 +1,8 @@
 package io.rollcall.internal.call.delegated;
 
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.call.CallAttempt;
-import io.rollcall.http.RefusedRequest;
 import io.rollcall.internal.call.AttemptResult;
 import io.rollcall.internal.call.CallState;
 import io.rollcall.internal.call.OutcomeReporter;
@@ -112,7 +112,7 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
     public void responded(int status, Function<String, @Nullable String> headers) {
         Duration retryAfter = RetryAfterHeader.parse(
                 headers.apply(RetryAfterHeader.HEADER), call.calls().runtime().time());
-        boolean refused = headers.apply(RefusedRequest.HEADER) != null;
+        boolean refused = headers.apply(RollcallHeaders.REFUSED) != null;
         if (settle(new Result(status, retryAfter, refused, null, null))) {
             report.health().responded();
             report.responded(this, headers);

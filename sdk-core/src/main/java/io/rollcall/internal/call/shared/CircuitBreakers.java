@@ -1,5 +1,6 @@
 package io.rollcall.internal.call.shared;
 
+import io.rollcall.event.InstrumentationListener;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Concurrency:</em> thread-safe. This object's monitor guards the registered breakers. Calls acquire the monitor
  * only once per instance.
  */
-public final class CircuitBreakers implements RollcallListener, AutoCloseable {
+public final class CircuitBreakers implements InstrumentationListener, AutoCloseable {
     private final @Nullable CircuitBreakerConfig byDefault;
     private final Map<String, CircuitBreakerConfig> byService;
     private final @Nullable CircuitBreakerRegistry registry;

@@ -1,8 +1,8 @@
 package io.rollcall.internal.okhttp.attempt;
 
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.event.CallAttemptEvent.Kind;
-import io.rollcall.http.RefusedRequest;
 import io.rollcall.internal.call.AttemptResult;
 import io.rollcall.internal.call.OutcomeReporter;
 import io.rollcall.internal.call.RetryAfterHeader;
@@ -153,7 +153,7 @@ final class OkHttpAttempt implements AttemptResult, WaitingRequest {
 
     @Override
     public boolean isMarkedAsRefused() {
-        return response != null && response.header(RefusedRequest.HEADER) != null;
+        return response != null && response.header(RollcallHeaders.REFUSED) != null;
     }
 
     @Override

@@ -1,7 +1,8 @@
 package io.rollcall.internal.okhttp.request;
 
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.call.CallRequest;
-import io.rollcall.http.Idempotency;
+import io.rollcall.internal.call.Idempotency;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public record HttpRequestContext(
     }
 
     private static boolean isIdempotent(Request request) {
-        return Idempotency.of(request.method(), request.header(Idempotency.KEY));
+        return Idempotency.of(request.method(), request.header(RollcallHeaders.IDEMPOTENCY_KEY));
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.rollcall.random.Randomness;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.internal.json.UnreadableException;
-import io.rollcall.time.Backoff;
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

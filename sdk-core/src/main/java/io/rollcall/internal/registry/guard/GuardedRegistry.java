@@ -1,5 +1,6 @@
 package io.rollcall.internal.registry.guard;
 
+import io.rollcall.event.InstrumentationListener;
 import io.github.resilience4j.retry.Retry;
 import io.rollcall.event.RegistryCallEvent;
 import io.rollcall.event.RegistryCallEvent.Operation;
@@ -183,8 +184,8 @@ public final class GuardedRegistry implements RegistryBackend {
             throw e;
         } finally {
             Duration took = Duration.ofNanos(time.nanoTime() - begin);
-            listeners.notify(
-                    RollcallListener::onRegistryCall, new RegistryCallEvent(operation, service, took, failure));
+            listeners.notifyInstrumentation(
+                    InstrumentationListener::onRegistryCall, new RegistryCallEvent(operation, service, took, failure));
         }
     }
 

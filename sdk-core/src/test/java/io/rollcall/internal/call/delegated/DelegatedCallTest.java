@@ -1,5 +1,6 @@
 package io.rollcall.internal.call.delegated;
 
+import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,7 +8,6 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.call.Deadline;
 import io.rollcall.event.CallAttemptEvent;
-import io.rollcall.http.RequestsInFlight;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;
@@ -171,7 +171,7 @@ class DelegatedCallTest extends DelegatedCalls {
     void reportedLoadIsPassedOn() throws IOException {
         instances(2);
         DelegatedAttempt busy = call().first();
-        busy.responded(200, Map.of(RequestsInFlight.HEADER, "40")::get);
+        busy.responded(200, Map.of(RollcallHeaders.REQUESTS_IN_FLIGHT, "40")::get);
         busy.close();
 
         assertThat(balancer.choose(RequestContext.empty()).id())

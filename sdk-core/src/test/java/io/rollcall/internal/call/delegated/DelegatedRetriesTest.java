@@ -1,5 +1,6 @@
 package io.rollcall.internal.call.delegated;
 
+import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -7,7 +8,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.CallAttemptEvent.Kind;
-import io.rollcall.http.RefusedRequest;
 import io.rollcall.internal.call.RetryDecision;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
@@ -188,7 +188,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
     void retriesRejectedRequestImmediately() throws IOException {
         DelegatedCall call = call();
         DelegatedAttempt attempt = call.first();
-        attempt.responded(429, Map.of("Retry-After", "60", RefusedRequest.HEADER, "true")::get);
+        attempt.responded(429, Map.of("Retry-After", "60", RollcallHeaders.REFUSED, "true")::get);
 
         RetryDecision next = call.next(attempt);
         call.cancel(selected(next));

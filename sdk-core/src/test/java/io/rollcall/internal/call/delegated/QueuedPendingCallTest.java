@@ -17,14 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code callAsync} with a bulkhead that allows one call. */
 class QueuedPendingCallTest extends DelegatedCalls {
-    private static final Bulkhead ONE = Bulkhead.defaults().withMaxConcurrentCalls(1);
+    private static final Bulkhead ONE = Bulkhead.builder().maxConcurrentCalls(1).build();
 
     private final CallEnvironment calls = environment();
     private final CompletableFuture<String> firstReply = new CompletableFuture<>();
 
     @Test
     void placeIsFreeBeforeCallerSeesReply() {
-        policy(policy -> policy.bulkhead(ONE.withMaxQueuedCalls(0)));
+        policy(policy -> policy.bulkhead(ONE.toBuilder().maxQueuedCalls(0).build()));
         CompletableFuture<String> second =
                 start(firstReply).thenCompose(first -> start(CompletableFuture.completedFuture("second")));
 

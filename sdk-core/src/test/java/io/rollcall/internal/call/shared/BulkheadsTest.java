@@ -18,7 +18,7 @@ class BulkheadsTest {
 
     @Test
     void admitsQueuedCallsInOrder() {
-        Bulkhead one = DEFAULTS.withMaxConcurrentCalls(1);
+        Bulkhead one = DEFAULTS.toBuilder().maxConcurrentCalls(1).build();
         Bulkheads.Ticket running = bulkheads.enter("users", one);
         Bulkheads.Ticket gaveUp = bulkheads.enter("users", one);
         Bulkheads.Ticket second = bulkheads.enter("users", one);
@@ -37,7 +37,7 @@ class BulkheadsTest {
 
     @Test
     void rejectsCallWhenQueueIsFull() {
-        Bulkhead small = DEFAULTS.withMaxConcurrentCalls(1).withMaxQueuedCalls(1);
+        Bulkhead small = DEFAULTS.toBuilder().maxConcurrentCalls(1).maxQueuedCalls(1).build();
 
         assertThat(Stream.generate(() -> bulkheads.enter("users", small).isRejected())
                         .limit(3))
@@ -115,7 +115,7 @@ class BulkheadsTest {
 
     @Test
     void onlyNestedBlockingCallsToSameServiceShareAPermit() {
-        Bulkhead one = DEFAULTS.withMaxConcurrentCalls(1).withMaxQueuedCalls(0);
+        Bulkhead one = DEFAULTS.toBuilder().maxConcurrentCalls(1).maxQueuedCalls(0).build();
         Stream.of("a", "b", "c").forEach(service -> bulkheads.enter(service, one));
 
         try (Bulkheads.Scope outer = bulkheads.share("a", one);

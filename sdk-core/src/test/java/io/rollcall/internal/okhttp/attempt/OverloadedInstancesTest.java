@@ -1,8 +1,8 @@
 package io.rollcall.internal.okhttp.attempt;
 
+import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.http.RefusedRequest;
 import io.rollcall.internal.okhttp.CallRuntime;
 import io.rollcall.internal.okhttp.TestedService;
 import io.rollcall.model.Outcome;
@@ -78,17 +78,17 @@ class OverloadedInstancesTest {
 
     @Test
     void removesMarkerFromReturnedResponse() throws IOException {
-        users.start(503, RefusedRequest.HEADER, "true");
+        users.start(503, RollcallHeaders.REFUSED, "true");
 
         try (Response response = users.call(request("POST"))) {
             assertThat(response.code()).isEqualTo(503);
-            assertThat(response.header(RefusedRequest.HEADER)).isNull();
+            assertThat(response.header(RollcallHeaders.REFUSED)).isNull();
         }
     }
 
     @Test
     void doesNotReplayOneShotBody() throws IOException {
-        users.start(429, RefusedRequest.HEADER, "true");
+        users.start(429, RollcallHeaders.REFUSED, "true");
         HttpInstance second = users.start();
 
         assertThat(users.text(TestedService.request()

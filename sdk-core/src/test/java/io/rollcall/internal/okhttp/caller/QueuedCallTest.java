@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests calls to a service whose only bulkhead permit is held by a hanging call. */
 class QueuedCallTest {
     private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Bulkhead ONE = Bulkhead.defaults().withMaxConcurrentCalls(1);
+    private static final Bulkhead ONE = Bulkhead.builder().maxConcurrentCalls(1).build();
 
     private final VirtualScheduler time = new VirtualScheduler();
     private final TestedService users = TestedService.on(CallRuntime.virtual(time), policy -> policy.bulkhead(ONE));
@@ -113,7 +113,7 @@ class QueuedCallTest {
 
     @Test
     void rejectedCallFailsImmediately() {
-        change(policy -> policy.bulkhead(ONE.withMaxQueuedCalls(0)));
+        change(policy -> policy.bulkhead(ONE.toBuilder().maxQueuedCalls(0).build()));
 
         assertThat(reason(enqueue(newCall()))).isEqualTo(Reason.BULKHEAD_FULL);
         assertThatThrownBy(newCall()::execute)
@@ -124,7 +124,7 @@ class QueuedCallTest {
     @ParameterizedTest
     @ValueSource(strings = {"http://localhost/", "http://placeholder/"})
     void limitAppliesIfInterceptorChoosesService(String placeholder) {
-        change(policy -> policy.bulkhead(ONE.withMaxQueuedCalls(0)));
+        change(policy -> policy.bulkhead(ONE.toBuilder().maxQueuedCalls(0).build()));
         OkHttpClient rewriting = users.clients.like(new OkHttpClient.Builder()
                 .addInterceptor(chain -> chain.proceed(TestedService.request().build()))
                 .build());

@@ -1,7 +1,7 @@
 package io.rollcall.spring.cloud.loadbalancer;
 
-import io.rollcall.http.LoadHeaders;
-import io.rollcall.http.RefusedRequest;
+import io.rollcall.http.RollcallHeaders;
+import io.rollcall.internal.call.LoadHeaders;
 import io.rollcall.internal.call.failure.ConnectErrors;
 import io.rollcall.internal.call.failure.ConnectionFailures;
 import io.rollcall.loadbalancer.Selection;
@@ -57,7 +57,7 @@ class SelectionLifecycle implements LoadBalancerLifecycle<Object, Object, Servic
     private static Outcome ofResponse(@Nullable Object response) {
         if (response instanceof ResponseData http && http.getHttpStatus() != null) {
             boolean refused = http.getHeaders().getFirst(HttpHeaders.RETRY_AFTER) != null
-                    || http.getHeaders().getFirst(RefusedRequest.HEADER) != null;
+                    || http.getHeaders().getFirst(RollcallHeaders.REFUSED) != null;
             return Outcome.ofStatus(http.getHttpStatus().value(), refused);
         }
         return Outcome.SUCCESS;

@@ -1,6 +1,6 @@
 package io.rollcall.spring.internal.call;
 
-import io.rollcall.http.RefusedRequest;
+import io.rollcall.http.RollcallHeaders;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +27,8 @@ final class BalancedResponse implements ClientHttpResponse {
      * attempt received a shorter delay.
      */
     void adjustHeaders() {
-        if (response.getHeaders().getFirst(RefusedRequest.HEADER) != null) {
-            HeaderValues.remove(writableHeaders(), RefusedRequest.HEADER);
+        if (response.getHeaders().getFirst(RollcallHeaders.REFUSED) != null) {
+            HeaderValues.remove(writableHeaders(), RollcallHeaders.REFUSED);
         }
         attempt.shortenRetryAfter((name, value) -> writableHeaders().set(name, value));
     }

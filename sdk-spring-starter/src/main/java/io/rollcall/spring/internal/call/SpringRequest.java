@@ -1,8 +1,9 @@
 package io.rollcall.spring.internal.call;
 
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.DiscoveredService;
 import io.rollcall.call.CallRequest;
-import io.rollcall.http.Idempotency;
+import io.rollcall.internal.call.Idempotency;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.net.URLDecoder;
@@ -67,7 +68,7 @@ public final class SpringRequest implements CallRequest, RequestContext {
 
     @Override
     public boolean isIdempotent() {
-        return Idempotency.of(parts.method().name(), header(Idempotency.KEY));
+        return Idempotency.of(parts.method().name(), header(RollcallHeaders.IDEMPOTENCY_KEY));
     }
 
     @Override

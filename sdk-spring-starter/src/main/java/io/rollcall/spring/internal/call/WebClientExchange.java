@@ -1,6 +1,6 @@
 package io.rollcall.spring.internal.call;
 
-import io.rollcall.http.RefusedRequest;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 import io.rollcall.spring.internal.propagation.ReactiveCaller;
 import java.io.IOException;
@@ -114,7 +114,7 @@ public final class WebClientExchange {
                             .doOnError(attempt::bodyFailed)
                             .doFinally(signal -> attempt.close()));
             attempt.shortenRetryAfter((name, value) -> balanced.headers(headers -> headers.set(name, value)));
-            return balanced.headers(headers -> HeaderValues.remove(headers, RefusedRequest.HEADER))
+            return balanced.headers(headers -> HeaderValues.remove(headers, RollcallHeaders.REFUSED))
                     .build();
         }
 

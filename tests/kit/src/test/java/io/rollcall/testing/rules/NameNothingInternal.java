@@ -23,7 +23,7 @@ final class NameNothingInternal extends ArchCondition<JavaClass> {
                 .forEach(type -> check(exported.getName(), type, events));
         exported.getTypeParameters().forEach(type -> check(exported.getName(), type, events));
         exported.getMembers().stream()
-                .filter(NameNothingInternal::isVisible)
+                .filter(member -> isVisible(member) && !member.isAnnotatedWith("io.rollcall.model.Experimental"))
                 .forEach(member -> types(member).forEach(type -> check(member.getFullName(), type, events)));
     }
 

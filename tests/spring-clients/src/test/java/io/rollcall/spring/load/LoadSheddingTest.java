@@ -1,13 +1,13 @@
 package io.rollcall.spring.load;
 
+import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.rollcall.Rollcall;
 import io.rollcall.call.Deadline;
-import io.rollcall.http.LoadHeaders;
-import io.rollcall.http.RefusedRequest;
+import io.rollcall.internal.call.LoadHeaders;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.registration.Registration;
 import io.rollcall.server.LoadShedder;
@@ -58,7 +58,7 @@ class LoadSheddingTest {
             HttpResponse<String> refused = send(app, "POST", "/hello").join();
             assertThat(refused.statusCode()).isEqualTo(503);
             assertThat(refused.headers().firstValue("Retry-After")).contains("1");
-            assertThat(refused.headers().firstValue(RefusedRequest.HEADER)).isPresent();
+            assertThat(refused.headers().firstValue(RollcallHeaders.REFUSED)).isPresent();
             assertThat(app.getBean(MeterRegistry.class)
                             .get("rollcall.server.refused")
                             .tag("priority", "normal")
@@ -105,7 +105,7 @@ class LoadSheddingTest {
     void reportsLoadInOrcaHeader(WebApplicationType type) {
         try (ConfigurableApplicationContext app = start(type, "rollcall.report-load=true")) {
             await().untilAsserted(() -> assertThat(
-                            send(app, "GET", "/hello").join().headers().firstValue(LoadHeaders.METRICS))
+                            send(app, "GET", "/hello").join().headers().firstValue(RollcallHeaders.LOAD_METRICS))
                     .hasValueSatisfying(report -> assertThat(report).startsWith("TEXT rps_fractional=")));
         }
     }

@@ -1,8 +1,8 @@
 package io.rollcall.spring.load;
 
+import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.http.RequestsInFlight;
 import io.rollcall.time.TimeSource;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -32,7 +32,7 @@ class RequestEndTest implements TimeSource {
         request.setAsyncSupported(true);
         MockHttpServletResponse response = new MockHttpServletResponse();
         filter.doFilter(request, response, chain);
-        return response.getHeader(RequestsInFlight.HEADER);
+        return response.getHeader(RollcallHeaders.REQUESTS_IN_FLIGHT);
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.rollcall.spring.load;
 
+import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.http.RequestsInFlight;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.SmallApplication;
 import io.rollcall.spring.TestApplication;
@@ -42,7 +42,7 @@ class RequestsInFlightFilterTest {
             assertThat(load(app)).contains("1");
 
             barrier.open.countDown();
-            assertThat(held.join().headers().firstValue(RequestsInFlight.HEADER))
+            assertThat(held.join().headers().firstValue(RollcallHeaders.REQUESTS_IN_FLIGHT))
                     .contains("0");
             await().untilAsserted(() -> assertThat(load(app)).contains("0"));
         }
@@ -77,7 +77,7 @@ class RequestsInFlightFilterTest {
     }
 
     private static Optional<String> load(ConfigurableApplicationContext app) {
-        return get(app, "/hello").join().headers().firstValue(RequestsInFlight.HEADER);
+        return get(app, "/hello").join().headers().firstValue(RollcallHeaders.REQUESTS_IN_FLIGHT);
     }
 
     private static CompletableFuture<HttpResponse<String>> get(ConfigurableApplicationContext app, String path) {

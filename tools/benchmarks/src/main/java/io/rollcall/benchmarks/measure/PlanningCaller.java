@@ -1,5 +1,6 @@
 package io.rollcall.benchmarks.measure;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.Rollcall;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.loadbalancer.event.PlanCompiledEvent;
@@ -8,7 +9,7 @@ import io.rollcall.time.TimeSource;
 import java.time.Duration;
 
 /** A caller that uses the SDK. A registry change counts as delivered when the load balancer has applied the change. */
-final class PlanningCaller extends Caller implements RollcallListener {
+final class PlanningCaller extends Caller implements InstrumentationListener {
     private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(30);
 
     private final Rollcall rollcall;

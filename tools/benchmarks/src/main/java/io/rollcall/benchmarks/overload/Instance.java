@@ -1,9 +1,10 @@
 package io.rollcall.benchmarks.overload;
 
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.benchmarks.machine.Samples;
 import io.rollcall.benchmarks.machine.ServerProcess;
 import io.rollcall.benchmarks.machine.Spent;
-import io.rollcall.http.LoadHeaders;
+import io.rollcall.internal.call.LoadHeaders;
 import io.rollcall.server.LoadShedder;
 import io.rollcall.time.TimeSource;
 import io.undertow.server.HttpServerExchange;
@@ -134,7 +135,7 @@ final class Instance {
         }
         String report = shedder.report();
         if (report != null) {
-            exchange.getResponseHeaders().put(new HttpString(LoadHeaders.METRICS), report);
+            exchange.getResponseHeaders().put(new HttpString(RollcallHeaders.LOAD_METRICS), report);
         }
         exchange.getResponseSender().send("done");
     }

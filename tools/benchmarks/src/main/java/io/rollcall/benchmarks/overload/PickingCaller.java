@@ -1,6 +1,7 @@
 package io.rollcall.benchmarks.overload;
 
-import io.rollcall.http.LoadHeaders;
+import io.rollcall.http.RollcallHeaders;
+import io.rollcall.internal.call.LoadHeaders;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +35,7 @@ record PickingCaller(String name, Picker picker, OkHttpClient client) implements
                 .build();
         try (Response response = client.newCall(request).execute()) {
             response.body().bytes();
-            picked.reported(response.header(LoadHeaders.METRICS));
+            picked.reported(response.header(RollcallHeaders.LOAD_METRICS));
             return response.code();
         }
     }

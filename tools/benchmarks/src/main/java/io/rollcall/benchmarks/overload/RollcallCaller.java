@@ -1,5 +1,6 @@
 package io.rollcall.benchmarks.overload;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.Rollcall;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.loadbalancer.policy.Locality;
@@ -50,7 +51,7 @@ final class RollcallCaller implements Caller {
                 .registry(registry.uri().toString())
                 .ownService(CALLERS)
                 .service(SERVICE, policy -> policy.locality(Locality.auto(zone)).timeout(CALL_TIMEOUT))
-                .listener(new RollcallListener() {
+                .listener(new InstrumentationListener() {
                     @Override
                     public void onTransferred(ServiceInstance instance, long bytes) {
                         all.add(bytes);

@@ -1,5 +1,6 @@
 package io.rollcall.benchmarks.peers;
 
+import io.rollcall.event.InstrumentationListener;
 import static io.rollcall.benchmarks.experiment.MeasuredValue.atMost;
 import static io.rollcall.benchmarks.experiment.MeasuredValue.reported;
 
@@ -43,7 +44,7 @@ import java.util.stream.IntStream;
  * experiment measures the share of a slow server, failures while servers change, and the cost of a pick. It uses an
  * in-process registry unless the environment variable {@code ROLLCALL_REGISTRY} is set.
  */
-public final class GrpcExperiment implements PeerExperiment, RollcallListener {
+public final class GrpcExperiment implements PeerExperiment, InstrumentationListener {
     private static final List<String> POLICIES =
             List.of("round_robin", "least_request_experimental", RollcallGrpc.POLICY);
 

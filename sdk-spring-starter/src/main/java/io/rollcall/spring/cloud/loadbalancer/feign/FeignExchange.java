@@ -1,8 +1,8 @@
 package io.rollcall.spring.cloud.loadbalancer.feign;
 
+import io.rollcall.http.RollcallHeaders;
 import feign.Request;
 import feign.Response;
-import io.rollcall.http.RefusedRequest;
 import io.rollcall.spring.internal.call.BalancedService;
 import io.rollcall.spring.internal.call.BalancedStream;
 import io.rollcall.spring.internal.call.RequestParts;
@@ -68,7 +68,7 @@ final class FeignExchange {
         private Response response() throws IOException {
             Map<String, Collection<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
             headers.putAll(received.headers());
-            headers.remove(RefusedRequest.HEADER);
+            headers.remove(RollcallHeaders.REFUSED);
             attempt.shortenRetryAfter((name, value) -> headers.put(name, List.of(value)));
             Response.Builder returned = received.toBuilder().headers(headers);
             Response.Body body = received.body();

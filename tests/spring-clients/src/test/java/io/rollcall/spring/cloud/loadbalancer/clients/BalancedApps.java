@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import io.rollcall.event.InstrumentationListener;
 import com.sun.net.httpserver.HttpExchange;
 import io.micrometer.common.KeyValue;
 import io.micrometer.observation.Observation;
@@ -182,7 +183,7 @@ final class BalancedApps implements AutoCloseable {
     }
 
     /** Records all attempts. */
-    private static final class Attempts implements RollcallListener {
+    private static final class Attempts implements InstrumentationListener {
         private final List<CallAttemptEvent> events = new Latest<>();
         private final Map<String, LongAdder> bytes = new ConcurrentHashMap<>();
 

@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import io.rollcall.http.RollcallHeaders;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -7,8 +8,6 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.call.Deadline;
 import io.rollcall.event.CallAttemptEvent;
-import io.rollcall.http.RefusedRequest;
-import io.rollcall.http.RequestsInFlight;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.RequestMatch;
 import io.rollcall.loadbalancer.route.Route;
@@ -277,7 +276,7 @@ class BalancedClientsTest {
     private Fleet fullAndIdle(ClientKind kind) throws Exception {
         Fleet users = fleet(kind);
         users.add("1.0.0", exchange -> {
-            exchange.getResponseHeaders().set(RefusedRequest.HEADER, "true");
+            exchange.getResponseHeaders().set(RollcallHeaders.REFUSED, "true");
             HttpInstance.answer(exchange, 429, "busy");
         });
         users.add("1.0.0");
@@ -447,7 +446,7 @@ class BalancedClientsTest {
     void skipsInstanceThatReportsHighLoad(ClientKind kind) throws Exception {
         Fleet users = fleet(kind);
         users.add("1.0.0", exchange -> {
-            exchange.getResponseHeaders().set(RequestsInFlight.HEADER, "50");
+            exchange.getResponseHeaders().set(RollcallHeaders.REQUESTS_IN_FLIGHT, "50");
             HttpInstance.answer(exchange, 200, "busy");
         });
         users.add("1.0.0");

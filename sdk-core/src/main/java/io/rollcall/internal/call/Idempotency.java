@@ -1,4 +1,4 @@
-package io.rollcall.http;
+package io.rollcall.internal.call;
 
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -8,14 +8,9 @@ import org.jspecify.annotations.Nullable;
  * already processed it.
  *
  * <p>The methods GET, HEAD, OPTIONS, TRACE, PUT and DELETE are idempotent (RFC 9110, section 9.2.2). Any request with
- * the {@value #KEY} header is also idempotent.
- *
- * @since 0.1
+ * the {@code Idempotency-Key} header is also idempotent.
  */
 public final class Idempotency {
-    /** The request header that lets a server recognize a duplicate request. */
-    public static final String KEY = "Idempotency-Key";
-
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE");
 
     private Idempotency() {}
@@ -24,7 +19,7 @@ public final class Idempotency {
      * Returns whether an HTTP request is idempotent.
      *
      * @param method the request method in upper case
-     * @param key the value of the {@value #KEY} header, or null if the header is absent
+     * @param key the value of the {@code Idempotency-Key} header, or null if the header is absent
      */
     public static boolean of(String method, @Nullable String key) {
         return METHODS.contains(method) || key != null;

@@ -1,5 +1,8 @@
-package io.rollcall.http;
+package io.rollcall.internal.call;
 
+import io.rollcall.http.RollcallHeaders;
+import java.util.regex.Pattern;
+import java.util.OptionalInt;
 import io.rollcall.internal.load.LoadMetrics;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.LoadReport;
@@ -9,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A parser for the load that an instance reports in its response headers. The parser reads the number of
- * {@linkplain RequestsInFlight requests in flight} and ORCA (Open Request Cost Aggregation) metrics. ORCA metrics may
+ * {@linkplain RollcallHeaders#REQUESTS_IN_FLIGHT requests in flight} and ORCA (Open Request Cost Aggregation) metrics. ORCA metrics may
  * be in the TEXT, JSON or BIN format. For example:
  *
  * <pre>{@code
@@ -20,14 +23,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @see <a href="https://github.com/envoyproxy/envoy/blob/main/source/common/orca/orca_parser.cc">Envoy's ORCA
  *     parser</a>
- * @since 0.1
  */
 public final class LoadHeaders {
-    /** The request header that asks a server to report its load metrics. The value names the format. */
-    public static final String WANTED = "endpoint-load-metrics-format";
+    /** No real server handles more concurrent requests, so a larger value is ignored. */
+    private static final int MAX_IN_FLIGHT = 1_000_000;
 
-    /** The response header that contains the load metrics. */
-    public static final String METRICS = "endpoint-load-metrics";
+    private static final Pattern DIGITS = Pattern.compile("[0-9]{1,7}");
 
     /**
      * The response header in which gRPC servers report their load. The value is a Base64-encoded protobuf message
@@ -43,14 +44,23 @@ public final class LoadHeaders {
      * @param headers returns the value of a response header, or null if it is absent
      */
     public static void report(Function<String, @Nullable String> headers, Selection selection) {
-        RequestsInFlight.reported(headers.apply(RequestsInFlight.HEADER)).ifPresent(selection::reportedLoad);
-        String stated = headers.apply(METRICS);
+        inFlight(headers.apply(RollcallHeaders.REQUESTS_IN_FLIGHT)).ifPresent(selection::reportedLoad);
+        String stated = headers.apply(RollcallHeaders.LOAD_METRICS);
         String message = headers.apply(MESSAGE);
         if (stated != null) {
             report(LoadMetrics.of(stated), selection);
         } else if (message != null) {
             report(LoadMetrics.ofMessage(message), selection);
         }
+    }
+
+    /** Parses the number of requests in flight. Returns empty if the value is null or invalid. */
+    static OptionalInt inFlight(@Nullable String value) {
+        if (value == null || !DIGITS.matcher(value).matches()) {
+            return OptionalInt.empty();
+        }
+        int inFlight = Integer.parseInt(value);
+        return inFlight <= MAX_IN_FLIGHT ? OptionalInt.of(inFlight) : OptionalInt.empty();
     }
 
     private static void report(Map<String, Double> metrics, Selection selection) {

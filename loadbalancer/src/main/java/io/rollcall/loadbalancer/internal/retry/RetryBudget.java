@@ -1,4 +1,4 @@
-package io.rollcall.loadbalancer;
+package io.rollcall.loadbalancer.internal.retry;
 
 import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.time.TimeSource;
@@ -14,8 +14,6 @@ import java.util.function.Supplier;
  *
  * <p><em>Concurrency:</em> this class is thread-safe. Only the first call in each second takes a lock. Retries are
  * granted one at a time, so the budget is never exceeded.
- *
- * @since 0.1
  */
 public final class RetryBudget {
     private static final int SECONDS = 10;
@@ -32,7 +30,7 @@ public final class RetryBudget {
     private final long start;
 
     /** Creates a budget that reads its limits from the active policy on each use. */
-    RetryBudget(TimeSource time, Supplier<RetryPolicy> policy) {
+    public RetryBudget(TimeSource time, Supplier<RetryPolicy> policy) {
         this.time = time;
         this.policy = policy;
         this.start = time.nanoTime();

@@ -1,4 +1,4 @@
-package io.rollcall.time;
+package io.rollcall.loadbalancer.internal.retry;
 
 import io.rollcall.random.Randomness;
 import java.time.Duration;
@@ -12,7 +12,6 @@ import java.time.Duration;
  *
  * @param first the upper bound of the delay after the first failure
  * @param max the maximum delay
- * @since 0.1
  */
 public record Backoff(Duration first, Duration max) {
     private static final int MAX_DOUBLINGS = 62;

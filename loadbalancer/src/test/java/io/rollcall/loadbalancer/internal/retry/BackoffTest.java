@@ -1,4 +1,4 @@
-package io.rollcall.time;
+package io.rollcall.loadbalancer.internal.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.rollcall.loadbalancer;
+package io.rollcall.loadbalancer.internal.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,15 +1,15 @@
-package io.rollcall.http;
+package io.rollcall.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RequestsInFlightTest {
+class LoadHeadersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-1", "many", "99999999999", "1e3", "9999999"})
     void invalidValuesAreIgnored(String value) {
-        assertThat(RequestsInFlight.reported(value)).isEmpty();
+        assertThat(LoadHeaders.inFlight(value)).isEmpty();
     }
 }

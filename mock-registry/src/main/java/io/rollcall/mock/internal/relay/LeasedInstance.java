@@ -1,5 +1,6 @@
-package io.rollcall.mock.instance;
+package io.rollcall.mock.internal.relay;
 
+import io.rollcall.mock.instance.RegisteredInstance;
 /**
  * A registered instance whose lease must be renewed by heartbeats.
  *
@@ -7,6 +8,5 @@ package io.rollcall.mock.instance;
  * @param heardHere whether the instance itself has contacted this registry within the last TTL. Requests that a relay
  *     sends on behalf of the instance do not count.
  * @param drained whether {@link io.rollcall.mock.MockRegistry#drain} overrides the status that the instance reports
- * @since 0.1
  */
 public record LeasedInstance(RegisteredInstance instance, boolean heardHere, boolean drained) {}

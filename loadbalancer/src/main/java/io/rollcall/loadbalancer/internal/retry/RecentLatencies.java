@@ -1,4 +1,4 @@
-package io.rollcall.loadbalancer;
+package io.rollcall.loadbalancer.internal.retry;
 
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -10,8 +10,6 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
  *
  * <p><em>Concurrency:</em> this class is thread-safe. Recording uses atomic increments. A concurrently computed
  * percentile may miss the newest samples.
- *
- * @since 0.1
  */
 public final class RecentLatencies {
     private static final int MAX_SAMPLES = 20_000;
@@ -21,8 +19,6 @@ public final class RecentLatencies {
 
     private final AtomicIntegerArray counts = new AtomicIntegerArray(BUCKETS);
     private final AtomicInteger total = new AtomicInteger();
-
-    RecentLatencies() {}
 
     /** Records a call that took {@code nanos} nanoseconds. */
     public void record(long nanos) {

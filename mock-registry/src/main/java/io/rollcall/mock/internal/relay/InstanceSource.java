@@ -1,4 +1,4 @@
-package io.rollcall.mock.instance;
+package io.rollcall.mock.internal.relay;
 
 import java.util.concurrent.CompletionStage;
 
@@ -6,8 +6,6 @@ import java.util.concurrent.CompletionStage;
  * An external source of instances for a registry. For example, a relay uses its upstream registry as a source. The
  * source publishes instances by calling {@link io.rollcall.mock.MockRegistry#hold}. Implementations must be thread-safe
  * and must not block.
- *
- * @since 0.1
  */
 public interface InstanceSource {
     /**
