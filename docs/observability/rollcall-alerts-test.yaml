@@ -199,14 +199,14 @@ tests:
   - name: invalid registry entries
     interval: 15s
     input_series:
-      - series: rollcall_discovery_refusals_total{job="orders", instance="a:1", service="user-service"}
+      - series: rollcall_discovery_invalid_entries_total{job="orders", instance="a:1", service="user-service"}
         values: 0x8 2x20
-      - series: rollcall_discovery_refusals_total{job="orders", instance="a:1", service="bill-service"}
+      - series: rollcall_discovery_invalid_entries_total{job="orders", instance="a:1", service="bill-service"}
         values: 0x28
     alert_rule_test:
-      - alertname: RollcallEntriesRefused
+      - alertname: RollcallInvalidEntries
         eval_time: 2m
-      - alertname: RollcallEntriesRefused
+      - alertname: RollcallInvalidEntries
         eval_time: 5m
         exp_alerts:
           - exp_labels: {severity: warning, job: orders, service: user-service}

@@ -113,8 +113,8 @@ groups:
           summary: "{{ $labels.job }}: retries and hedges add {{ $value | humanizePercentage }} to the requests to {{ $labels.service }}"
           description: "The default retry budget is 20%. When the budget is exhausted, failures reach the callers without a retry."
 
-      - alert: RollcallEntriesRefused
-        expr: sum by (job, service) (increase(rollcall_discovery_refusals_total[10m])) > 0
+      - alert: RollcallInvalidEntries
+        expr: sum by (job, service) (increase(rollcall_discovery_invalid_entries_total[10m])) > 0
         labels:
           severity: warning
         annotations:

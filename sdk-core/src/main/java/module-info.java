@@ -27,9 +27,11 @@ module io.rollcall.core {
     exports io.rollcall.health;
     exports io.rollcall.http;
     exports io.rollcall.internal.call to
-            io.rollcall.grpc,
             io.rollcall.spring;
     exports io.rollcall.internal.call.failure to
+            io.rollcall.grpc,
+            io.rollcall.spring;
+    exports io.rollcall.internal.header to
             io.rollcall.grpc,
             io.rollcall.spring;
     exports io.rollcall.internal.jdkclient to

@@ -6,4 +6,4 @@ rollcall:
   instance: {version: 1.4.0, zone: "${ZONE:}"}
   server.shed-load: true # reject excess requests, so that clients retry on another instance
 
-management.endpoints.web.exposure.include: health,metrics # the metric rollcall.server.refused counts rejected requests
+management.endpoints.web.exposure.include: health,metrics # the metric rollcall.server.rejected counts rejected requests

@@ -1,6 +1,5 @@
 package io.rollcall;
 
-import io.rollcall.model.Experimental;
 import io.rollcall.call.AttemptSender;
 import io.rollcall.call.CallRequest;
 import io.rollcall.call.Deadline;
@@ -17,6 +16,7 @@ import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.NoInstanceException;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.Experimental;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
@@ -145,8 +145,8 @@ public final class DiscoveredService {
      * @throws IllegalArgumentException if {@code requestsInFlight} is negative
      */
     @Experimental
-    public void reportedLoad(ServiceInstance instance, int requestsInFlight) {
-        current().balancer().reportedLoad(instance, requestsInFlight);
+    public void reportLoad(ServiceInstance instance, int requestsInFlight) {
+        current().balancer().reportLoad(instance, requestsInFlight);
     }
 
     /**
@@ -154,7 +154,7 @@ public final class DiscoveredService {
      * the retry budget, circuit breakers and events work as they do for {@link Rollcall#httpClient()}.
      *
      * <pre>{@code
-     * Reply reply = users.call(CallRequest.repeatable("GET cart"), attempt ->
+     * Reply reply = users.call(CallRequest.idempotent("GET cart"), attempt ->
      *         client.send(attempt.instance().authority(), "GET cart"));
      * }</pre>
      *
@@ -308,7 +308,7 @@ public final class DiscoveredService {
      * Returns the balancer after waiting for the first snapshot. The wait ends at the deadline of the incoming request.
      */
     private LoadBalancer balancer() {
-        return balancer(() -> endAfter(Deadline.current().left()));
+        return balancer(() -> endAfter(Deadline.current().remaining()));
     }
 
     /**

@@ -1,8 +1,7 @@
 package io.rollcall;
 
 import io.rollcall.event.InstrumentationListener;
-import io.rollcall.event.EntriesRefusedEvent;
-import io.rollcall.event.RollcallListener;
+import io.rollcall.event.InvalidEntriesEvent;
 import io.rollcall.internal.Pause;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.discovery.DiscoverySource;
@@ -54,7 +53,8 @@ final class Registries implements AutoCloseable {
      */
     Registries(RollcallBuilder from, SdkThreads threads, Listeners listeners) {
         ObjIntConsumer<String> refused = (service, count) -> listeners.notifyInstrumentation(
-                InstrumentationListener::onEntriesRefused, new EntriesRefusedEvent(service.isEmpty() ? null : service, count));
+                InstrumentationListener::onInvalidEntries,
+                new InvalidEntriesEvent(service.isEmpty() ? null : service, count));
         List<RegistrySettings.Opened> opened = from.registry.open(from.time, refused);
         this.retry = new ReadRetry(from.registryRetry, from.retryRegistry, from.randomness);
         for (RegistrySettings.Opened one : opened) {

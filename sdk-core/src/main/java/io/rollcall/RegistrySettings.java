@@ -114,7 +114,7 @@ final class RegistrySettings {
      */
     List<Opened> open(TimeSource time, ObjIntConsumer<String> refused) {
         BackendContext context =
-                BackendContext.of(time, requestTimeout).withTls(tls).withRefusedEntries(refused);
+                BackendContext.of(time, requestTimeout).withTls(tls).withInvalidEntries(refused);
         List<Opened> opened = new ArrayList<>();
         opened.add(new Opened(Role.BOTH, Backends.of(urls, context.withCredentials(credentials.apply(time)))));
         try {

@@ -1,12 +1,11 @@
 package io.rollcall;
 
-import io.rollcall.model.Experimental;
-import io.rollcall.event.InstrumentationListener;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.rollcall.event.BulkheadCreatedEvent;
-import io.rollcall.event.RegistryReadEvent;
+import io.rollcall.event.InstrumentationListener;
+import io.rollcall.event.RegistryAddedEvent;
 import io.rollcall.event.RollcallListener;
-import io.rollcall.event.ServiceForgottenEvent;
+import io.rollcall.event.ServiceEvictedEvent;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.call.shared.Bulkheads;
 import io.rollcall.internal.call.shared.CallDrain;
@@ -30,6 +29,7 @@ import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.policy.ServicePolicies;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.Experimental;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
@@ -160,14 +160,16 @@ public final class Rollcall implements AutoCloseable {
                 .randomness(from.randomness)
                 .listener(balancing)
                 .executor(threads::compile)
-                .refusals(instance -> discovery.refused(instance))
+                .onConnectionRefused(instance -> discovery.refused(instance))
                 .probe(instance -> threads.probe(clients.calls().probes().of(instance)))
                 .build();
     }
 
     /** Starts the background tasks, which must not run before the constructor has finished. */
     void open(RollcallBuilder from) {
-        discoversFrom().forEach(url -> listeners.notifyInstrumentation(InstrumentationListener::onRegistryRead, new RegistryReadEvent(url)));
+        discoveryRegistries()
+                .forEach(url -> listeners.notifyInstrumentation(
+                        InstrumentationListener::onRegistryAdded, new RegistryAddedEvent(url)));
         localCaller.open();
         registrations.start();
         if (from.probes != null) {
@@ -263,7 +265,7 @@ public final class Rollcall implements AutoCloseable {
      * Returns the registries that are used for discovery, starting with the {@linkplain RollcallBuilder#registry
      * primary registry}. Each element is a comma-separated list of one registry's endpoints, without credentials.
      */
-    public List<String> discoversFrom() {
+    public List<String> discoveryRegistries() {
         return registries.read();
     }
 
@@ -322,7 +324,7 @@ public final class Rollcall implements AutoCloseable {
      * Returns the sorted names of the services that Rollcall is watching. Rollcall starts to watch a service when the
      * service is first called, looked up or prefetched.
      */
-    public List<String> followed() {
+    public List<String> watchedServices() {
         return discovery.services().stream().sorted().toList();
     }
 
@@ -545,7 +547,7 @@ public final class Rollcall implements AutoCloseable {
     /** Removes the state of evicted services, so that the next lookup starts from scratch. */
     private final class ForgottenServices implements InstrumentationListener {
         @Override
-        public void onServiceForgotten(ServiceForgottenEvent event) {
+        public void onServiceEvicted(ServiceEvictedEvent event) {
             services.remove(event.service());
             clients.forget(event.service());
         }

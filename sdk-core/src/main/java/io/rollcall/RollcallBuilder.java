@@ -1,7 +1,5 @@
 package io.rollcall;
 
-import java.util.Objects;
-import io.rollcall.model.Experimental;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.retry.RetryConfig;
@@ -20,6 +18,7 @@ import io.rollcall.internal.runtime.SdkThreads;
 import io.rollcall.internal.tcp.TcpTable;
 import io.rollcall.loadbalancer.policy.ServicePolicies;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.Experimental;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
 import io.rollcall.registration.Registration;
@@ -37,6 +36,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -54,8 +54,30 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
- * <p>Durations must be positive unless a method allows zero, and must not exceed 365 days. Methods throw an
- * {@link IllegalArgumentException} for other durations.
+ * <p>The methods fall into these groups:
+ *
+ * <ul>
+ *   <li><b>Connecting to the registry:</b> {@link #registry}, {@link #alsoRegisterIn}, {@link #alsoDiscoverFrom},
+ *       {@link #fallbackRegistry}, {@link #registryToken}, {@link #registryTokenFile}, {@link #registryBasicAuth},
+ *       {@link #registryTls}, {@link #registryTimeout}, {@link #registryRetry}
+ *   <li><b>Registration:</b> {@link #host}, {@link #networkInterface}, {@link #preferredNetworks},
+ *       {@link #heartbeatInterval}, {@link #failFast}
+ *   <li><b>Health checks:</b> {@link #healthCheck}, {@link #healthInterval}, {@link #healthTimeout},
+ *       {@link #healthThresholds}, {@link #probes}
+ *   <li><b>Discovery:</b> {@link #discoveryTtl}, {@link #lookupTimeout}, {@link #prefetch}, {@link #ownService},
+ *       {@link #retainLostInstances}, {@link #snapshotDirectory}, {@link #snapshotMaxAge}
+ *   <li><b>Policies of services:</b> {@link #service}, {@link #defaultPolicy}, {@link #policies},
+ *       {@link #circuitBreaker}
+ *   <li><b>Connections to services:</b> {@link #serviceTls}, {@link #expectedTlsName}, {@link #allowedNetworks},
+ *       {@link #keepAlive}, {@link #detectVanishedHosts}, {@link #portInUrl}, {@link #deadlineHeaders}
+ *   <li><b>Shutdown:</b> {@link #drainDelay}, {@link #outgoingCallsTimeout}, {@link #closeOnShutdown}
+ *   <li><b>Observability:</b> {@link #listener}, {@link #callObserver}, {@link #publishCircuitBreakersTo},
+ *       {@link #publishRetriesTo}
+ *   <li><b>Tests:</b> {@link #clock}, {@link #randomness}
+ * </ul>
+ *
+ * <p>Methods throw a {@link NullPointerException} for null. Durations must be positive unless a method allows zero, and
+ * must not exceed 365 days. Methods throw an {@link IllegalArgumentException} for other durations.
  *
  * <p>This class is not thread-safe.
  *
@@ -114,6 +136,8 @@ public final class RollcallBuilder {
 
     RollcallBuilder() {}
 
+    // Connecting to the registry
+
     /**
      * Sets the URL of the primary registry. If the registry has several endpoints, pass them as separate arguments or
      * as one comma-separated string. Rollcall tries the endpoints in random order, and moves to the next endpoint after
@@ -130,8 +154,9 @@ public final class RollcallBuilder {
      * registry to another. Each call of this method adds one registry. A registration counts as up if it is up in at
      * least one registry.
      *
-     * <p>Put the credentials for the additional registry into its URL. {@link #tls} and {@link #requestTimeout} apply
-     * to all registries. {@link #failFast} applies only to the {@linkplain #registry primary registry}.
+     * <p>Put the credentials for the additional registry into its URL. {@link #registryTls} and
+     * {@link #registryTimeout} apply to all registries. {@link #failFast} applies only to the {@linkplain #registry
+     * primary registry}.
      *
      * @param urls the endpoints of the additional registry
      */
@@ -167,8 +192,8 @@ public final class RollcallBuilder {
      *
      * @param urls the endpoints of the fallback, including any credentials
      */
-    public RollcallBuilder fallback(String... urls) {
-        Objects.requireNonNull(urls, "fallback");
+    public RollcallBuilder fallbackRegistry(String... urls) {
+        Objects.requireNonNull(urls, "fallbackRegistry");
         registry.addFallback(urls);
         return this;
     }
@@ -187,9 +212,9 @@ public final class RollcallBuilder {
      *
      * @throws IllegalArgumentException if credentials of another kind are already set
      */
-    public RollcallBuilder token(String token) {
-        Objects.requireNonNull(token, "token");
-        return token(() -> token);
+    public RollcallBuilder registryToken(String token) {
+        Objects.requireNonNull(token, "registryToken");
+        return registryToken(() -> token);
     }
 
     /**
@@ -198,8 +223,8 @@ public final class RollcallBuilder {
      *
      * @throws IllegalArgumentException if credentials of another kind are already set
      */
-    public RollcallBuilder token(Supplier<String> token) {
-        Objects.requireNonNull(token, "token");
+    public RollcallBuilder registryToken(Supplier<String> token) {
+        Objects.requireNonNull(token, "registryToken");
         registry.credentials("token", clock -> Credentials.token(token));
         return this;
     }
@@ -211,8 +236,8 @@ public final class RollcallBuilder {
      *
      * @throws IllegalArgumentException if credentials of another kind are already set
      */
-    public RollcallBuilder tokenFile(Path file) {
-        Objects.requireNonNull(file, "tokenFile");
+    public RollcallBuilder registryTokenFile(Path file) {
+        Objects.requireNonNull(file, "registryTokenFile");
         registry.credentials("tokenFile", clock -> Credentials.tokenFile(file, clock));
         return this;
     }
@@ -223,9 +248,9 @@ public final class RollcallBuilder {
      * @throws IllegalArgumentException if {@code user} contains a colon, if either value contains a control character,
      *     or if credentials of another kind are already set
      */
-    public RollcallBuilder basic(String user, String password) {
-        Objects.requireNonNull(user, "basic: user");
-        Objects.requireNonNull(password, "basic: password");
+    public RollcallBuilder registryBasicAuth(String user, String password) {
+        Objects.requireNonNull(user, "registryBasicAuth: user");
+        Objects.requireNonNull(password, "registryBasicAuth: password");
         Credentials basic = Credentials.basic(user, password);
         registry.credentials("basic", clock -> basic);
         return this;
@@ -237,9 +262,9 @@ public final class RollcallBuilder {
      *
      * @throws IllegalArgumentException if credentials of another kind are already set
      */
-    public RollcallBuilder basic(Supplier<String> user, Supplier<String> password) {
-        Objects.requireNonNull(user, "basic: user");
-        Objects.requireNonNull(password, "basic: password");
+    public RollcallBuilder registryBasicAuth(Supplier<String> user, Supplier<String> password) {
+        Objects.requireNonNull(user, "registryBasicAuth: user");
+        Objects.requireNonNull(password, "registryBasicAuth: password");
         registry.credentials("basic", clock -> Credentials.basic(user, password));
         return this;
     }
@@ -248,8 +273,8 @@ public final class RollcallBuilder {
      * Sets the TLS configuration for connections to the registry. Calls to services use {@link #serviceTls} instead. By
      * default, Rollcall uses the JVM's TLS configuration.
      */
-    public RollcallBuilder tls(Tls tls) {
-        Objects.requireNonNull(tls, "tls");
+    public RollcallBuilder registryTls(Tls tls) {
+        Objects.requireNonNull(tls, "registryTls");
         registry.tls(tls);
         return this;
     }
@@ -259,90 +284,34 @@ public final class RollcallBuilder {
      *
      * @throws IllegalArgumentException if a certificate or key file is unreadable or invalid
      */
-    public RollcallBuilder tls(Consumer<Tls.Builder> tls) {
-        Objects.requireNonNull(tls, "tls");
+    public RollcallBuilder registryTls(Consumer<Tls.Builder> tls) {
+        Objects.requireNonNull(tls, "registryTls");
         Tls.Builder builder = Tls.builder();
         tls.accept(builder);
-        return tls(builder.build());
+        return registryTls(builder.build());
     }
 
     /**
-     * Sets the client certificate and the trusted authorities for calls to services. The setting applies to
-     * {@link Rollcall#httpClient()}, {@link Rollcall#javaHttpClient()} and all clients that are derived from them. For
-     * calls to services, it replaces the client's own socket factory, trust manager and hostname verifier. Calls to
-     * other hosts and to the registry are not affected. By default, each client uses its own TLS settings.
-     *
-     * <p>The registry still decides which instances are called over TLS, and which name their certificates must have.
-     * To decide that yourself, also set {@link #expectedTlsName(String)}.
+     * Sets how long a request to the registry may go without receiving data. The total time of a request is limited to
+     * five times this timeout, to allow for processes with a low CPU limit. The default is 2 s.
      */
-    public RollcallBuilder serviceTls(Tls tls) {
-        Objects.requireNonNull(tls, "serviceTls");
-        calls = calls.withTls(calls.tls().with(tls));
+    public RollcallBuilder registryTimeout(Duration timeout) {
+        registry.requestTimeout = DurationChecks.positive("registryTimeout", timeout);
         return this;
     }
 
     /**
-     * Sets the name that the certificate of every service must have. {@link Rollcall#httpClient()} and
-     * {@link Rollcall#javaHttpClient()} then ignore the {@code tls.name} metadata of instances. They call only secure
-     * instances, even for an {@code http://} URL. By default, no name is expected.
-     *
-     * @param name a DNS name, such as {@code {service}.prod.internal}, or a SPIFFE ID, such as
-     *     {@code spiffe://example.org/{service}}. The placeholder {@code {service}} stands for the service name in
-     *     lowercase. A SPIFFE ID must equal the only URI among the certificate's subject alternative names.
-     * @throws IllegalArgumentException if {@code name} is neither a DNS name nor a SPIFFE ID
+     * Sets how reads from the service registry are retried after all of its endpoints have failed. Rollcall uses the
+     * number of attempts, the delays and the exception predicate of {@code config}. Permanent failures, such as wrong
+     * credentials, are never retried. The default is one retry after 50 to 250 ms.
      */
-    public RollcallBuilder expectedTlsName(String name) {
-        Objects.requireNonNull(name, "expectedTlsName");
-        calls = calls.withTls(calls.tls().expecting(name));
+    public RollcallBuilder registryRetry(RetryConfig config) {
+        Objects.requireNonNull(config, "registryRetry");
+        registryRetry = config;
         return this;
     }
 
-    /**
-     * Sets the name that the certificates of one service must have. For that service, the name takes precedence over
-     * {@link #expectedTlsName(String)}, and has the same format and effects.
-     *
-     * @param service the name of the service, ignoring case
-     * @throws IllegalArgumentException if {@code service} is not a valid service name, or if {@code name} is neither a
-     *     DNS name nor a SPIFFE ID
-     */
-    public RollcallBuilder expectedTlsName(String service, String name) {
-        Objects.requireNonNull(service, "expectedTlsName: service");
-        Objects.requireNonNull(name, "expectedTlsName: name");
-        String valid = serviceName(service);
-        calls = calls.withTls(calls.tls().expecting(valid, name));
-        return this;
-    }
-
-    /**
-     * Sets the interval between heartbeats. Rollcall caps the interval at half the TTL of the lease. By default,
-     * Rollcall uses the interval that the registry requests.
-     */
-    public RollcallBuilder heartbeat(Duration period) {
-        heartbeat = DurationChecks.positive("heartbeat", period);
-        return this;
-    }
-
-    /**
-     * Sets how long an instance stays DRAINING before it is deregistered. The delay gives callers time to stop sending
-     * requests. Zero deregisters the instance immediately. The default is 1 s.
-     */
-    public RollcallBuilder drainDelay(Duration delay) {
-        drainDelay = DurationChecks.notNegative("drainDelay", delay);
-        return this;
-    }
-
-    /**
-     * Sets how long {@link Rollcall#close()} waits for outgoing calls after this process has deregistered. Rollcall
-     * accepts new outgoing calls during the wait, because unfinished incoming requests may need to call other services.
-     * Zero cancels all calls immediately. The default is 10 s.
-     *
-     * <p>The wait ends early when no call has been in flight for 200 ms. If no call has been in flight since the
-     * shutdown started, Rollcall does not wait. Rollcall never waits for event streams or WebSockets.
-     */
-    public RollcallBuilder outgoingCallsTimeout(Duration timeout) {
-        outgoingCallsTimeout = DurationChecks.notNegative("outgoingCallsTimeout", timeout);
-        return this;
-    }
+    // Registration
 
     /**
      * Sets the host to register for instances that do not specify a host. By default, Rollcall detects the address of
@@ -380,111 +349,11 @@ public final class RollcallBuilder {
     }
 
     /**
-     * Restricts calls to instances in the given networks. The restriction prevents a wrong or malicious registry entry
-     * from sending calls elsewhere. Rollcall ignores instances with other addresses. Each call of this method adds
-     * networks. By default, all ordinary addresses are allowed, including loopback.
-     *
-     * <p>If an instance has a host name, {@link Rollcall#httpClient()} resolves the name for each new connection and
-     * uses only allowed addresses. Other clients resolve host names themselves, without this check.
-     *
-     * <p>Rollcall never calls unspecified, multicast or broadcast addresses. Link-local addresses
-     * ({@code 169.254.0.0/16} and {@code fe80::/10}) are blocked by default, because cloud metadata services use them.
-     * To allow link-local addresses, add a network that lies within one of these two ranges.
-     *
-     * @param cidrs networks in CIDR notation, such as {@code 10.0.0.0/8} or {@code fd00::/8}
-     * @throws IllegalArgumentException if a network is not in CIDR notation
+     * Sets the interval between heartbeats. Rollcall caps the interval at half the TTL of the lease. By default,
+     * Rollcall uses the interval that the registry requests.
      */
-    public RollcallBuilder allowedNetworks(String... cidrs) {
-        Objects.requireNonNull(cidrs, "allowedNetworks");
-        calls = calls.withNetworks(calls.networks().and(cidrs));
-        return this;
-    }
-
-    /**
-     * Sets how long Rollcall caches the instances of a service before fetching them again. The cache period restarts
-     * whenever the registry pushes an update. The default is 1 minute.
-     */
-    public RollcallBuilder discoveryTtl(Duration ttl) {
-        discoveryTtl = DurationChecks.positive("discoveryTtl", ttl);
-        return this;
-    }
-
-    /**
-     * Sets how long the first lookup of a service may block the caller. The wait ends earlier if the registry request
-     * fails. The default is 10 s, because the lookup can take 5 s in a new JVM that is limited to 0.2 CPUs.
-     */
-    public RollcallBuilder lookupTimeout(Duration timeout) {
-        lookupTimeout = DurationChecks.positive("lookupTimeout", timeout);
-        return this;
-    }
-
-    /**
-     * Sets how long Rollcall keeps using instances that the registry appears to have lost. A registry can lose
-     * instances when it restarts, or when most leases expire together during a network failure. Zero disables
-     * retention. The default is 30 s, which is the typical lease TTL.
-     *
-     * <p>A retained instance is dropped as soon as it refuses a connection. The retention timer pauses while the
-     * registry is unreachable, so a registry outage does not remove instances.
-     */
-    public RollcallBuilder retainLostInstances(Duration bound) {
-        retainLostInstances = DurationChecks.notNegative("retainLostInstances", bound);
-        return this;
-    }
-
-    /**
-     * Sets a directory in which Rollcall stores the known instances of each service. With these snapshot files, a
-     * process can start while the registry is unreachable. Several processes may share the directory. Choose a
-     * directory on a local disk that other users cannot write to. By default, snapshots are not stored.
-     */
-    public RollcallBuilder snapshotDirectory(Path directory) {
-        Objects.requireNonNull(directory, "snapshotDirectory");
-        snapshotDirectory = directory;
-        return this;
-    }
-
-    /**
-     * Sets the maximum age of a file in the {@link #snapshotDirectory}. Rollcall ignores older files. The default is 24
-     * hours.
-     */
-    public RollcallBuilder snapshotMaxAge(Duration age) {
-        snapshotMaxAge = DurationChecks.positive("snapshotMaxAge", age);
-        return this;
-    }
-
-    /**
-     * Adds services that Rollcall looks up in the background at startup. Rollcall keeps watching these services even if
-     * they have no instances.
-     */
-    public RollcallBuilder prefetch(String... services) {
-        Objects.requireNonNull(services, "prefetch");
-        for (String service : services) {
-            prefetched.add(serviceName(service));
-        }
-        return this;
-    }
-
-    /**
-     * Declares that this process is an instance of {@code service}. The other instances of {@code service} make the
-     * same calls as this process, so Rollcall watches them to learn their number and zones. By default, each process
-     * balances its calls without knowing the other callers.
-     *
-     * <p>{@link io.rollcall.loadbalancer.policy.InstancesPerCaller} uses the list of callers to give every target
-     * instance the same number of callers. Zone-aware balancing uses the list of callers to compute the actual share of
-     * callers in each zone.
-     */
-    public RollcallBuilder ownService(String service) {
-        Objects.requireNonNull(service, "ownService");
-        prefetch(service);
-        ownService = service;
-        return this;
-    }
-
-    /**
-     * Sets how long a request to the registry may go without receiving data. The total time of a request is limited to
-     * five times this timeout, to allow for processes with a low CPU limit. The default is 2 s.
-     */
-    public RollcallBuilder requestTimeout(Duration timeout) {
-        registry.requestTimeout = DurationChecks.positive("requestTimeout", timeout);
+    public RollcallBuilder heartbeatInterval(Duration period) {
+        heartbeat = DurationChecks.positive("heartbeatInterval", period);
         return this;
     }
 
@@ -497,15 +366,7 @@ public final class RollcallBuilder {
         return this;
     }
 
-    /**
-     * Sets whether a JVM shutdown hook closes the {@link Rollcall}, so that instances are drained and deregistered
-     * before the process exits. The hook runs on SIGTERM, on {@code System.exit}, and when the last non-daemon thread
-     * ends. Disable the hook if a container such as Spring closes the {@code Rollcall}. The default is true.
-     */
-    public RollcallBuilder closeOnShutdown(boolean close) {
-        closeOnShutdown = close;
-        return this;
-    }
+    // Health checks
 
     /**
      * Adds a health check that applies to all registrations of this process, such as
@@ -587,6 +448,89 @@ public final class RollcallBuilder {
         return this;
     }
 
+    // Discovery
+
+    /**
+     * Sets how long Rollcall caches the instances of a service before fetching them again. The cache period restarts
+     * whenever the registry pushes an update. The default is 1 minute.
+     */
+    public RollcallBuilder discoveryTtl(Duration ttl) {
+        discoveryTtl = DurationChecks.positive("discoveryTtl", ttl);
+        return this;
+    }
+
+    /**
+     * Sets how long the first lookup of a service may block the caller. The wait ends earlier if the registry request
+     * fails. The default is 10 s, because the lookup can take 5 s in a new JVM that is limited to 0.2 CPUs.
+     */
+    public RollcallBuilder lookupTimeout(Duration timeout) {
+        lookupTimeout = DurationChecks.positive("lookupTimeout", timeout);
+        return this;
+    }
+
+    /**
+     * Adds services that Rollcall looks up in the background at startup. Rollcall keeps watching these services even if
+     * they have no instances.
+     */
+    public RollcallBuilder prefetch(String... services) {
+        Objects.requireNonNull(services, "prefetch");
+        for (String service : services) {
+            prefetched.add(serviceName(service));
+        }
+        return this;
+    }
+
+    /**
+     * Declares that this process is an instance of {@code service}. The other instances of {@code service} make the
+     * same calls as this process, so Rollcall watches them to learn their number and zones. By default, each process
+     * balances its calls without knowing the other callers.
+     *
+     * <p>{@link io.rollcall.loadbalancer.policy.InstancesPerCaller} uses the list of callers to give every target
+     * instance the same number of callers. Zone-aware balancing uses the list of callers to compute the actual share of
+     * callers in each zone.
+     */
+    public RollcallBuilder ownService(String service) {
+        Objects.requireNonNull(service, "ownService");
+        prefetch(service);
+        ownService = service;
+        return this;
+    }
+
+    /**
+     * Sets how long Rollcall keeps using instances that the registry appears to have lost. A registry can lose
+     * instances when it restarts, or when most leases expire together during a network failure. Zero disables
+     * retention. The default is 30 s, which is the typical lease TTL.
+     *
+     * <p>A retained instance is dropped as soon as it refuses a connection. The retention timer pauses while the
+     * registry is unreachable, so a registry outage does not remove instances.
+     */
+    public RollcallBuilder retainLostInstances(Duration bound) {
+        retainLostInstances = DurationChecks.notNegative("retainLostInstances", bound);
+        return this;
+    }
+
+    /**
+     * Sets a directory in which Rollcall stores the known instances of each service. With these snapshot files, a
+     * process can start while the registry is unreachable. Several processes may share the directory. Choose a
+     * directory on a local disk that other users cannot write to. By default, snapshots are not stored.
+     */
+    public RollcallBuilder snapshotDirectory(Path directory) {
+        Objects.requireNonNull(directory, "snapshotDirectory");
+        snapshotDirectory = directory;
+        return this;
+    }
+
+    /**
+     * Sets the maximum age of a file in the {@link #snapshotDirectory}. Rollcall ignores older files. The default is 24
+     * hours.
+     */
+    public RollcallBuilder snapshotMaxAge(Duration age) {
+        snapshotMaxAge = DurationChecks.positive("snapshotMaxAge", age);
+        return this;
+    }
+
+    // Policies of services
+
     /**
      * Modifies the policy for calls to {@code service}. Settings that {@code change} leaves alone come from the
      * {@linkplain #defaultPolicy(Consumer) default policy}, whether you set that policy before or after this method.
@@ -597,14 +541,16 @@ public final class RollcallBuilder {
         Objects.requireNonNull(change, "service: change");
         String name = serviceName(service);
         boolean inherits = changes.containsKey(name) || !policies.services().containsKey(name);
-        policies = policies.with(Map.of(name, changed(policies.of(name), change)));
+        policies = policies.with(Map.of(name, changed(policies.forService(name), change)));
         if (inherits) {
             changes.merge(name, change, Consumer::andThen);
         }
         return this;
     }
 
-    /** Replaces the whole policy for calls to {@code service}. The default policy then does not apply to the service. */
+    /**
+     * Replaces the whole policy for calls to {@code service}. The default policy then does not apply to the service.
+     */
     public RollcallBuilder service(String service, ServicePolicy policy) {
         Objects.requireNonNull(service, "service");
         Objects.requireNonNull(policy, "service: policy");
@@ -632,16 +578,6 @@ public final class RollcallBuilder {
         return defaultPolicy(changed(policies.defaultPolicy(), change));
     }
 
-    private static ServicePolicy changed(ServicePolicy policy, Consumer<ServicePolicy.Builder> change) {
-        ServicePolicy.Builder builder = policy.toBuilder();
-        change.accept(builder);
-        return builder.build();
-    }
-
-    private static String serviceName(String service) {
-        return ServiceInstance.named(service).port(1).build().service();
-    }
-
     /** Replaces the policies of all services. */
     public RollcallBuilder policies(ServicePolicies policies) {
         Objects.requireNonNull(policies, "policies");
@@ -655,6 +591,104 @@ public final class RollcallBuilder {
      */
     public ServicePolicies policies() {
         return policies;
+    }
+
+    /**
+     * Enables a resilience4j circuit breaker for each instance that {@link Rollcall#httpClient()} calls. While the
+     * breaker of an instance is open, Rollcall ejects the instance and sends it no calls. If all breakers are open,
+     * calls fail without being sent. All resilience4j options apply, and the breakers use the configured
+     * {@link #clock}.
+     *
+     * <p>Circuit breakers are disabled by default, because outlier detection already ejects failing instances. Enable
+     * circuit breakers if you need a slow-call threshold, or if a recovering instance must pass trial calls first.
+     */
+    public RollcallBuilder circuitBreaker(CircuitBreakerConfig config) {
+        Objects.requireNonNull(config, "circuitBreaker");
+        circuitBreaker = config;
+        return this;
+    }
+
+    /**
+     * Enables a circuit breaker for each instance of {@code service}. This configuration takes precedence over
+     * {@link #circuitBreaker(CircuitBreakerConfig)}.
+     *
+     * @throws IllegalArgumentException if the service name is invalid
+     */
+    public RollcallBuilder circuitBreaker(String service, CircuitBreakerConfig config) {
+        Objects.requireNonNull(service, "circuitBreaker: service");
+        Objects.requireNonNull(config, "circuitBreaker: config");
+        circuitBreakers.put(serviceName(service), config);
+        return this;
+    }
+
+    // Connections to services
+
+    /**
+     * Sets the client certificate and the trusted authorities for calls to services. The setting applies to
+     * {@link Rollcall#httpClient()}, {@link Rollcall#javaHttpClient()} and all clients that are derived from them. For
+     * calls to services, it replaces the client's own socket factory, trust manager and hostname verifier. Calls to
+     * other hosts and to the registry are not affected. By default, each client uses its own TLS settings.
+     *
+     * <p>The registry still decides which instances are called over TLS, and which name their certificates must have.
+     * To decide that yourself, also set {@link #expectedTlsName(String)}.
+     */
+    public RollcallBuilder serviceTls(Tls tls) {
+        Objects.requireNonNull(tls, "serviceTls");
+        calls = calls.withTls(calls.tls().with(tls));
+        return this;
+    }
+
+    /**
+     * Sets the name that the certificate of every service must have. {@link Rollcall#httpClient()} and
+     * {@link Rollcall#javaHttpClient()} then ignore the {@code tls.name} metadata of instances. They call only secure
+     * instances, even for an {@code http://} URL. By default, no name is expected.
+     *
+     * @param name a DNS name, such as {@code {service}.prod.internal}, or a SPIFFE ID, such as
+     *     {@code spiffe://example.org/{service}}. The placeholder {@code {service}} stands for the service name in
+     *     lowercase. A SPIFFE ID must equal the only URI among the certificate's subject alternative names.
+     * @throws IllegalArgumentException if {@code name} is neither a DNS name nor a SPIFFE ID
+     */
+    public RollcallBuilder expectedTlsName(String name) {
+        Objects.requireNonNull(name, "expectedTlsName");
+        calls = calls.withTls(calls.tls().expecting(name));
+        return this;
+    }
+
+    /**
+     * Sets the name that the certificates of one service must have. For that service, the name takes precedence over
+     * {@link #expectedTlsName(String)}, and has the same format and effects.
+     *
+     * @param service the name of the service, ignoring case
+     * @throws IllegalArgumentException if {@code service} is not a valid service name, or if {@code name} is neither a
+     *     DNS name nor a SPIFFE ID
+     */
+    public RollcallBuilder expectedTlsName(String service, String name) {
+        Objects.requireNonNull(service, "expectedTlsName: service");
+        Objects.requireNonNull(name, "expectedTlsName: name");
+        String valid = serviceName(service);
+        calls = calls.withTls(calls.tls().expecting(valid, name));
+        return this;
+    }
+
+    /**
+     * Restricts calls to instances in the given networks. The restriction prevents a wrong or malicious registry entry
+     * from sending calls elsewhere. Rollcall ignores instances with other addresses. Each call of this method adds
+     * networks. By default, all ordinary addresses are allowed, including loopback.
+     *
+     * <p>If an instance has a host name, {@link Rollcall#httpClient()} resolves the name for each new connection and
+     * uses only allowed addresses. Other clients resolve host names themselves, without this check.
+     *
+     * <p>Rollcall never calls unspecified, multicast or broadcast addresses. Link-local addresses
+     * ({@code 169.254.0.0/16} and {@code fe80::/10}) are blocked by default, because cloud metadata services use them.
+     * To allow link-local addresses, add a network that lies within one of these two ranges.
+     *
+     * @param cidrs networks in CIDR notation, such as {@code 10.0.0.0/8} or {@code fd00::/8}
+     * @throws IllegalArgumentException if a network is not in CIDR notation
+     */
+    public RollcallBuilder allowedNetworks(String... cidrs) {
+        Objects.requireNonNull(cidrs, "allowedNetworks");
+        calls = calls.withNetworks(calls.networks().and(cidrs));
+        return this;
     }
 
     /**
@@ -686,7 +720,7 @@ public final class RollcallBuilder {
 
     /**
      * Sets how Rollcall treats a URL with an explicit port, such as {@code http://user-service:8080/}. The default is
-     * {@link PortInUrl#SOCKET}, which calls the host directly without load balancing.
+     * {@link PortInUrl#DIRECT}, which calls the host directly without load balancing.
      */
     public RollcallBuilder portInUrl(PortInUrl meaning) {
         Objects.requireNonNull(meaning, "portInUrl");
@@ -716,73 +750,41 @@ public final class RollcallBuilder {
         return this;
     }
 
+    // Shutdown
+
     /**
-     * Enables a resilience4j circuit breaker for each instance that {@link Rollcall#httpClient()} calls. While the
-     * breaker of an instance is open, Rollcall ejects the instance and sends it no calls. If all breakers are open,
-     * calls fail without being sent. All resilience4j options apply, and the breakers use the configured
-     * {@link #clock}.
-     *
-     * <p>Circuit breakers are disabled by default, because outlier detection already ejects failing instances. Enable
-     * circuit breakers if you need a slow-call threshold, or if a recovering instance must pass trial calls first.
+     * Sets how long an instance stays DRAINING before it is deregistered. The delay gives callers time to stop sending
+     * requests. Zero deregisters the instance immediately. The default is 1 s.
      */
-    public RollcallBuilder circuitBreaker(CircuitBreakerConfig config) {
-        Objects.requireNonNull(config, "circuitBreaker");
-        circuitBreaker = config;
+    public RollcallBuilder drainDelay(Duration delay) {
+        drainDelay = DurationChecks.notNegative("drainDelay", delay);
         return this;
     }
 
     /**
-     * Enables a circuit breaker for each instance of {@code service}. This configuration takes precedence over
-     * {@link #circuitBreaker(CircuitBreakerConfig)}.
+     * Sets how long {@link Rollcall#close()} waits for outgoing calls after this process has deregistered. Rollcall
+     * accepts new outgoing calls during the wait, because unfinished incoming requests may need to call other services.
+     * Zero cancels all calls immediately. The default is 10 s.
      *
-     * @throws IllegalArgumentException if the service name is invalid
+     * <p>The wait ends early when no call has been in flight for 200 ms. If no call has been in flight since the
+     * shutdown started, Rollcall does not wait. Rollcall never waits for event streams or WebSockets.
      */
-    public RollcallBuilder circuitBreaker(String service, CircuitBreakerConfig config) {
-        Objects.requireNonNull(service, "circuitBreaker: service");
-        Objects.requireNonNull(config, "circuitBreaker: config");
-        circuitBreakers.put(serviceName(service), config);
+    public RollcallBuilder outgoingCallsTimeout(Duration timeout) {
+        outgoingCallsTimeout = DurationChecks.notNegative("outgoingCallsTimeout", timeout);
         return this;
     }
 
     /**
-     * Sets the resilience4j registry in which Rollcall creates its circuit breakers. The breakers then appear in that
-     * registry's metrics and events. By default, the breakers are not added to any registry.
-     *
-     * <p>Each breaker is named {@code service:id}. Rollcall creates a circuit breaker on the first call to an instance,
-     * and removes the breaker when the instance leaves. This method does not enable circuit breakers. The default
-     * configuration of the resilience4j registry does not apply.
+     * Sets whether a JVM shutdown hook closes the {@link Rollcall}, so that instances are drained and deregistered
+     * before the process exits. The hook runs on SIGTERM, on {@code System.exit}, and when the last non-daemon thread
+     * ends. Disable the hook if a container such as Spring closes the {@code Rollcall}. The default is true.
      */
-    public RollcallBuilder circuitBreakerRegistry(CircuitBreakerRegistry registry) {
-        Objects.requireNonNull(registry, "circuitBreakerRegistry");
-        circuitBreakerRegistry = registry;
+    public RollcallBuilder closeOnShutdown(boolean close) {
+        closeOnShutdown = close;
         return this;
     }
 
-    /**
-     * Sets how reads from the service registry are retried after all of its endpoints have failed. Rollcall uses the
-     * number of attempts, the delays and the exception predicate of {@code config}. Permanent failures, such as wrong
-     * credentials, are never retried. The default is one retry after 50 to 250 ms.
-     */
-    public RollcallBuilder registryRetry(RetryConfig config) {
-        Objects.requireNonNull(config, "registryRetry");
-        registryRetry = config;
-        return this;
-    }
-
-    /**
-     * Sets the resilience4j {@code RetryRegistry} in which Rollcall publishes the {@code Retry} that it uses to read
-     * from the service registry. Those retries then appear in the metrics and events of resilience4j. By default, the
-     * {@code Retry} is not published.
-     *
-     * <p>The {@code Retry} is named {@code rollcall-registry}, and replaces an existing entry with that name. Use
-     * {@link #registryRetry} to configure the retries. The default configuration of the {@code RetryRegistry} does not
-     * apply.
-     */
-    public RollcallBuilder retryRegistry(RetryRegistry registry) {
-        Objects.requireNonNull(registry, "retryRegistry");
-        retryRegistry = registry;
-        return this;
-    }
+    // Observability
 
     /** Adds a listener for Rollcall's events. Listeners are notified in the order in which they were added. */
     public RollcallBuilder listener(RollcallListener listener) {
@@ -798,6 +800,37 @@ public final class RollcallBuilder {
         observers.add(observer);
         return this;
     }
+
+    /**
+     * Sets the resilience4j registry in which Rollcall creates its circuit breakers. The breakers then appear in that
+     * registry's metrics and events. By default, the breakers are not added to any registry.
+     *
+     * <p>Each breaker is named {@code service:id}. Rollcall creates a circuit breaker on the first call to an instance,
+     * and removes the breaker when the instance leaves. This method does not enable circuit breakers. The default
+     * configuration of the resilience4j registry does not apply.
+     */
+    public RollcallBuilder publishCircuitBreakersTo(CircuitBreakerRegistry registry) {
+        Objects.requireNonNull(registry, "publishCircuitBreakersTo");
+        circuitBreakerRegistry = registry;
+        return this;
+    }
+
+    /**
+     * Sets the resilience4j {@code RetryRegistry} in which Rollcall publishes the {@code Retry} that it uses to read
+     * from the service registry. Those retries then appear in the metrics and events of resilience4j. By default, the
+     * {@code Retry} is not published.
+     *
+     * <p>The {@code Retry} is named {@code rollcall-registry}, and replaces an existing entry with that name. Use
+     * {@link #registryRetry} to configure the retries. The default configuration of the {@code RetryRegistry} does not
+     * apply.
+     */
+    public RollcallBuilder publishRetriesTo(RetryRegistry registry) {
+        Objects.requireNonNull(registry, "publishRetriesTo");
+        retryRegistry = registry;
+        return this;
+    }
+
+    // Tests
 
     /** Sets the clock, typically for tests. The default is the system clock. */
     public RollcallBuilder clock(TimeSource time) {
@@ -849,5 +882,15 @@ public final class RollcallBuilder {
     RegistrationConfig registration() {
         Duration closeTimeout = RegistrationConfig.defaults().closeTimeout();
         return new RegistrationConfig(heartbeat, drainDelay, closeTimeout, failFast);
+    }
+
+    private static ServicePolicy changed(ServicePolicy policy, Consumer<ServicePolicy.Builder> change) {
+        ServicePolicy.Builder builder = policy.toBuilder();
+        change.accept(builder);
+        return builder.build();
+    }
+
+    private static String serviceName(String service) {
+        return ServiceInstance.named(service).port(1).build().service();
     }
 }

@@ -1,10 +1,9 @@
 package io.rollcall;
 
 import io.rollcall.event.InstrumentationListener;
-import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceChangedEvent;
-import io.rollcall.event.ServiceFollowedEvent;
-import io.rollcall.event.ServiceForgottenEvent;
+import io.rollcall.event.ServiceEvictedEvent;
+import io.rollcall.event.ServiceWatchedEvent;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.policy.ServicePolicies;
@@ -62,7 +61,8 @@ final class ServiceBalancers implements InstrumentationListener {
     LoadBalancer of(String service) {
         ServicePolicy policy = policyOf(service, policies);
         if (announced.add(service)) {
-            listeners.notifyInstrumentation(InstrumentationListener::onServiceFollowed, new ServiceFollowedEvent(service));
+            listeners.notifyInstrumentation(
+                    InstrumentationListener::onServiceWatched, new ServiceWatchedEvent(service));
         }
         LoadBalancer balancer = all.get(service);
         if (balancer == null) {
@@ -107,7 +107,8 @@ final class ServiceBalancers implements InstrumentationListener {
     }
 
     private ServicePolicy policyOf(String service, ServicePolicies from) {
-        return from.of(ignoresCase ? spelling(service, from.services().keySet()).orElse(service) : service);
+        return from.forService(
+                ignoresCase ? spelling(service, from.services().keySet()).orElse(service) : service);
     }
 
     /** Finds {@code name} in {@code known}, preferring an exact match over a case-insensitive match. */
@@ -126,7 +127,7 @@ final class ServiceBalancers implements InstrumentationListener {
     }
 
     @Override
-    public void onServiceForgotten(ServiceForgottenEvent event) {
+    public void onServiceEvicted(ServiceEvictedEvent event) {
         all.remove(event.service());
         announced.remove(event.service());
     }

@@ -1,6 +1,5 @@
 package io.rollcall;
 
-import io.rollcall.event.InstrumentationListener;
 import static io.rollcall.mock.request.Operation.INSTANCES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -8,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.event.EntriesRefusedEvent;
-import io.rollcall.event.RollcallListener;
+import io.rollcall.event.InstrumentationListener;
+import io.rollcall.event.InvalidEntriesEvent;
 import io.rollcall.loadbalancer.Explanation;
-import io.rollcall.loadbalancer.Explanation.LeftOut;
+import io.rollcall.loadbalancer.Explanation.Exclusion;
 import io.rollcall.loadbalancer.NoInstanceException;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
@@ -32,7 +31,7 @@ class AllowedInstancesTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = MockRegistry.start();
-    private final List<EntriesRefusedEvent> refused = new CopyOnWriteArrayList<>();
+    private final List<InvalidEntriesEvent> refused = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void end() {
@@ -42,7 +41,7 @@ class AllowedInstancesTest {
     private RollcallBuilder builder() {
         return Patient.to(registry.uri()).listener(new InstrumentationListener() {
             @Override
-            public void onEntriesRefused(EntriesRefusedEvent event) {
+            public void onInvalidEntries(InvalidEntriesEvent event) {
                 refused.add(event);
             }
         });
@@ -70,10 +69,10 @@ class AllowedInstancesTest {
             await().atMost(SOON).until(() -> users.snapshot().source() == Source.PUSH);
 
             assertThat(users.instances()).extracting(ServiceInstance::id).containsExactlyInAnyOrder("in", "name");
-            assertThat(refused).contains(new EntriesRefusedEvent("users", 2));
+            assertThat(refused).contains(new InvalidEntriesEvent("users", 2));
             String rule = " (expected: an address in allowedNetworks [10.0.0.0/8])";
-            assertThat(users.explain().stages().get(0).leftOut())
-                    .extracting(LeftOut::instance, LeftOut::reason)
+            assertThat(users.explain().stages().get(0).exclusions())
+                    .extracting(Exclusion::instance, Exclusion::reason)
                     .containsExactlyInAnyOrder(
                             tuple("out", "host: \"192.0.2.1\"" + rule),
                             tuple("loopback", "host: \"127.0.0.1\"" + rule));
@@ -94,7 +93,7 @@ class AllowedInstancesTest {
                     .withMessageContaining("register an instance that passes all of these stages")
                     .withMessageContaining("a host: \"169.254.169.254\" (expected: no link-local address, unless"
                             + " allowedNetworks names its network)");
-            assertThat(refused).contains(new EntriesRefusedEvent("users", 1));
+            assertThat(refused).contains(new InvalidEntriesEvent("users", 1));
         }
     }
 
@@ -108,14 +107,14 @@ class AllowedInstancesTest {
             Explanation why = caller.service("users").explain();
 
             assertThat(why.instances()).isOne();
-            assertThat(why.stages().get(0).in()).isEqualTo(3);
-            assertThat(why.stages().get(0).leftOut())
+            assertThat(why.stages().get(0).instancesIn()).isEqualTo(3);
+            assertThat(why.stages().get(0).exclusions())
                     .hasSize(2)
                     .satisfiesExactly(a -> assertThat(a.reason()).startsWith("host: \"0.0.0.0\" (expected: "), b -> {
                         assertThat(b.instance()).isEqualTo("b /");
                         assertThat(b.reason()).startsWith("id: ");
                     });
-            assertThat(refused).containsOnlyOnce(new EntriesRefusedEvent("users", 2));
+            assertThat(refused).containsOnlyOnce(new InvalidEntriesEvent("users", 2));
         }
     }
 
@@ -124,8 +123,8 @@ class AllowedInstancesTest {
     void limitsNumberOfRejectedEntries() {
         lists("{},".repeat(1_000) + "{\"instanceId\":\"c\",\"ip\":\"10.0.0.1\",\"port\":80,\"status\":\"UP\"}");
         try (Rollcall caller = builder().build()) {
-            assertThat(caller.service("users").snapshot().refused()).hasSize(32);
-            assertThat(refused).contains(new EntriesRefusedEvent("users", 1_000));
+            assertThat(caller.service("users").snapshot().invalidEntries()).hasSize(32);
+            assertThat(refused).contains(new InvalidEntriesEvent("users", 1_000));
         }
     }
 

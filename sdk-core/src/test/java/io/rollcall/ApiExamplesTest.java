@@ -1,6 +1,5 @@
 package io.rollcall;
 
-import io.rollcall.health.HealthCheck;
 import static io.rollcall.loadbalancer.route.RequestMatch.attribute;
 import static io.rollcall.loadbalancer.route.Subset.env;
 import static io.rollcall.loadbalancer.route.Subset.version;
@@ -9,9 +8,10 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.event.HealthChangedEvent;
+import io.rollcall.event.RegistrationHealthChangedEvent;
 import io.rollcall.event.RegistrationStateChangedEvent;
 import io.rollcall.event.RollcallListener;
+import io.rollcall.health.HealthCheck;
 import io.rollcall.health.HealthCheck.Result;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.loadbalancer.route.Route;
@@ -74,8 +74,8 @@ class ApiExamplesTest {
         Tls tls = Tls.builder().trust(pem).identity(pem, pem).build();
         try (Rollcall rollcall = Rollcall.builder()
                 .registry(url)
-                .tokenFile(token)
-                .tls(tls)
+                .registryTokenFile(token)
+                .registryTls(tls)
                 .snapshotDirectory(directory.resolve("snapshots"))
                 .prefetch("user-service")
                 .ownService("order-service")
@@ -151,7 +151,7 @@ class ApiExamplesTest {
             }
 
             @Override
-            public void onHealthChanged(HealthChangedEvent event) {
+            public void onRegistrationHealthChanged(RegistrationHealthChangedEvent event) {
                 events.add(event.reason());
             }
         };

@@ -25,11 +25,23 @@ class BuilderMisuseTest {
 
     @Test
     void everyBuilderMethodRejectsNullAndNamesItself() {
-        Stream.of(Rollcall.builder(), ServicePolicy.builder(), RetryPolicy.builder(), OutlierDetection.builder(), SlowStart.builder(),
-                        Locality.builder(), LoadBalancer.builder("users"), ServiceInstance.named("users"), RegistrationOptions.builder(), Tls.builder())
+        Stream.of(
+                        Rollcall.builder(),
+                        ServicePolicy.builder(),
+                        RetryPolicy.builder(),
+                        OutlierDetection.builder(),
+                        SlowStart.builder(),
+                        Locality.builder(),
+                        LoadBalancer.builder("users"),
+                        ServiceInstance.named("users"),
+                        RegistrationOptions.builder(),
+                        Tls.builder())
                 .forEach(builder -> Stream.of(builder.getClass().getMethods())
                         .filter(method -> method.getReturnType() == builder.getClass() && forbidsNull(method))
-                        .forEach(method -> assertThatThrownBy(() -> method.invoke(builder, new Object[method.getParameterCount()]), "%s", method)
+                        .forEach(method -> assertThatThrownBy(
+                                        () -> method.invoke(builder, new Object[method.getParameterCount()]),
+                                        "%s",
+                                        method)
                                 .cause()
                                 .as("%s", method)
                                 .hasMessageStartingWith(method.getName())));
@@ -44,19 +56,21 @@ class BuilderMisuseTest {
     @Test
     void serviceInheritsDefaultPolicyInEitherOrder() {
         ServicePolicies defaultsFirst = Rollcall.builder()
-                .defaultPolicy(policy -> policy.timeout(LIMIT).retry(retry -> retry.attempts(5).budget(1)))
+                .defaultPolicy(policy ->
+                        policy.timeout(LIMIT).retry(retry -> retry.attempts(5).budget(1)))
                 .service("users", policy -> policy.strategy("peak-ewma"))
                 .service("users", policy -> policy.retry(retry -> retry.attempts(2)))
                 .policies();
         ServicePolicies defaultsLast = Rollcall.builder()
                 .service("users", policy -> policy.strategy("peak-ewma"))
                 .service("users", policy -> policy.retry(retry -> retry.attempts(2)))
-                .defaultPolicy(policy -> policy.timeout(LIMIT).retry(retry -> retry.attempts(5).budget(1)))
+                .defaultPolicy(policy ->
+                        policy.timeout(LIMIT).retry(retry -> retry.attempts(5).budget(1)))
                 .policies();
 
         assertThat(defaultsLast).isEqualTo(defaultsFirst);
-        assertThat(defaultsLast.of("users").timeout()).isEqualTo(LIMIT);
-        assertThat(defaultsLast.of("users").retry().attempts()).isEqualTo(2);
+        assertThat(defaultsLast.forService("users").timeout()).isEqualTo(LIMIT);
+        assertThat(defaultsLast.forService("users").retry().attempts()).isEqualTo(2);
     }
 
     @Test
@@ -67,12 +81,14 @@ class BuilderMisuseTest {
                 .defaultPolicy(policy -> policy.timeout(LIMIT))
                 .policies();
 
-        assertThat(policies.of("users").timeout()).isNull();
+        assertThat(policies.forService("users").timeout()).isNull();
     }
 
     @Test
     void untouchedBuildersCreateTheDefaults() {
-        assertThat(SlowStart.builder().build()).isEqualTo(ServicePolicy.defaults().slowStart());
-        assertThat(RetryPolicy.builder().build()).isEqualTo(ServicePolicy.defaults().retry());
+        assertThat(SlowStart.builder().build())
+                .isEqualTo(ServicePolicy.defaults().slowStart());
+        assertThat(RetryPolicy.builder().build())
+                .isEqualTo(ServicePolicy.defaults().retry());
     }
 }

@@ -48,7 +48,7 @@ class CallAttemptEventsTest {
             assertThat(attempt.instance().id()).isEqualTo("u-1");
             assertThat(attempt.kind()).isEqualTo(Kind.FIRST);
             assertThat(attempt.outcome()).isEqualTo(Outcome.SUCCESS);
-            assertThat(attempt.took()).isPositive();
+            assertThat(attempt.duration()).isPositive();
         });
     }
 }

@@ -1,13 +1,13 @@
 package io.rollcall;
 
-import io.rollcall.event.InstrumentationListener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
-import io.rollcall.event.ServiceFollowedEvent;
+import io.rollcall.event.ServiceWatchedEvent;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.loadbalancer.event.PlanCompiledEvent;
 import io.rollcall.metrics.RollcallMetrics;
@@ -27,11 +27,12 @@ class CallPathGarbageTest {
             new CallAttemptEvent(INSTANCE, CallAttemptEvent.Kind.FIRST, Outcome.SUCCESS, Duration.ofMillis(3));
 
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    private final Listeners listeners = new Listeners(List.of(RollcallMetrics.in(new SimpleMeterRegistry())));
+    private final Listeners listeners = new Listeners(List.of(RollcallMetrics.of(new SimpleMeterRegistry())));
 
     @Test
     void countingACallAllocatesNothing() {
-        listeners.notifyInstrumentation(InstrumentationListener::onServiceFollowed, new ServiceFollowedEvent("user-service"));
+        listeners.notifyInstrumentation(
+                InstrumentationListener::onServiceWatched, new ServiceWatchedEvent("user-service"));
         listeners.onPlanCompiled(new PlanCompiledEvent("user-service", "random", 1, 1, null));
         count(CALLS);
 

@@ -1,12 +1,12 @@
 package io.rollcall;
 
-import io.rollcall.event.InstrumentationListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
-import io.rollcall.event.ServiceFollowedEvent;
+import io.rollcall.event.ServiceWatchedEvent;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration.State;
@@ -164,7 +164,7 @@ class CallbacksTest {
     private RollcallListener followed(BiConsumer<Rollcall, String> action) {
         return new InstrumentationListener() {
             @Override
-            public void onServiceFollowed(ServiceFollowedEvent event) {
+            public void onServiceWatched(ServiceWatchedEvent event) {
                 action.accept(listening.join(), event.service());
             }
         };

@@ -120,7 +120,7 @@ class ClosingTest {
         rollcall.close();
 
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(registration.state().isOver()).isFalse();
+        assertThat(registration.state().isTerminal()).isFalse();
         await().atMost(SOON).until(() -> registration.state() == State.CLOSED);
         assertThat(registry.instances("orders")).isEmpty();
     }

@@ -70,7 +70,7 @@ class JvmSettingsTest {
 
             try (Rollcall rollcall = Rollcall.builder()
                     .registry("http://registry.test:8848")
-                    .requestTimeout(Duration.ofMinutes(1))
+                    .registryTimeout(Duration.ofMinutes(1))
                     .build()) {
                 assertThatThrownBy(rollcall::services)
                         .isInstanceOf(RegistryException.class)

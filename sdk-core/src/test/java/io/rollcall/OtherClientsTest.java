@@ -89,7 +89,7 @@ class OtherClientsTest {
         String reply = users.call(chosen("u-2"), attempt -> {
             String id = attempt.instance().id();
             if (id.equals("u-2")) {
-                attempt.failed(AttemptFailure.REFUSED, new IOException("LOADING"));
+                attempt.failed(AttemptFailure.REJECTED, new IOException("LOADING"));
             }
             return id;
         });

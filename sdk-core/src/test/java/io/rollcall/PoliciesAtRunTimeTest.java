@@ -58,12 +58,12 @@ class PoliciesAtRunTimeTest {
 
     @Test
     void listsWatchedServices() {
-        assertThat(rollcall.followed()).isEmpty();
+        assertThat(rollcall.watchedServices()).isEmpty();
 
         rollcall.service("users");
         rollcall.service("orders");
 
-        assertThat(rollcall.followed()).containsExactly("orders", "users");
+        assertThat(rollcall.watchedServices()).containsExactly("orders", "users");
     }
 
     private RollcallBuilder builder() {

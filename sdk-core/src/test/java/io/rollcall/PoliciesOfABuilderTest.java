@@ -22,11 +22,11 @@ class PoliciesOfABuilderTest {
 
     @Test
     void theFirstChangeOfAServiceStartsFromTheDefaultPolicy() {
-        builder.defaultPolicy(policy -> policy.retry(RetryPolicy.off()))
+        builder.defaultPolicy(policy -> policy.retry(RetryPolicy.disabled()))
                 .defaultPolicy(policy -> policy.drainingAsLastResort(false))
                 .service("users", policy -> policy.require(Subset.env("prod")));
 
-        assertThat(users().retry()).isSameAs(RetryPolicy.off());
+        assertThat(users().retry()).isSameAs(RetryPolicy.disabled());
         assertThat(users().drainingAsLastResort()).isFalse();
     }
 
@@ -39,6 +39,6 @@ class PoliciesOfABuilderTest {
     }
 
     private ServicePolicy users() {
-        return builder.policies().of("users");
+        return builder.policies().forService("users");
     }
 }

@@ -43,7 +43,7 @@ class RegistrationChecksOnSocketsTest {
             .healthInterval(ofMillis(50))
             .healthTimeout(ofMillis(50))
             .healthThresholds(1, STARVED)
-            .listener(RollcallMetrics.in(meters))
+            .listener(RollcallMetrics.of(meters))
             .probes(0)
             .build();
     private final CountDownLatch released = new CountDownLatch(1);

@@ -37,10 +37,10 @@ class Resilience4jRegistriesTest {
     private final CircuitBreakerRegistry breakers = CircuitBreakerRegistry.ofDefaults();
     private final RollcallBuilder builder = Rollcall.builder()
             .registry(registry.uri().toString())
-            .requestTimeout(SOON)
+            .registryTimeout(SOON)
             .drainDelay(Duration.ZERO)
             .outgoingCallsTimeout(Duration.ZERO)
-            .circuitBreakerRegistry(breakers);
+            .publishCircuitBreakersTo(breakers);
 
     @Test
     void keepsABreakerInTheRegistryUntilItsInstanceIsRemoved() throws IOException {
@@ -109,7 +109,7 @@ class Resilience4jRegistriesTest {
         RetryRegistry retries =
                 RetryRegistry.of(RetryConfig.custom().maxAttempts(9).build());
         retries.retry("rollcall-registry");
-        try (Rollcall rollcall = builder.retryRegistry(retries).build()) {
+        try (Rollcall rollcall = builder.publishRetriesTo(retries).build()) {
             rollcall.services();
 
             Retry retry = retries.retry("rollcall-registry");
@@ -130,7 +130,7 @@ class Resilience4jRegistriesTest {
         List<Duration> delays = new ArrayList<>();
         try (Rollcall rollcall = Rollcall.builder()
                 .registry("http://127.0.0.1:1")
-                .retryRegistry(retries)
+                .publishRetriesTo(retries)
                 .registryRetry(config)
                 .build()) {
             Retry retry = retries.retry("rollcall-registry");

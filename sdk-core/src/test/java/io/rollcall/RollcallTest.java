@@ -103,7 +103,7 @@ class RollcallTest {
         registry.faults().on(Operation.INSTANCES, Operation.EVENTS).delay(slow).untilCleared();
 
         Rollcall caller =
-                opened(Rollcall.builder().registry(url).requestTimeout(SOON).build());
+                opened(Rollcall.builder().registry(url).registryTimeout(SOON).build());
 
         assertThat(caller.service("user-service").choose().id()).isEqualTo("u-1");
     }
@@ -135,7 +135,7 @@ class RollcallTest {
                 .refreshCallers(false)
                 .heartbeat(Duration.ofMillis(300))
                 .ttl(Duration.ofSeconds(1))
-                .sweep(Duration.ofMillis(100)));
+                .sweepInterval(Duration.ofMillis(100)));
         Rollcall rollcall = opened(Rollcall.connect(quick.uri()));
         CountDownLatch end = new CountDownLatch(1);
         CountDownLatch hanging = new CountDownLatch(2);
@@ -230,7 +230,7 @@ class RollcallTest {
             String dead = gone.uri().toString();
             gone.stop();
 
-            RollcallBuilder patient = Rollcall.builder().requestTimeout(SOON);
+            RollcallBuilder patient = Rollcall.builder().registryTimeout(SOON);
             Rollcall one = opened(patient.registry(dead + ", " + url).build());
             Rollcall many = opened(patient.registry(dead, url).build());
 

@@ -1,15 +1,14 @@
 package io.rollcall;
 
-import io.rollcall.event.InstrumentationListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.rollcall.event.EntriesRefusedEvent;
+import io.rollcall.event.InstrumentationListener;
+import io.rollcall.event.InvalidEntriesEvent;
 import io.rollcall.event.RegistryCallEvent;
-import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceRefreshedEvent;
 import io.rollcall.metrics.RollcallMetrics;
 import io.rollcall.mock.MockRegistry;
@@ -49,16 +48,16 @@ class SecureRollcallTest {
         try (MockRegistry locked = MockRegistry.builder().token("p,@ss").start()) {
             String url = locked.uri().toString();
 
-            assertAccepted(Rollcall.builder().registry(url).token("p,@ss"));
-            assertAccepted(Rollcall.builder().registry(url).token(() -> "p,@ss"));
-            assertAccepted(Rollcall.builder().registry(url).tokenFile(file));
-            assertAccepted(Rollcall.builder().registry(url).basic("ann", "p,@ss"));
+            assertAccepted(Rollcall.builder().registry(url).registryToken("p,@ss"));
+            assertAccepted(Rollcall.builder().registry(url).registryToken(() -> "p,@ss"));
+            assertAccepted(Rollcall.builder().registry(url).registryTokenFile(file));
+            assertAccepted(Rollcall.builder().registry(url).registryBasicAuth("ann", "p,@ss"));
             assertAccepted(Rollcall.builder().registry(url.replace("http://", "http://ann:p,%40ss@")));
         }
     }
 
     private static void assertAccepted(RollcallBuilder builder) {
-        try (Rollcall rollcall = builder.requestTimeout(SOON).build()) {
+        try (Rollcall rollcall = builder.registryTimeout(SOON).build()) {
             assertThat(rollcall.services()).isEmpty();
         }
     }
@@ -67,7 +66,7 @@ class SecureRollcallTest {
     void rejectsCredentialsInBothUrlAndBuilder() {
         assertThatThrownBy(() -> Rollcall.builder()
                         .registry("http://ann:pass@localhost")
-                        .token("t")
+                        .registryToken("t")
                         .build())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("not both")
@@ -105,9 +104,9 @@ class SecureRollcallTest {
 
     @Test
     void rejectsTwoKindsOfCredentials() {
-        RollcallBuilder builder = Rollcall.builder().token("t-1");
+        RollcallBuilder builder = Rollcall.builder().registryToken("t-1");
 
-        assertThatThrownBy(() -> builder.basic("ann", "s3cret"))
+        assertThatThrownBy(() -> builder.registryBasicAuth("ann", "s3cret"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
                         "credentials: token and basic (expected: one of token, tokenFile and basic). Next: remove one"
@@ -144,7 +143,7 @@ class SecureRollcallTest {
                     }
 
                     @Override
-                    public void onEntriesRefused(EntriesRefusedEvent event) {
+                    public void onInvalidEntries(InvalidEntriesEvent event) {
                         events.add(event.service() + " refused " + event.count());
                     }
                 })
@@ -162,21 +161,23 @@ class SecureRollcallTest {
     void attributesServiceListEntriesToNoService() {
         registry.faults().on(Operation.SERVICES).respond(200, """
                 {"services":[{"name":"users"},{"name":"no/name"}]}""").untilCleared();
-        List<EntriesRefusedEvent> events = new CopyOnWriteArrayList<>();
+        List<InvalidEntriesEvent> events = new CopyOnWriteArrayList<>();
         MeterRegistry meters = new SimpleMeterRegistry();
         try (Rollcall rollcall = Patient.to(registry.uri())
-                .listener(RollcallMetrics.in(meters))
+                .listener(RollcallMetrics.of(meters))
                 .listener(new InstrumentationListener() {
                     @Override
-                    public void onEntriesRefused(EntriesRefusedEvent event) {
+                    public void onInvalidEntries(InvalidEntriesEvent event) {
                         events.add(event);
                     }
                 })
                 .build()) {
             assertThat(rollcall.services()).containsExactly("users");
 
-            assertThat(events).containsExactly(new EntriesRefusedEvent(null, 1));
-            assertThat(meters.get("rollcall.discovery.refusals").counter().count())
+            assertThat(events).containsExactly(new InvalidEntriesEvent(null, 1));
+            assertThat(meters.get("rollcall.discovery.invalid.entries")
+                            .counter()
+                            .count())
                     .isEqualTo(1);
         }
     }

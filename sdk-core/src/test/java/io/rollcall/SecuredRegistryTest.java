@@ -51,14 +51,16 @@ class SecuredRegistryTest {
     }
 
     private RollcallBuilder client() {
-        return Patient.to(registry.uri()).tls(tls -> tls.trust(authority)).failFast(true);
+        return Patient.to(registry.uri())
+                .registryTls(tls -> tls.trust(authority))
+                .failFast(true);
     }
 
     @Test
     void registersAndWatchesChanges() {
         assertThat(registry.uri()).hasScheme("https");
-        try (Rollcall provider = client().token("s3cret").build();
-                Rollcall caller = client().token("s3cret").build()) {
+        try (Rollcall provider = client().registryToken("s3cret").build();
+                Rollcall caller = client().registryToken("s3cret").build()) {
             caller.service("orders").snapshot();
             provider.register(ServiceInstance.named("orders")
                             .host("10.0.0.1")
@@ -79,7 +81,7 @@ class SecuredRegistryTest {
     @Test
     void revealsNothingWithoutToken() {
         assertThatThrownBy(() -> {
-                    try (Rollcall caller = client().token("wrong").build()) {
+                    try (Rollcall caller = client().registryToken("wrong").build()) {
                         caller.services();
                     }
                 })

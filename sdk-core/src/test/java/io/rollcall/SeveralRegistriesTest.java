@@ -53,7 +53,7 @@ class SeveralRegistriesTest {
                 .registry(wayToOld.uri().toString())
                 .alsoRegisterIn(fresh.uri().toString())
                 .alsoDiscoverFrom(fresh.uri().toString())
-                .requestTimeout(TIMEOUT)
+                .registryTimeout(TIMEOUT)
                 .drainDelay(Duration.ofMillis(100));
     }
 
@@ -143,7 +143,7 @@ class SeveralRegistriesTest {
     @Test
     void registryThatHangsDelaysNeitherRegisteringNorCalling() {
         wayToOld.stall();
-        try (Rollcall rollcall = both().requestTimeout(Duration.ofSeconds(1)).build()) {
+        try (Rollcall rollcall = both().registryTimeout(Duration.ofSeconds(1)).build()) {
             Registration registration = rollcall.register(instance.instance().build());
             registration.awaitUp(TIMEOUT);
 
@@ -169,11 +169,11 @@ class SeveralRegistriesTest {
                 .registry(secret, "http://127.0.0.1:1")
                 .alsoRegisterIn(old.uri().toString())
                 .alsoDiscoverFrom("static:order-service=10.0.0.1:8080")
-                .listener(RollcallMetrics.in(meters))
+                .listener(RollcallMetrics.of(meters))
                 .build()) {
             List<String> read = List.of(fresh.uri() + ",http://127.0.0.1:1", "static:order-service=10.0.0.1:8080");
 
-            assertThat(rollcall.discoversFrom()).isEqualTo(read);
+            assertThat(rollcall.discoveryRegistries()).isEqualTo(read);
             assertThat(meters.get("rollcall.discovery.registry").gauges())
                     .extracting(gauge -> gauge.getId().getTag("url"))
                     .containsExactlyInAnyOrderElementsOf(read);

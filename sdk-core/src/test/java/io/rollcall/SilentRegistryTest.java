@@ -44,7 +44,7 @@ class SilentRegistryTest {
         registry = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
         rollcall = Rollcall.builder()
                 .registry("http://127.0.0.1:" + registry.getLocalPort())
-                .requestTimeout(NEVER)
+                .registryTimeout(NEVER)
                 .lookupTimeout(NEVER)
                 .service("bounded", policy -> policy.timeout(LIMIT))
                 .build();
@@ -81,7 +81,7 @@ class SilentRegistryTest {
                 response.close();
             }
         });
-        await().until(() -> rollcall.followed().contains("orders"));
+        await().until(() -> rollcall.watchedServices().contains("orders"));
 
         call.cancel();
 
@@ -105,7 +105,7 @@ class SilentRegistryTest {
 
     @Test
     void incomingDeadlineEndsWait() {
-        try (Deadline.Scope served = Deadline.in(LIMIT).open()) {
+        try (Deadline.Scope served = Deadline.after(LIMIT).open()) {
             assertThatThrownBy(() -> rollcall.httpClient().newCall(to("orders")).execute())
                     .isInstanceOf(SocketTimeoutException.class)
                     .hasCauseInstanceOf(ServiceCallException.class)

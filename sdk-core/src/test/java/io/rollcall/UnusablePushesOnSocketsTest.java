@@ -1,12 +1,12 @@
 package io.rollcall;
 
-import io.rollcall.event.InstrumentationListener;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.event.WatchChangedEvent;
 import io.rollcall.event.WatchFailedEvent;

@@ -8,4 +8,4 @@ spec:
       localityLbSetting:
         distribute: [{from: a, to: {b: 100}}]
 #! 9:9: DestinationRule/a.spec.trafficPolicy.loadBalancer.localityLbSetting.distribute: not supported: zone shares are computed from capacity; remove it
-#! 9:9: DestinationRule/a.spec.trafficPolicy.loadBalancer.localityLbSetting: needs the caller's zone (expected: a document that is loaded for a CallerIdentity.in(zone))
+#! 9:9: DestinationRule/a.spec.trafficPolicy.loadBalancer.localityLbSetting: needs the caller's zone (expected: a document that is loaded for a CallerIdentity.ofZone(zone))

@@ -1,7 +1,7 @@
 package io.rollcall.loadbalancer;
 
-import io.rollcall.loadbalancer.Explanation.Figure;
-import io.rollcall.loadbalancer.Explanation.LeftOut;
+import io.rollcall.loadbalancer.Explanation.CandidateStats;
+import io.rollcall.loadbalancer.Explanation.Exclusion;
 import io.rollcall.loadbalancer.Explanation.Stage;
 import io.rollcall.loadbalancer.internal.candidate.PoolKey;
 import io.rollcall.loadbalancer.internal.plan.CandidateFilter;
@@ -42,14 +42,14 @@ final class Explainer {
             return explanation(plan, stages, List.of(), null);
         }
         Strategy strategy = plan.policy().strategy();
-        List<Figure> figures = pool.candidates().stream()
-                .map(c -> new Figure(c.instance().id(), c.weight(), strategy.describe(c, request)))
+        List<CandidateStats> figures = pool.candidates().stream()
+                .map(c -> new CandidateStats(c.instance().id(), c.weight(), strategy.describe(c, request)))
                 .toList();
         return explanation(plan, stages, figures, pool.peek(request).instance());
     }
 
     private static Explanation explanation(
-            Plan plan, List<Stage> stages, List<Figure> candidates, @Nullable ServiceInstance choice) {
+            Plan plan, List<Stage> stages, List<CandidateStats> candidates, @Nullable ServiceInstance choice) {
         ServiceSnapshot snapshot = plan.snapshot();
         return new Explanation(
                 snapshot.service(),
@@ -67,7 +67,7 @@ final class Explainer {
     /** Returns the exception message for a request that has no eligible instance. */
     static String noInstance(Plan plan, RequestContext request, long now) {
         Explanation why = explanation(plan, new Explainer(plan, request, now).stages(null), List.of(), null);
-        String advice = why.instances() == 0 && plan.snapshot().refused().isEmpty()
+        String advice = why.instances() == 0 && plan.snapshot().invalidEntries().isEmpty()
                 ? "no instance is registered: start one, or check the name and the registry"
                 : "register an instance that passes all of these stages, or change the policy";
         return "no instance of " + why.service() + " may take this request; " + advice + System.lineSeparator() + why;
@@ -107,15 +107,15 @@ final class Explainer {
                 .toList();
     }
 
-    private static List<LeftOut> leftOut(CandidateFilter.Step step) {
+    private static List<Exclusion> leftOut(CandidateFilter.Step step) {
         return step.leftOut().stream()
-                .map(e -> new LeftOut(e.getKey(), e.getValue()))
+                .map(e -> new Exclusion(e.getKey(), e.getValue()))
                 .toList();
     }
 
     private void noteRefusedEntries() {
-        List<LeftOut> refused = plan.snapshot().refused().stream()
-                .map(entry -> new LeftOut(entry.id(), entry.reason()))
+        List<Exclusion> refused = plan.snapshot().invalidEntries().stream()
+                .map(entry -> new Exclusion(entry.id(), entry.reason()))
                 .toList();
         if (!refused.isEmpty()) {
             int instances = plan.inputs().all().size();
@@ -169,9 +169,9 @@ final class Explainer {
     /** Finds the filter stage that left no candidates, and returns its reasons for excluding them. */
     private static String reasons(CandidateFilter narrowing) {
         return stagesOf(narrowing).stream()
-                .filter(stage -> stage.in() > 0 && stage.out() == 0)
+                .filter(stage -> stage.instancesIn() > 0 && stage.instancesOut() == 0)
                 .findFirst()
-                .map(stage -> " (" + ExplanationText.reasons(stage.leftOut()) + ")")
+                .map(stage -> " (" + ExplanationText.reasons(stage.exclusions()) + ")")
                 .orElse("");
     }
 }

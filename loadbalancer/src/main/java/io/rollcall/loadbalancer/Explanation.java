@@ -31,7 +31,7 @@ public record Explanation(
         UnconfirmedInstances unconfirmed,
         List<Stage> stages,
         String strategy,
-        List<Figure> candidates,
+        List<CandidateStats> candidates,
         @Nullable ServiceInstance choice) {
     /** Creates an explanation with unmodifiable copies of the lists. */
     public Explanation {
@@ -54,15 +54,15 @@ public record Explanation(
      * A filter stage that instances must pass to receive the request.
      *
      * @param name a description of the stage's condition
-     * @param in the number of instances before this stage
-     * @param out the number of instances after this stage
-     * @param leftOut the excluded instances and the reasons for their exclusion
+     * @param instancesIn the number of instances before this stage
+     * @param instancesOut the number of instances after this stage
+     * @param exclusions the excluded instances and the reasons for their exclusion
      * @since 0.1
      */
-    public record Stage(String name, int in, int out, List<LeftOut> leftOut) {
+    public record Stage(String name, int instancesIn, int instancesOut, List<Exclusion> exclusions) {
 
         public Stage {
-            leftOut = List.copyOf(leftOut);
+            exclusions = List.copyOf(exclusions);
         }
     }
 
@@ -73,15 +73,15 @@ public record Explanation(
      * @param reason the reason for the exclusion
      * @since 0.1
      */
-    public record LeftOut(String instance, String reason) {}
+    public record Exclusion(String instance, String reason) {}
 
     /**
      * The statistics of a candidate that the strategy can pick.
      *
      * @param instance the id of the instance
      * @param weight the current effective weight of the instance
-     * @param figures the strategy's description of the instance, such as {@code 2 in flight}
+     * @param stats the strategy's description of the instance, such as {@code 2 in flight}
      * @since 0.1
      */
-    public record Figure(String instance, double weight, String figures) {}
+    public record CandidateStats(String instance, double weight, String stats) {}
 }

@@ -1,7 +1,7 @@
 package io.rollcall.loadbalancer;
 
-import io.rollcall.loadbalancer.Explanation.Figure;
-import io.rollcall.loadbalancer.Explanation.LeftOut;
+import io.rollcall.loadbalancer.Explanation.CandidateStats;
+import io.rollcall.loadbalancer.Explanation.Exclusion;
 import io.rollcall.loadbalancer.Explanation.Stage;
 import io.rollcall.model.ServiceInstance;
 import java.util.Collection;
@@ -39,19 +39,19 @@ final class ExplanationJson {
 
     private static String stage(Stage stage) {
         return "{" + field("name", stage.name())
-                + ",\"in\":" + stage.in()
-                + ",\"out\":" + stage.out()
-                + ",\"leftOut\":" + array(stage.leftOut(), ExplanationJson::leftOut) + "}";
+                + ",\"in\":" + stage.instancesIn()
+                + ",\"out\":" + stage.instancesOut()
+                + ",\"leftOut\":" + array(stage.exclusions(), ExplanationJson::leftOut) + "}";
     }
 
-    private static String leftOut(LeftOut left) {
+    private static String leftOut(Exclusion left) {
         return "{" + field("instance", left.instance()) + "," + field("reason", left.reason()) + "}";
     }
 
-    private static String figure(Figure figure) {
+    private static String figure(CandidateStats figure) {
         return "{" + field("instance", figure.instance())
                 + ",\"weight\":" + figure.weight() + ","
-                + field("figures", figure.figures()) + "}";
+                + field("figures", figure.stats()) + "}";
     }
 
     private static String choice(@Nullable ServiceInstance choice) {

@@ -2,8 +2,8 @@ package io.rollcall.loadbalancer;
 
 import static io.rollcall.loadbalancer.internal.plan.Pipeline.MAX_NAMED;
 
-import io.rollcall.loadbalancer.Explanation.Figure;
-import io.rollcall.loadbalancer.Explanation.LeftOut;
+import io.rollcall.loadbalancer.Explanation.CandidateStats;
+import io.rollcall.loadbalancer.Explanation.Exclusion;
 import io.rollcall.loadbalancer.Explanation.Stage;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.UnconfirmedInstances;
@@ -38,9 +38,9 @@ final class ExplanationText {
                             Locale.ROOT,
                             "  %-50s %3d → %d   %s",
                             stage.name(),
-                            stage.in(),
-                            stage.out(),
-                            leftOut(stage.leftOut()))
+                            stage.instancesIn(),
+                            stage.instancesOut(),
+                            leftOut(stage.exclusions()))
                     .stripTrailing());
             text.append(System.lineSeparator());
         }
@@ -73,23 +73,23 @@ final class ExplanationText {
         return choice == null ? "no instance" : choice.id() + " " + choice.authority();
     }
 
-    private static String figures(List<Figure> candidates) {
+    private static String figures(List<CandidateStats> candidates) {
         String named = candidates.stream()
                 .limit(MAX_NAMED)
-                .map(f -> f.instance() + " (weight " + trimmed(f.weight()) + ", " + f.figures() + ")")
+                .map(f -> f.instance() + " (weight " + trimmed(f.weight()) + ", " + f.stats() + ")")
                 .collect(Collectors.joining(", "));
         return named + andMore(candidates.size());
     }
 
-    private static String leftOut(List<LeftOut> leftOut) {
+    private static String leftOut(List<Exclusion> leftOut) {
         return leftOut.isEmpty() ? "" : "left out: " + reasons(leftOut);
     }
 
     /** Groups excluded instances by reason. Small groups are listed by id, and large groups are only counted. */
-    static String reasons(List<LeftOut> leftOut) {
+    static String reasons(List<Exclusion> leftOut) {
         Map<String, List<String>> byReason = leftOut.stream()
                 .collect(Collectors.groupingBy(
-                        LeftOut::reason, TreeMap::new, Collectors.mapping(LeftOut::instance, Collectors.toList())));
+                        Exclusion::reason, TreeMap::new, Collectors.mapping(Exclusion::instance, Collectors.toList())));
         return byReason.entrySet().stream()
                 .map(e -> (e.getValue().size() <= MAX_NAMED
                                 ? String.join(", ", e.getValue()) + " "

@@ -69,7 +69,9 @@ final class Feedback {
     /** Adjusts traffic shares and ejections to match a new policy, before the policy becomes active. */
     PlanInputs reconsider(PlanInputs inputs) {
         scores.apply(inputs, 0, clock.nanoTime());
-        return inputs.policy().outlierDetection().isOn() ? inputs : unreachable.allReturned(inputs, clock.nanoTime());
+        return inputs.policy().outlierDetection().isEnabled()
+                ? inputs
+                : unreachable.allReturned(inputs, clock.nanoTime());
     }
 
     void tick() {
@@ -151,7 +153,7 @@ final class Feedback {
      * service adjusts them at the next tick, because the adjustment visits every instance.
      */
     private void score(Plan now, Selection selection, Outcome outcome) {
-        if (now.detection().isOn()
+        if (now.detection().isEnabled()
                 && scores.note(now, selection.candidate(), selection.request(), outcome)
                 && now.inputs().isSmall()) {
             compileIf(inputs -> scores.apply(inputs, 0, clock.nanoTime()));
@@ -223,7 +225,7 @@ final class Feedback {
     private void refused(TrackedCandidate candidate) {
         unreachable(candidate, "connection refused");
         ServiceInstance instance = candidate.instance();
-        if (plan.get().snapshot().unconfirmed().isOnTrust(instance.id())) {
+        if (plan.get().snapshot().unconfirmed().isStillCalled(instance.id())) {
             executor.execute(() -> refusals.accept(instance));
         }
     }

@@ -1,8 +1,5 @@
 package io.rollcall.loadbalancer;
 
-import io.rollcall.model.Experimental;
-import io.rollcall.loadbalancer.internal.retry.RecentLatencies;
-import io.rollcall.loadbalancer.internal.retry.RetryBudget;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.internal.candidate.PoolKey;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
@@ -12,7 +9,10 @@ import io.rollcall.loadbalancer.internal.plan.CallerFleet;
 import io.rollcall.loadbalancer.internal.plan.Plan;
 import io.rollcall.loadbalancer.internal.plan.PlanInputs;
 import io.rollcall.loadbalancer.internal.plan.RetryPicker;
+import io.rollcall.loadbalancer.internal.retry.RecentLatencies;
+import io.rollcall.loadbalancer.internal.retry.RetryBudget;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.Experimental;
 import io.rollcall.model.Metadata;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
@@ -244,10 +244,10 @@ public final class LoadBalancer {
      * longer in the snapshot.
      *
      * @throws IllegalArgumentException if {@code requestsInFlight} is negative
-     * @see Selection#reportedLoad(int)
+     * @see Selection#reportLoad(int)
      */
     @Experimental
-    public void reportedLoad(ServiceInstance instance, int requestsInFlight) {
+    public void reportLoad(ServiceInstance instance, int requestsInFlight) {
         TrackedCandidate candidate = plan.get().inputs().find(instance.id());
         if (candidate != null) {
             feedback.reported(candidate, requestsInFlight);
@@ -414,8 +414,8 @@ public final class LoadBalancer {
          * {@linkplain LoadBalancer#update(ServiceSnapshot) snapshot}. The default callback does nothing.
          */
         @Experimental
-        public Builder refusals(Consumer<ServiceInstance> refusals) {
-            Objects.requireNonNull(refusals, "refusals");
+        public Builder onConnectionRefused(Consumer<ServiceInstance> refusals) {
+            Objects.requireNonNull(refusals, "onConnectionRefused");
             this.refusals = refusals;
             return this;
         }

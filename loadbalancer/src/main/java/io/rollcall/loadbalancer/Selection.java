@@ -1,8 +1,8 @@
 package io.rollcall.loadbalancer;
 
-import io.rollcall.model.Experimental;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.strategy.FinishedCall;
+import io.rollcall.model.Experimental;
 import io.rollcall.model.LoadReport;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
@@ -138,7 +138,7 @@ public sealed class Selection implements AutoCloseable {
      * @throws IllegalArgumentException if {@code requestsInFlight} is negative
      */
     @Experimental
-    public void reportedLoad(int requestsInFlight) {
+    public void reportLoad(int requestsInFlight) {
         balancer.feedback().reported(candidate, requestsInFlight);
     }
 
@@ -147,7 +147,7 @@ public sealed class Selection implements AutoCloseable {
      * weights}.
      */
     @Experimental
-    public void reportedLoad(LoadReport report) {
+    public void reportLoad(LoadReport report) {
         balancer.feedback().reported(candidate, report);
     }
 
@@ -160,7 +160,7 @@ public sealed class Selection implements AutoCloseable {
      * @throws IllegalArgumentException if {@code wait} is negative
      */
     @Experimental
-    public void reportedWait(Duration wait) {
+    public void reportRetryAfter(Duration wait) {
         if (wait.isNegative()) {
             throw new IllegalArgumentException("wait: " + wait + " (expected: 0 or more)");
         }

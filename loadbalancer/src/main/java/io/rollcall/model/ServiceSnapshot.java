@@ -36,7 +36,7 @@ public final class ServiceSnapshot {
     private final long revision;
     private final List<ServiceInstance> instances;
     private final UnconfirmedInstances unconfirmed;
-    private final List<RefusedEntry> refused;
+    private final List<InvalidEntry> refused;
     private final Source source;
     private final TimeSource time;
     private final long receivedNanos;
@@ -46,7 +46,7 @@ public final class ServiceSnapshot {
             long revision,
             List<ServiceInstance> instances,
             UnconfirmedInstances unconfirmed,
-            List<RefusedEntry> refused,
+            List<InvalidEntry> refused,
             Source source,
             TimeSource time,
             long receivedNanos) {
@@ -87,7 +87,7 @@ public final class ServiceSnapshot {
 
     /** Returns a copy that lists the registry entries that Rollcall rejected. */
     @Experimental
-    public ServiceSnapshot withRefused(List<RefusedEntry> entries) {
+    public ServiceSnapshot withInvalidEntries(List<InvalidEntry> entries) {
         return new ServiceSnapshot(service, revision, instances, unconfirmed, entries, source, time, receivedNanos);
     }
 
@@ -98,7 +98,7 @@ public final class ServiceSnapshot {
 
     /** Returns a copy in which the given instances are marked as unconfirmed. */
     @Experimental
-    public ServiceSnapshot with(UnconfirmedInstances unconfirmed) {
+    public ServiceSnapshot withUnconfirmed(UnconfirmedInstances unconfirmed) {
         return new ServiceSnapshot(service, revision, instances, unconfirmed, refused, source, time, receivedNanos);
     }
 
@@ -123,7 +123,7 @@ public final class ServiceSnapshot {
     }
 
     /** Returns an unmodifiable list of the registry entries that Rollcall ignores. A long list is truncated. */
-    public List<RefusedEntry> refused() {
+    public List<InvalidEntry> invalidEntries() {
         return refused;
     }
 

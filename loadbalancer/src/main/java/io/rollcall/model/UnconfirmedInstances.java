@@ -25,7 +25,7 @@ public record UnconfirmedInstances(Set<String> retained, Set<String> suspects, S
     }
 
     /** Returns whether the instance with this id still receives calls although it has no recent heartbeat. */
-    public boolean isOnTrust(String id) {
+    public boolean isStillCalled(String id) {
         return retained.contains(id) || suspects.contains(id);
     }
 }

@@ -12,16 +12,16 @@ import java.util.concurrent.atomic.AtomicLong;
 public interface Randomness {
 
     /** Returns 64 uniformly distributed random bits. */
-    long bits();
+    long nextLong();
 
     /** Returns a random number from 0 to {@code bound - 1}. The bias is less than {@code bound / 2^32}. */
-    default int below(int bound) {
-        return (int) (((bits() >>> 32) * bound) >>> 32);
+    default int nextInt(int bound) {
+        return (int) (((nextLong() >>> 32) * bound) >>> 32);
     }
 
     /** Returns a random number from 0 (inclusive) to 1 (exclusive). */
-    default double unit() {
-        return (bits() >>> 11) * 0x1.0p-53;
+    default double nextDouble() {
+        return (nextLong() >>> 11) * 0x1.0p-53;
     }
 
     /** Returns a source that uses a separate generator for each thread, to avoid contention. */

@@ -84,7 +84,7 @@ class CancelledCallsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SUCCESS", "REJECTED", "OVERLOADED", "SERVER_ERROR", "GATEWAY_ERROR"})
+    @EnumSource(names = {"SUCCESS", "CLIENT_ERROR", "OVERLOADED", "SERVER_ERROR", "GATEWAY_ERROR"})
     void restartsCountAfterAnyResponse(Outcome response) {
         service.call(0, 5, 1, Outcome.CANCELLED);
         service.start(0).responded(response);

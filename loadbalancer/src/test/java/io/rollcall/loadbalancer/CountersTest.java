@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.Balancers;
 import io.rollcall.Fleet;
-import io.rollcall.loadbalancer.Explanation.Figure;
+import io.rollcall.loadbalancer.Explanation.CandidateStats;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
@@ -37,12 +37,12 @@ class CountersTest {
         open.forEach(selection -> expected.merge(selection.instance().id(), 1, Integer::sum));
 
         balancer.update(fleet);
-        for (Figure figure : balancer.explain(RequestContext.empty()).candidates()) {
-            assertThat(figure.figures()).endsWith(expected.getOrDefault(figure.instance(), 0) + " in flight");
+        for (CandidateStats figure : balancer.explain(RequestContext.empty()).candidates()) {
+            assertThat(figure.stats()).endsWith(expected.getOrDefault(figure.instance(), 0) + " in flight");
         }
         open.forEach(Selection::succeeded);
         assertThat(balancer.explain(RequestContext.empty()).candidates())
-                .allMatch(figure -> figure.figures().endsWith("0 in flight"));
+                .allMatch(figure -> figure.stats().endsWith("0 in flight"));
     }
 
     /** Starts and completes calls, and leaves a few in flight. */

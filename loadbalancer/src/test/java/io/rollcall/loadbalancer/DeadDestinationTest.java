@@ -114,7 +114,7 @@ class DeadDestinationTest {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
                         .strategy(Strategies.roundRobin())
-                        .outlierDetection(OutlierDetection.off())
+                        .outlierDetection(OutlierDetection.disabled())
                         .route(Route.to(version("2.x")).orElse(version("1.x"))),
                 BOTH);
 
@@ -172,7 +172,10 @@ class DeadDestinationTest {
                 .add(50, metadata("version").is("1.x"))
                 .strict();
         LoadBalancer balancer = Balancers.of(
-                ServicePolicy.builder().outlierDetection(OutlierDetection.off()).route(strict), List.of(number, word));
+                ServicePolicy.builder()
+                        .outlierDetection(OutlierDetection.disabled())
+                        .route(strict),
+                List.of(number, word));
 
         assertThat(succeeded(balancer, Set.of("number"), 20)).isEqualTo(10);
     }
@@ -183,7 +186,7 @@ class DeadDestinationTest {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
                         .strategy(Strategies.roundRobin())
-                        .outlierDetection(OutlierDetection.off())
+                        .outlierDetection(OutlierDetection.disabled())
                         .route(Route.split().add(90, version("1.x")).add(10, version("2.x"))),
                 BOTH);
 
@@ -213,7 +216,7 @@ class DeadDestinationTest {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
                         .strategy(Strategies.roundRobin())
-                        .outlierDetection(OutlierDetection.off())
+                        .outlierDetection(OutlierDetection.disabled())
                         .prefer(zone("a")),
                 fleet);
 

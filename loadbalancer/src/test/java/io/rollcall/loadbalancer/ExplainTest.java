@@ -75,13 +75,13 @@ class ExplainTest {
         assertThat(why.age()).isEqualTo(Duration.ofMillis(800));
         assertThat(why.strategy()).isEqualTo("peak-ewma");
         assertThat(why.choice()).isNotNull().extracting(ServiceInstance::id).isEqualTo("u-5");
-        assertThat(why.stages()).extracting(Stage::in).startsWith(6).isSortedAccordingTo((a, b) -> b - a);
+        assertThat(why.stages()).extracting(Stage::instancesIn).startsWith(6).isSortedAccordingTo((a, b) -> b - a);
         Stage route = stage(why, "route 1");
-        assertThat(route.out()).isEqualTo(2);
-        assertThat(route.leftOut()).hasSize(4).allMatch(out -> out.reason().equals("version 1.4.0"));
-        assertThat(stage(why, "eligible").leftOut())
+        assertThat(route.instancesOut()).isEqualTo(2);
+        assertThat(route.exclusions()).hasSize(4).allMatch(out -> out.reason().equals("version 1.4.0"));
+        assertThat(stage(why, "eligible").exclusions())
                 .singleElement()
-                .satisfies(out -> assertThat(out).hasToString("LeftOut[instance=u-6, reason=DRAINING]"));
+                .satisfies(out -> assertThat(out).hasToString("Exclusion[instance=u-6, reason=DRAINING]"));
     }
 
     private static Stage stage(Explanation why, String name) {
@@ -120,7 +120,7 @@ class ExplainTest {
         UnconfirmedInstances unconfirmed =
                 new UnconfirmedInstances(Set.of("u-1", "u-2", "u-3", "u-4"), Set.of("u-5"), Set.of("u-7"));
         balancer.update(
-                ServiceSnapshot.of("user-service", 41, six, Source.PUSH, time).with(unconfirmed));
+                ServiceSnapshot.of("user-service", 41, six, Source.PUSH, time).withUnconfirmed(unconfirmed));
 
         Explanation why = balancer.explain(RequestContext.empty());
 
@@ -160,7 +160,7 @@ class ExplainTest {
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.in("a", 2));
         fleet.addAll(Fleet.in("b", 6));
         LoadBalancer spilling =
-                Balancers.of(ServicePolicy.builder().strategy("round-robin").locality(Locality.in("a")), fleet);
+                Balancers.of(ServicePolicy.builder().strategy("round-robin").locality(Locality.ofZone("a")), fleet);
 
         ServiceInstance last = spilling.choose();
         for (int i = 0; i < 100; i++) {

@@ -263,7 +263,7 @@ class FailingRequestsTest {
         LoadBalancer made = LoadBalancer.builder(Fleet.SERVICE)
                 .policy(ServicePolicy.builder()
                         .strategy("random")
-                        .outlierDetection(OutlierDetection.off())
+                        .outlierDetection(OutlierDetection.disabled())
                         .build())
                 .randomness(Randomness.seeded(1))
                 .clock(time)

@@ -51,8 +51,8 @@ class FailureRatesTest {
     @Tag("F57")
     void ejectsNoInstanceIfAllFailEqually(int instances) {
         for (double share : new double[] {0.01, 0.1, 0.3, 0.5, 0.9}) {
-            int failed =
-                    failedInAMinute(instances, 500, (instance, call) -> chance.unit() < share, Duration.ofMillis(100));
+            int failed = failedInAMinute(
+                    instances, 500, (instance, call) -> chance.nextDouble() < share, Duration.ofMillis(100));
 
             assertThat(ejected).as("%.0f %% fail", 100 * share).isEmpty();
             assertThat(failed).isPositive();
@@ -66,7 +66,7 @@ class FailureRatesTest {
         failedInAMinute(
                 instances,
                 500,
-                (instance, call) -> chance.unit() < (instance.equals("i0") ? 0.02 : 0.01),
+                (instance, call) -> chance.nextDouble() < (instance.equals("i0") ? 0.02 : 0.01),
                 Duration.ofMillis(250));
 
         assertThat(ejected).isEmpty();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.Balancers;
 import io.rollcall.Fleet;
-import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Subset;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HealthScoresTest {
     private final VirtualTime time = new VirtualTime();
     private final Randomness random = Randomness.seeded(3);
-    private final List<InstanceHealthEvent> events = new ArrayList<>();
+    private final List<InstanceHealthChangedEvent> events = new ArrayList<>();
     private ToIntFunction<String> millis = id -> 20;
     private Function<String, Outcome> outcome = id -> Outcome.SUCCESS;
     private int failed;
@@ -75,7 +75,7 @@ class HealthScoresTest {
 
         millis = id -> 20;
         call(balancer, 5_000);
-        assertThat(events).extracting(InstanceHealthEvent::degraded).containsExactly(true, false);
+        assertThat(events).extracting(InstanceHealthChangedEvent::degraded).containsExactly(true, false);
     }
 
     @Test
@@ -146,7 +146,7 @@ class HealthScoresTest {
     @Test
     void keepsShareOfInstanceThatRejectsSomeRequests() {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder());
-        outcome = id -> id.equals("i0") && random.unit() < 0.4 ? Outcome.REJECTED : Outcome.SUCCESS;
+        outcome = id -> id.equals("i0") && random.nextDouble() < 0.4 ? Outcome.CLIENT_ERROR : Outcome.SUCCESS;
 
         assertThat(call(balancer, 3_000)).isBetween(0.28, 0.38);
     }
@@ -155,7 +155,7 @@ class HealthScoresTest {
     void movesNoHashKeyForRejections() {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy("ring-hash"));
         List<String> owners = Balancers.owners(balancer, 100);
-        outcome = id -> id.equals("i0") ? Outcome.REJECTED : Outcome.SUCCESS;
+        outcome = id -> id.equals("i0") ? Outcome.CLIENT_ERROR : Outcome.SUCCESS;
 
         call(balancer, 1_000);
 
@@ -188,7 +188,7 @@ class HealthScoresTest {
     @Test
     void keepsHealthyInstanceInUseAfterOneErrorUnderPeakEwma() {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy("peak-ewma"));
-        millis = id -> 15 + random.below(10);
+        millis = id -> 15 + random.nextInt(10);
         call(balancer, 300);
 
         balancer.select(RequestContext.empty(), Fleet.of(3).get(0))
@@ -205,7 +205,7 @@ class HealthScoresTest {
         balancer.update(List.of(
                 Fleet.of(2).get(0).toBuilder().weight(10).build(),
                 Fleet.of(2).get(1).toBuilder().weight(100).build()));
-        millis = id -> 15 + random.below(10);
+        millis = id -> 15 + random.nextInt(10);
 
         assertThat(call(balancer, 3_000)).isBetween(0.07, 0.12);
     }
@@ -281,7 +281,7 @@ class HealthScoresTest {
                 .randomness(Randomness.seeded(1))
                 .listener(new LoadBalancerListener() {
                     @Override
-                    public void onHealthChanged(InstanceHealthEvent event) {
+                    public void onInstanceHealthChanged(InstanceHealthChangedEvent event) {
                         events.add(event);
                     }
                 })
@@ -301,7 +301,7 @@ class HealthScoresTest {
     private double call(LoadBalancer balancer, int calls) {
         int odd = 0;
         for (int i = 0; i < calls; i++) {
-            String key = "k" + random.below(5_000);
+            String key = "k" + random.nextInt(5_000);
             Selection selection = balancer.select(RequestContext.keyed(key));
             String id = selection.instance().id();
             time.advance(Duration.ofMillis(millis.applyAsInt(id)));

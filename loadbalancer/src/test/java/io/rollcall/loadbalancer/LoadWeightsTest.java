@@ -58,7 +58,7 @@ class LoadWeightsTest {
                 try (Selection selection = balancer.select(RequestContext.empty())) {
                     String id = selection.instance().id();
                     double calls = lastSecond.getOrDefault(id, 0);
-                    selection.reportedLoad(new LoadReport(report.apply(id, calls)));
+                    selection.reportLoad(new LoadReport(report.apply(id, calls)));
                     selection.succeeded();
                     served.merge(id, 1, Integer::sum);
                 }

@@ -24,7 +24,7 @@ class LocalityTest {
 
     @Test
     void keepsCallsInZoneWithEnoughCapacity() {
-        assertThat(ZoneSpill.shares(Locality.in("a"), Map.of("a", 4.0, "b", 4.0), Map.of("a", 0.5, "b", 0.5)))
+        assertThat(ZoneSpill.shares(Locality.ofZone("a"), Map.of("a", 4.0, "b", 4.0), Map.of("a", 0.5, "b", 0.5)))
                 .containsExactly(entry("a", 1.0));
     }
 
@@ -32,7 +32,7 @@ class LocalityTest {
     void sendsExcessCallsToZonesWithSpareCapacity() {
         // Envoy's example: zone a has 20% of the capacity and 50% of the callers. Zone b has 30% spare, c has none.
         Map<String, Double> shares = ZoneSpill.shares(
-                Locality.in("a"), Map.of("a", 2.0, "b", 6.0, "c", 2.0), Map.of("a", 0.5, "b", 0.3, "c", 0.2));
+                Locality.ofZone("a"), Map.of("a", 2.0, "b", 6.0, "c", 2.0), Map.of("a", 0.5, "b", 0.3, "c", 0.2));
 
         assertThat(shares).containsOnlyKeys("a", "b");
         assertThat(shares.get("a")).isCloseTo(0.4, within(1e-9));
@@ -55,7 +55,8 @@ class LocalityTest {
 
     @Test
     void sendsAllCallsToOtherZonesIfLocalZoneIsEmpty() {
-        Map<String, Double> shares = ZoneSpill.shares(Locality.in("a"), Map.of("b", 1.0, "c", 1.0), Map.of("a", 1.0));
+        Map<String, Double> shares =
+                ZoneSpill.shares(Locality.ofZone("a"), Map.of("b", 1.0, "c", 1.0), Map.of("a", 1.0));
 
         assertThat(shares).containsOnly(entry("b", 0.5), entry("c", 0.5));
     }
@@ -78,7 +79,7 @@ class LocalityTest {
 
     @Test
     void picksFollowTheShares() {
-        LoadBalancer balancer = balancer(Locality.in("a"));
+        LoadBalancer balancer = balancer(Locality.ofZone("a"));
         balancer.update(fleet(Fleet.in("a", 2), Fleet.in("b", 6), Fleet.in("c", 2)));
         balancer.setCallers(fleet(Fleet.in("a", 5), Fleet.in("b", 3), Fleet.in("c", 2)));
 
@@ -89,7 +90,7 @@ class LocalityTest {
 
     @Test
     void keepsCallsThatRemainingHalfOfZoneCanServe() {
-        LoadBalancer balancer = balancer(Locality.in("a"));
+        LoadBalancer balancer = balancer(Locality.ofZone("a"));
         balancer.setCallers(fleet(Fleet.in("a", 8), Fleet.in("b", 8), Fleet.in("c", 4)));
         balancer.update(fleet(Fleet.in("a", 10), Fleet.in("b", 6), Fleet.in("c", 4)));
         assertThat(zoneShare(balancer, "a")).isEqualTo(1);
@@ -142,7 +143,7 @@ class LocalityTest {
 
     @Test
     void aSmallServiceIsNotSplitByZone() {
-        LoadBalancer balancer = balancer(Locality.in("a"));
+        LoadBalancer balancer = balancer(Locality.ofZone("a"));
         balancer.update(fleet(Fleet.in("a", 1), Fleet.in("b", 4)));
 
         assertThat(zoneShare(balancer, "a")).isCloseTo(0.2, within(0.02));
@@ -150,7 +151,7 @@ class LocalityTest {
 
     @Test
     void excludesEjectedInstancesFromZoneCapacity() {
-        LoadBalancer balancer = balancer(Locality.in("a"));
+        LoadBalancer balancer = balancer(Locality.ofZone("a"));
         balancer.update(fleet(Fleet.in("a", 3), Fleet.in("b", 3), Fleet.in("c", 3)));
         assertThat(zoneShare(balancer, "a")).isEqualTo(1);
 

@@ -186,7 +186,7 @@ class OutlierDetectionTest {
         report(balancer, "i0", Outcome.SERVER_ERROR, 4);
 
         balancer.setPolicy(balancer.policy().toBuilder()
-                .outlierDetection(OutlierDetection.off())
+                .outlierDetection(OutlierDetection.disabled())
                 .build());
 
         assertThat(Balancers.shares(balancer, 40)).containsEntry("i0", 10);
@@ -232,7 +232,7 @@ class OutlierDetectionTest {
         selection.complete(Outcome.CANCELLED);
 
         balancer.setPolicy(balancer.policy().toBuilder()
-                .outlierDetection(OutlierDetection.off())
+                .outlierDetection(OutlierDetection.disabled())
                 .build());
 
         assertThat(Balancers.shares(balancer, 30)).hasSize(3).doesNotContainKey(id);

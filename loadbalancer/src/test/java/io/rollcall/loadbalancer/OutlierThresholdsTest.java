@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.rollcall.Balancers;
 import io.rollcall.Fleet;
-import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;
 import java.time.Duration;
@@ -170,7 +170,7 @@ class OutlierThresholdsTest {
         service.serviceTime = instance -> instance == 0 ? 0.5 : 0.02;
         service.traffic(50, 120);
 
-        assertThat(service.healthEvents.stream().anyMatch(InstanceHealthEvent::degraded))
+        assertThat(service.healthEvents.stream().anyMatch(InstanceHealthChangedEvent::degraded))
                 .isEqualTo(judged);
     }
 

@@ -180,7 +180,7 @@ class OverloadTest {
 
     private static void assertThatAllShareAlike(LoadBalancer balancer) {
         assertThat(balancer.explain(RequestContext.empty()).candidates())
-                .extracting(Explanation.Figure::weight)
+                .extracting(Explanation.CandidateStats::weight)
                 .containsOnly((double) Fleet.of(1).get(0).weight());
     }
 
@@ -196,7 +196,7 @@ class OverloadTest {
                 refused = refuses.test(call.instance().id(), heavy);
                 attempts++;
                 received.merge(call.instance().id(), 1, Integer::sum);
-                call.reportedWait(retryAfter);
+                call.reportRetryAfter(retryAfter);
                 call.complete(refused ? Outcome.OVERLOADED : Outcome.SUCCESS);
                 boolean again = refused && attempt < ATTEMPTS && !call.isFailingEverywhere();
                 selection = again ? call.next() : Optional.empty();

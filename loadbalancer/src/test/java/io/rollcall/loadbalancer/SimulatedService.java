@@ -2,7 +2,7 @@ package io.rollcall.loadbalancer;
 
 import io.rollcall.Fleet;
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
-import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
 import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
@@ -32,7 +32,7 @@ final class SimulatedService implements LoadBalancerListener {
 
     final LoadBalancer balancer;
     final List<InstanceEjectedEvent> ejections = new ArrayList<>();
-    final List<InstanceHealthEvent> healthEvents = new ArrayList<>();
+    final List<InstanceHealthChangedEvent> healthEvents = new ArrayList<>();
     /** How long each completed ejection lasted. */
     final List<Double> ejectedSeconds = new ArrayList<>();
 
@@ -163,7 +163,7 @@ final class SimulatedService implements LoadBalancerListener {
     }
 
     @Override
-    public void onHealthChanged(InstanceHealthEvent event) {
+    public void onInstanceHealthChanged(InstanceHealthChangedEvent event) {
         healthEvents.add(event);
     }
 

@@ -84,7 +84,7 @@ class SlowStartTest {
                 .isThrownBy(() -> SlowStart.builder().minShare(0.5).build())
                 .withMessageContaining("Next: set window");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> SlowStart.earned().toBuilder().aggression(2).build());
+                .isThrownBy(() -> SlowStart.adaptive().toBuilder().aggression(2).build());
 
         SlowStart.Builder withWindow = SlowStart.over(Duration.ofSeconds(30)).toBuilder();
         assertThat(withWindow.minShare(0.5).build().factor(0)).isEqualTo(0.5);

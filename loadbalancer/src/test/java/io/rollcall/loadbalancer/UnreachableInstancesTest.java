@@ -220,7 +220,7 @@ class UnreachableInstancesTest {
     @Test
     @Tag("F55")
     void keepsUnreachableInstanceWithoutOutlierDetection() {
-        LoadBalancer balancer = balancer(4, roundRobin().outlierDetection(OutlierDetection.off()));
+        LoadBalancer balancer = balancer(4, roundRobin().outlierDetection(OutlierDetection.disabled()));
         kill(3);
 
         assertThat(succeeded(balancer, 40)).isEqualTo(40);
@@ -234,7 +234,8 @@ class UnreachableInstancesTest {
         kill(1);
         succeeded(balancer, 10);
 
-        balancer.setPolicy(roundRobin().outlierDetection(OutlierDetection.off()).build());
+        balancer.setPolicy(
+                roundRobin().outlierDetection(OutlierDetection.disabled()).build());
 
         assertThat(Balancers.shares(balancer, 40)).hasSize(4);
     }

@@ -39,7 +39,7 @@ class UpdateTest {
         call.succeeded();
         balancer.select(ANY);
         balancer.update(List.of(change.apply(ONE.toBuilder()).build()));
-        return balancer.explain(ANY).candidates().get(0).figures();
+        return balancer.explain(ANY).candidates().get(0).stats();
     }
 
     @Test
@@ -94,7 +94,7 @@ class UpdateTest {
         call.failed();
 
         assertThat(call.instance()).isEqualTo(ONE);
-        assertThat(balancer.explain(ANY).candidates()).allMatch(c -> c.figures().equals("cost unknown, 0 in flight"));
+        assertThat(balancer.explain(ANY).candidates()).allMatch(c -> c.stats().equals("cost unknown, 0 in flight"));
     }
 
     @ParameterizedTest

@@ -128,11 +128,11 @@ class WithoutTicksTest {
     @Test
     void expiresReportedLoad() {
         balancer.update(Fleet.of(3));
-        call(20, full -> full.reportedLoad(1_000));
+        call(20, full -> full.reportLoad(1_000));
         for (int call = 0; call < 100; call++) {
             nanos += Duration.ofMillis(50).toNanos();
             Selection other = balancer.select(RequestContext.empty());
-            other.reportedLoad(1);
+            other.reportLoad(1);
             other.succeeded();
         }
 

@@ -52,7 +52,7 @@ final class AddedInstances {
     boolean setStatus(InstanceStore store, String service, String id, RegisteredStatus status) {
         Optional<RegisteredInstance> found =
                 keys.contains(new Key(service, id)) ? store.find(service, id) : Optional.empty();
-        found.ifPresent(instance -> add(store, RegistrationRequest.again(instance.withStatus(status))));
+        found.ifPresent(instance -> add(store, RegistrationRequest.from(instance.withStatus(status))));
         return found.isPresent();
     }
 

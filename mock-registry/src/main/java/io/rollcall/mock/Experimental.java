@@ -8,7 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * Marks an API that any minor release may change or remove without prior deprecation. On a package, the annotation
- * applies to all types. On a type, the annotation applies to all members. This module has its own annotation, because it shares no class with the SDK.
+ * applies to all types. On a type, the annotation applies to all members. This module has its own annotation, because
+ * it shares no class with the SDK.
  *
  * @since 0.1
  */

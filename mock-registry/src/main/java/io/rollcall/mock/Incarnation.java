@@ -2,8 +2,6 @@ package io.rollcall.mock;
 
 import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.clock.RegistryClock.Repeating;
-import io.rollcall.mock.internal.relay.InstanceSource;
-import io.rollcall.mock.internal.relay.LeasedInstance;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.data.RegistryData;
 import io.rollcall.mock.internal.dialect.Dialect;
@@ -14,6 +12,8 @@ import io.rollcall.mock.internal.fault.FaultPlan;
 import io.rollcall.mock.internal.journal.RequestJournal;
 import io.rollcall.mock.internal.push.PushHub;
 import io.rollcall.mock.internal.push.WaitingQueries;
+import io.rollcall.mock.internal.relay.InstanceSource;
+import io.rollcall.mock.internal.relay.LeasedInstance;
 import io.rollcall.mock.internal.routes.RegistryConfig;
 import io.rollcall.mock.internal.routes.RegistryHandler;
 import io.rollcall.mock.internal.server.AccessLog;
@@ -74,7 +74,7 @@ final class Incarnation {
         store.drains().restore(data.drained());
         // Register the restored instances with the origin RELAY. These instances have not sent a heartbeat since the
         // restart, so a relay must not register them in its upstream registry yet.
-        data.instances().forEach(instance -> store.register(RegistrationRequest.again(instance), Origin.RELAY));
+        data.instances().forEach(instance -> store.register(RegistrationRequest.from(instance), Origin.RELAY));
         this.standing = new StaticInstances(store, config.staticInstances);
         standing.register();
         this.stopTimeout = config.stopTimeout;

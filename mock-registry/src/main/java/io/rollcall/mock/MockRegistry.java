@@ -3,16 +3,16 @@ package io.rollcall.mock;
 import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.clock.RegistryClock.Repeating;
 import io.rollcall.mock.fault.Faults;
-import io.rollcall.mock.internal.relay.LeasedInstance;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredService;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.data.DataDirectory;
 import io.rollcall.mock.internal.data.RegistryData;
 import io.rollcall.mock.internal.fault.FaultPlan;
 import io.rollcall.mock.internal.journal.RequestJournal;
+import io.rollcall.mock.internal.relay.LeasedInstance;
 import io.rollcall.mock.internal.routes.RegistryConfig;
 import io.rollcall.mock.internal.store.DrainedInstances;
 import io.rollcall.mock.internal.store.InstanceStore;
@@ -204,7 +204,7 @@ public final class MockRegistry implements AutoCloseable {
      * @param baseUrl {@code http://host:port}, or {@code https://host:port} for a secure instance
      * @return the registered instance
      * @throws IllegalArgumentException if the URL has a different format
-     * @throws RefusedException if a value is invalid or the registry is full
+     * @throws RejectedRequestException if a value is invalid or the registry is full
      */
     public RegisteredInstance add(String service, String baseUrl) {
         return add(service, baseUrl, instance -> {});
@@ -228,7 +228,7 @@ public final class MockRegistry implements AutoCloseable {
      * heartbeats.
      *
      * @return the registered instance
-     * @throws RefusedException if a newer generation is registered or the registry is full
+     * @throws RejectedRequestException if a newer generation is registered or the registry is full
      */
     public RegisteredInstance register(RegistrationRequest registration) {
         return refreshed(registration.instance().serviceName(), renew(registration));
@@ -275,7 +275,7 @@ public final class MockRegistry implements AutoCloseable {
      * @param service the service name
      * @param instances the new held instances, or an empty collection to remove all held instances. Pass null to tell
      *     clients that the instances are not known yet.
-     * @throws RefusedException if the instances exceed the registry's capacity
+     * @throws RejectedRequestException if the instances exceed the registry's capacity
      */
     @Experimental
     public void hold(String service, @Nullable Collection<RegisteredInstance> instances) {
@@ -384,7 +384,7 @@ public final class MockRegistry implements AutoCloseable {
         }
         instances().stream().filter(kept.negate()).forEach(this::remove);
         retained.instances().stream().filter(kept.negate()).forEach(lost -> {
-            renew(RegistrationRequest.again(lost));
+            renew(RegistrationRequest.from(lost));
             remove(lost);
         });
         retained = RegistryData.of(List.of());
@@ -440,7 +440,7 @@ public final class MockRegistry implements AutoCloseable {
         stop();
         List<RegisteredInstance> stubs = added.in(current.store());
         startAgain(retained);
-        stubs.forEach(stub -> added.add(current.store(), RegistrationRequest.again(stub)));
+        stubs.forEach(stub -> added.add(current.store(), RegistrationRequest.from(stub)));
         retained = RegistryData.of(List.of());
     }
 

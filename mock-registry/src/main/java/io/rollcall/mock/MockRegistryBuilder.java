@@ -1,9 +1,9 @@
 package io.rollcall.mock;
 
 import io.rollcall.mock.clock.RegistryClock;
-import io.rollcall.mock.internal.relay.InstanceSource;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.check.Require;
+import io.rollcall.mock.internal.relay.InstanceSource;
 import io.rollcall.mock.internal.routes.RegistryConfig;
 import io.rollcall.mock.internal.server.ServerIdentity;
 import java.io.OutputStream;
@@ -85,7 +85,7 @@ public final class MockRegistryBuilder {
      * Sets whether the web UI can inject faults, drain or expire instances, and show recorded requests. These controls
      * are available only if the registry listens on a loopback address. The default is true.
      */
-    public MockRegistryBuilder pageControls(boolean allowed) {
+    public MockRegistryBuilder webUiControls(boolean allowed) {
         config.pageControls = allowed;
         return this;
     }
@@ -116,7 +116,7 @@ public final class MockRegistryBuilder {
     }
 
     /** Sets how often the registry removes expired instances and notifies subscribers. The default is 1 second. */
-    public MockRegistryBuilder sweep(Duration duration) {
+    public MockRegistryBuilder sweepInterval(Duration duration) {
         config.sweep = duration;
         return this;
     }
@@ -133,13 +133,13 @@ public final class MockRegistryBuilder {
      * <p>The default is {@link Duration#ZERO}, which disables self-preservation. {@code ./rollcall registry} and relays
      * use 5 minutes.
      */
-    public MockRegistryBuilder preservation(Duration atMost) {
+    public MockRegistryBuilder selfPreservation(Duration atMost) {
         config.preservation = atMost;
         return this;
     }
 
     /** Sets the interval between keep-alive comments on an event stream. The default is 5 seconds. */
-    public MockRegistryBuilder streamBeat(Duration duration) {
+    public MockRegistryBuilder streamKeepAlive(Duration duration) {
         config.streamBeat = positive("streamBeat", duration);
         return this;
     }

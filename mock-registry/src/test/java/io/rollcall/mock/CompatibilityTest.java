@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterAll;
 /** Runs the published compatibility suite against the mock registry. */
 class CompatibilityTest extends RegistryCompatibility {
     private static final MockRegistry REGISTRY =
-            MockRegistry.builder().token("t").preservation(Duration.ZERO).start();
+            MockRegistry.builder().token("t").selfPreservation(Duration.ZERO).start();
 
     @Override
     protected URI registry() {

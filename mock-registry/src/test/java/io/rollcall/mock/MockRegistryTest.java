@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.clock.VirtualClock;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.http.Api;
 import io.rollcall.mock.internal.http.EventStream;
 import java.io.IOException;
@@ -209,7 +209,7 @@ class MockRegistryTest {
         try (MockRegistry registry = MockRegistry.builder()
                         .ttl(Duration.ofMillis(400))
                         .heartbeat(Duration.ofMillis(100))
-                        .sweep(Duration.ofMillis(20))
+                        .sweepInterval(Duration.ofMillis(20))
                         .start();
                 EventStream stream = EventStream.open(registry.uri(), "service=orders")) {
             stream.next();
@@ -229,7 +229,7 @@ class MockRegistryTest {
                     .generation(7)
                     .build());
             try (MockRegistry second = MockRegistry.start()) {
-                first.instances().forEach(instance -> second.register(RegistrationRequest.again(instance)));
+                first.instances().forEach(instance -> second.register(RegistrationRequest.from(instance)));
 
                 assertThat(second.instances()).isEqualTo(first.instances());
             }
@@ -252,7 +252,7 @@ class MockRegistryTest {
             assertThat(registry.deregister("orders", held.id())).isFalse();
             assertThatThrownBy(() -> RegistrationRequest.of("orders", "fe80::1%eth0", 8080)
                             .build())
-                    .isInstanceOf(RefusedException.class)
+                    .isInstanceOf(RejectedRequestException.class)
                     .hasMessageStartingWith("ip: fe80::1%eth0 (expected: a host name");
         }
     }

@@ -33,8 +33,8 @@ class PreservationTest {
                 .clock(clock)
                 .ttl(Duration.ofSeconds(6))
                 .heartbeat(Duration.ofSeconds(2))
-                .sweep(Duration.ofMillis(500))
-                .preservation(Duration.ofMinutes(5));
+                .sweepInterval(Duration.ofMillis(500))
+                .selfPreservation(Duration.ofMinutes(5));
     }
 
     @Test
@@ -193,7 +193,7 @@ class PreservationTest {
     @Tag("F36")
     void expiresNormallyAfterServicePreservationEnds() {
         registry.close();
-        registry = builder().preservation(Duration.ofSeconds(20)).start();
+        registry = builder().selfPreservation(Duration.ofSeconds(20)).start();
         register("users", 40);
         register("orders", 10);
         live(Map.of("users", 40, "orders", 4), 24);
@@ -210,7 +210,7 @@ class PreservationTest {
     @Tag("F36")
     void expiresNormallyAfterGlobalPreservationEnds() {
         registry.close();
-        registry = builder().preservation(Duration.ofSeconds(20)).start();
+        registry = builder().selfPreservation(Duration.ofSeconds(20)).start();
         List<String> pairs = List.of("a", "b", "c", "d", "e");
         pairs.forEach(service -> register(service, 2));
         live(Map.of("d", 2, "e", 2), 24);

@@ -16,7 +16,7 @@ public enum AttemptFailure {
      * The instance rejected the request without processing it, for example with HTTP/2's {@code REFUSED_STREAM}. The
      * request may be retried if its body is replayable.
      */
-    REFUSED,
+    REJECTED,
     /**
      * The connection was lost, possibly after the instance processed the request. The request may be retried if it is
      * idempotent and its body is replayable.
@@ -25,18 +25,18 @@ public enum AttemptFailure {
      * idle connection. The failure counts if a new connection fails too, or if several connections are lost with no
      * response in between.
      */
-    BROKEN,
+    CONNECTION_LOST,
     /**
      * The connection was established, but the response timed out. The request is retried under the same conditions as
-     * for {@link #BROKEN}, unless the policy {@linkplain io.rollcall.loadbalancer.policy.RetryPolicy#onTimeout disables
-     * retries on timeout}.
+     * for {@link #CONNECTION_LOST}, unless the policy {@linkplain io.rollcall.loadbalancer.policy.RetryPolicy#onTimeout
+     * disables retries on timeout}.
      */
-    TIMED_OUT,
+    TIMEOUT,
     /** The response violated the protocol. The failure counts against the instance, and the request is not retried. */
-    INVALID,
+    PROTOCOL_ERROR,
     /**
      * The caller cancelled or interrupted the call, or the caller's code threw an exception, for example while writing
      * the body. The failure does not count against the instance, and the request is not retried.
      */
-    CALLER
+    CANCELLED
 }

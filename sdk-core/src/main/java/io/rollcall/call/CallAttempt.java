@@ -40,7 +40,8 @@ public interface CallAttempt extends AutoCloseable {
     /**
      * Reports that the HTTP response headers have arrived. The status determines the attempt's outcome and whether the
      * request is retried. Rollcall reads the headers {@code Retry-After}, {@code Content-Type},
-     * {@value io.rollcall.http.RollcallHeaders#REQUESTS_IN_FLIGHT} and {@value io.rollcall.http.RollcallHeaders#REFUSED}.
+     * {@value io.rollcall.http.RollcallHeaders#REQUESTS_IN_FLIGHT} and
+     * {@value io.rollcall.http.RollcallHeaders#REFUSED}.
      *
      * @param headers returns the value of a response header, or null if it is absent; not used after this method
      *     returns

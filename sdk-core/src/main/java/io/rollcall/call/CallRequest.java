@@ -1,8 +1,8 @@
 package io.rollcall.call;
 
-import io.rollcall.model.Experimental;
 import io.rollcall.http.RollcallHeaders;
-import io.rollcall.internal.call.Idempotency;
+import io.rollcall.internal.header.Idempotency;
+import io.rollcall.model.Experimental;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.net.URI;
@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * CallRequest.http("GET", "/users/42").and("x-canary", "true")
- * CallRequest.repeatable("GET cart").key(cartId)
- * CallRequest.once("INCR visits")
+ * CallRequest.idempotent("GET cart").key(cartId)
+ * CallRequest.nonIdempotent("INCR visits")
  * }</pre>
  *
  * <p>An adapter for a client can implement this interface as a view of the client's request. Rollcall uses
@@ -32,7 +32,8 @@ public interface CallRequest {
     RequestContext context();
 
     /**
-     * Returns whether the request is idempotent. For HTTP requests, use {@link io.rollcall.internal.call.Idempotency} to decide.
+     * Returns whether the request is idempotent. An HTTP request is idempotent if its method is GET, HEAD, OPTIONS,
+     * TRACE, PUT or DELETE, or if it has the header {@code Idempotency-Key}.
      */
     boolean isIdempotent();
 
@@ -69,12 +70,13 @@ public interface CallRequest {
     /**
      * Creates an HTTP request with a replayable body or no body. Routes can match its method and path.
      *
-     * @param method the HTTP method in upper case; {@link Idempotency} determines whether the request is idempotent
+     * @param method the HTTP method in upper case; the method determines whether the request is
+     *     {@linkplain #isIdempotent idempotent}
      * @param url a path or an absolute URL; a request for an https URL is sent only to secure instances
      */
-    static Described http(String method, String url) {
+    static Simple http(String method, String url) {
         URI target = URI.create(url);
-        return new Described(
+        return new Simple(
                         method + " " + target.getPath(),
                         RequestContext.of(RequestContext.METHOD, method),
                         Idempotency.of(method, null),
@@ -88,8 +90,8 @@ public interface CallRequest {
      * @param name identifies the request in messages, and must not contain secrets. If requests with this name fail on
      *     every instance, Rollcall suspends their retries but still retries other requests.
      */
-    static Described repeatable(String name) {
-        return new Described(name, RequestContext.of(RequestContext.NAME, name), true, false);
+    static Simple idempotent(String name) {
+        return new Simple(name, RequestContext.of(RequestContext.NAME, name), true, false);
     }
 
     /**
@@ -97,8 +99,8 @@ public interface CallRequest {
      *
      * @param name identifies the request in messages, and must not contain secrets
      */
-    static Described once(String name) {
-        return new Described(name, RequestContext.of(RequestContext.NAME, name), false, false);
+    static Simple nonIdempotent(String name) {
+        return new Simple(name, RequestContext.of(RequestContext.NAME, name), false, false);
     }
 
     /**
@@ -107,21 +109,21 @@ public interface CallRequest {
      * @param name identifies the request in messages, and must not contain secrets
      * @since 0.1
      */
-    record Described(String name, RequestContext.Attributes context, boolean isIdempotent, boolean isSecure)
+    record Simple(String name, RequestContext.Attributes context, boolean isIdempotent, boolean isSecure)
             implements CallRequest {
 
         /**
          * Returns a copy of this request with an additional routing attribute, such as a header. Adding the
          * {@value RollcallHeaders#IDEMPOTENCY_KEY} header makes the request idempotent.
          */
-        public Described and(String attribute, String value) {
+        public Simple and(String attribute, String value) {
             boolean repeatable = isIdempotent || attribute.equalsIgnoreCase(RollcallHeaders.IDEMPOTENCY_KEY);
-            return new Described(name, context.and(attribute, value), repeatable, isSecure);
+            return new Simple(name, context.and(attribute, value), repeatable, isSecure);
         }
 
         /** Returns a copy of this request with the given key for hash strategies and sticky traffic splits. */
-        public Described key(String key) {
-            return new Described(name, context.key(key), isIdempotent, isSecure);
+        public Simple key(String key) {
+            return new Simple(name, context.key(key), isIdempotent, isSecure);
         }
 
         @Override

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * they pass the remaining time on to the next service.
  *
  * <pre>{@code
- * Deadline deadline = Deadline.received(request.getHeader(Deadline.HEADER));
- * if (deadline.isPassed()) {
+ * Deadline deadline = Deadline.fromHeader(request.getHeader(Deadline.HEADER));
+ * if (deadline.isExpired()) {
  *     response.setStatus(504); // the caller has stopped waiting
  *     return;
  * }
@@ -71,12 +71,12 @@ public final class Deadline {
     }
 
     /** Creates a deadline that expires after the duration {@code left}, which may be zero. */
-    public static Deadline in(Duration left) {
-        return in(left, TimeSource.system());
+    public static Deadline after(Duration left) {
+        return after(left, TimeSource.system());
     }
 
     /** Creates a deadline that expires after the duration {@code left}, as measured by the given time source. */
-    public static Deadline in(Duration left, TimeSource time) {
+    public static Deadline after(Duration left, TimeSource time) {
         return new Deadline(time, time.nanoTime(), left);
     }
 
@@ -86,9 +86,9 @@ public final class Deadline {
      * @param millis a whole number of milliseconds, up to one day; null or an invalid value results in a deadline that
      *     never expires
      */
-    public static Deadline received(@Nullable String millis) {
+    public static Deadline fromHeader(@Nullable String millis) {
         Duration left = parse(millis);
-        return left == null ? NONE : in(left);
+        return left == null ? NONE : after(left);
     }
 
     private static @Nullable Duration parse(@Nullable String millis) {
@@ -100,7 +100,7 @@ public final class Deadline {
     }
 
     /** Returns the remaining time, or zero if the deadline has expired. Returns null if there is no limit. */
-    public @Nullable Duration left() {
+    public @Nullable Duration remaining() {
         BooleanSupplier committed = responseCommitted;
         if (committed != null && committed.getAsBoolean()) {
             lifted = true;
@@ -114,8 +114,8 @@ public final class Deadline {
     }
 
     /** Returns whether the deadline has expired, which means that the caller is no longer waiting for the response. */
-    public boolean isPassed() {
-        Duration left = left();
+    public boolean isExpired() {
+        Duration left = remaining();
         return left != null && left.isZero();
     }
 
@@ -127,7 +127,7 @@ public final class Deadline {
      * @param failed whether the request ended with a server error or was cancelled
      */
     public void responseCompleted(boolean failed) {
-        if (allowed != null && !(failed && isPassed())) {
+        if (allowed != null && !(failed && isExpired())) {
             lifted = true;
         }
         responseCommitted = null;
@@ -170,7 +170,7 @@ public final class Deadline {
 
     @Override
     public String toString() {
-        Duration left = left();
+        Duration left = remaining();
         return left == null ? "no deadline" : left + " left";
     }
 }

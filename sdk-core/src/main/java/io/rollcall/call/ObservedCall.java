@@ -1,7 +1,7 @@
 package io.rollcall.call;
 
-import io.rollcall.model.Experimental;
 import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.model.Experimental;
 import io.rollcall.model.ServiceInstance;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;

@@ -19,10 +19,10 @@ import java.time.Duration;
  * @param instance the instance that was called
  * @param kind the reason for the attempt
  * @param outcome the outcome of the attempt
- * @param took the time until the response started to arrive or the attempt failed
+ * @param duration the time until the response started to arrive or the attempt failed
  * @since 0.1
  */
-public record CallAttemptEvent(ServiceInstance instance, Kind kind, Outcome outcome, Duration took) {
+public record CallAttemptEvent(ServiceInstance instance, Kind kind, Outcome outcome, Duration duration) {
 
     /** The reason for an attempt. */
     public enum Kind {

@@ -1,10 +1,10 @@
 package io.rollcall.event;
 
-import io.rollcall.loadbalancer.event.PanicEvent;
-import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
-import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
+import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
+import io.rollcall.loadbalancer.event.PanicEvent;
 import io.rollcall.model.Experimental;
 
 /**
@@ -37,7 +37,7 @@ public interface InstrumentationListener extends RollcallListener, LoadBalancerL
      *
      * @param event the endpoints of the registry
      */
-    default void onRegistryRead(RegistryReadEvent event) {}
+    default void onRegistryAdded(RegistryAddedEvent event) {}
 
     /**
      * Called when a request to the registry succeeds or fails.
@@ -58,10 +58,10 @@ public interface InstrumentationListener extends RollcallListener, LoadBalancerL
      *
      * @param event the name of the service
      */
-    default void onServiceFollowed(ServiceFollowedEvent event) {}
+    default void onServiceWatched(ServiceWatchedEvent event) {}
 
     /**
-     * Called when the bulkhead of a service is created. This event follows {@link #onServiceFollowed}, and may occur
+     * Called when the bulkhead of a service is created. This event follows {@link #onServiceWatched}, and may occur
      * more than once for a service.
      *
      * @param event the service and the usage of its bulkhead
@@ -73,14 +73,14 @@ public interface InstrumentationListener extends RollcallListener, LoadBalancerL
      *
      * @param event the name of the service
      */
-    default void onServiceForgotten(ServiceForgottenEvent event) {}
+    default void onServiceEvicted(ServiceEvictedEvent event) {}
 
     /**
      * Called when Rollcall ignores registry entries that are invalid or outside the allowed networks.
      *
      * @param event the service and the number of ignored entries
      */
-    default void onEntriesRefused(EntriesRefusedEvent event) {}
+    default void onInvalidEntries(InvalidEntriesEvent event) {}
 
     /**
      * Called when the watch receives an error or invalid data for a service. The watch stays open.
@@ -90,7 +90,7 @@ public interface InstrumentationListener extends RollcallListener, LoadBalancerL
     default void onWatchFailed(WatchFailedEvent event) {}
 
     @Override
-    default void onHealthChanged(InstanceHealthEvent event) {}
+    default void onInstanceHealthChanged(InstanceHealthChangedEvent event) {}
 
     @Override
     default void onEjected(InstanceEjectedEvent event) {}

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param operation the type of request
  * @param service the name of the service, or null if the request is not about a single service
- * @param took the total duration, including retries
+ * @param duration the total duration, including retries
  * @param failure the failure, or null if the request succeeded
  * @since 0.1
  */
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record RegistryCallEvent(
         Operation operation,
         @Nullable String service,
-        Duration took,
+        Duration duration,
         @Nullable RegistryException failure) {
 
     /** The type of a request to the registry. */

@@ -1,14 +1,13 @@
 package io.rollcall.event;
 
-import io.rollcall.loadbalancer.event.PanicEvent;
-import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
-import io.rollcall.loadbalancer.event.InstanceHealthEvent;
-import io.rollcall.loadbalancer.event.LoadBalancerListener;
+import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
+import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
+import io.rollcall.loadbalancer.event.PanicEvent;
 
 /**
- * A listener for the events of a {@link io.rollcall.Rollcall} and its load balancers. Listeners are useful for
- * logging, alerts and tests. Add a listener with {@link io.rollcall.RollcallBuilder#listener}. All methods do nothing by
+ * A listener for the events of a {@link io.rollcall.Rollcall} and its load balancers. Listeners are useful for logging,
+ * alerts and tests. Add a listener with {@link io.rollcall.RollcallBuilder#listener}. All methods do nothing by
  * default, so you only override the methods that you need.
  *
  * <pre>{@code
@@ -20,7 +19,8 @@ import io.rollcall.loadbalancer.event.LoadBalancerListener;
  * }</pre>
  *
  * <p>Each method is called on the thread that caused the event, and calls may be concurrent. Implementations must be
- * fast, non-blocking and thread-safe. The methods for ejections and panic mode may run under a load balancer's lock, and must not call Rollcall. If a listener throws an exception, Rollcall logs it and continues.
+ * fast, non-blocking and thread-safe. The methods for ejections and panic mode may run under a load balancer's lock,
+ * and must not call Rollcall. If a listener throws an exception, Rollcall logs it and continues.
  *
  * @since 0.1
  */
@@ -39,7 +39,7 @@ public interface RollcallListener {
      *
      * @param event the registration and the new result
      */
-    default void onHealthChanged(HealthChangedEvent event) {}
+    default void onRegistrationHealthChanged(RegistrationHealthChangedEvent event) {}
 
     /**
      * Called when instances of a service are added, removed or changed.
@@ -73,7 +73,7 @@ public interface RollcallListener {
     default void onCallAttempt(CallAttemptEvent event) {}
 
     /** Called when an instance becomes degraded or recovers. */
-    default void onHealthChanged(InstanceHealthEvent event) {}
+    default void onInstanceHealthChanged(InstanceHealthChangedEvent event) {}
 
     /** Called when an instance is ejected. New calls avoid the instance, except in panic mode. */
     default void onEjected(InstanceEjectedEvent event) {}
@@ -81,6 +81,9 @@ public interface RollcallListener {
     /** Called when an ejected instance receives calls again. */
     default void onReturned(InstanceReturnedEvent event) {}
 
-    /** Called when calls go to ejected instances, because too few other instances are left. The event repeats each time the routing changes. */
+    /**
+     * Called when calls go to ejected instances, because too few other instances are left. The event repeats each time
+     * the routing changes.
+     */
     default void onPanic(PanicEvent event) {}
 }

@@ -1,10 +1,9 @@
 package io.rollcall.health;
 
-import java.util.concurrent.Future;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Callable;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 
 /**
  * A check that reports whether this process, or one of its registrations, can handle requests. Add a check with
@@ -33,7 +32,10 @@ public interface HealthCheck {
      */
     Result check() throws Exception;
 
-    /** Returns a check that is up if {@code condition} returns true. The check is down after false, null or an exception. */
+    /**
+     * Returns a check that is up if {@code condition} returns true. The check is down after false, null or an
+     * exception.
+     */
     static HealthCheck isTrue(Callable<Boolean> condition) {
         Objects.requireNonNull(condition, "condition");
         return () -> {
@@ -46,9 +48,9 @@ public interface HealthCheck {
      * Returns a check that is up unless {@code action} throws an exception. <strong>The returned value does not
      * matter</strong>, so a 503 response or {@code false} counts as up.
      *
-     * <p>If the value is a {@link Future} or a {@link CompletionStage}, the check waits for it, and is down if it fails.
-     * If the value or the future's value is {@link AutoCloseable}, the check closes it. The check does not subscribe to
-     * reactive types, so a reactive action must block.
+     * <p>If the value is a {@link Future} or a {@link CompletionStage}, the check waits for it, and is down if it
+     * fails. If the value or the future's value is {@link AutoCloseable}, the check closes it. The check does not
+     * subscribe to reactive types, so a reactive action must block.
      */
     static HealthCheck doesNotThrow(Callable<?> action) {
         Objects.requireNonNull(action, "action");

@@ -13,7 +13,7 @@ public enum PortInUrl {
      * load-balanced. If the DNS lookup fails, the exception explains how to enable load balancing. The scheme's default
      * port (80 or 443) is treated as no port.
      */
-    SOCKET,
+    DIRECT,
     /** Ignores the port and load-balances the call if the host is a service name. */
     IGNORE
 }

@@ -1,6 +1,5 @@
 package io.rollcall.http;
 
-import io.rollcall.internal.call.Idempotency;
 import io.rollcall.model.Experimental;
 
 /**

@@ -1,7 +1,7 @@
 package io.rollcall.internal;
 
-import java.util.Objects;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * Validates durations that the user configures. The maximum is one year. This limit prevents an overflow when durations

@@ -121,6 +121,6 @@ final class CallMeters {
                     tag(attempt.outcome()));
             attempts.set(at, known);
         }
-        known.record(attempt.took());
+        known.record(attempt.duration());
     }
 }

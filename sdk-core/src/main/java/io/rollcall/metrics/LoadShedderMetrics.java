@@ -1,10 +1,10 @@
 package io.rollcall.metrics;
 
-import io.rollcall.model.Experimental;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.rollcall.model.Experimental;
 import io.rollcall.server.LoadShedder;
 import io.rollcall.server.Priority;
 
@@ -39,7 +39,7 @@ public final class LoadShedderMetrics implements MeterBinder {
                 .description("Requests that the server is currently handling")
                 .register(registry);
         for (Priority priority : Priority.values()) {
-            FunctionCounter.builder("rollcall.server.refused", shedder, own -> own.refused(priority))
+            FunctionCounter.builder("rollcall.server.rejected", shedder, own -> own.rejected(priority))
                     .description("Requests rejected because the server was at its concurrency limit")
                     .tag("priority", RollcallMetrics.lower(priority))
                     .register(registry);

@@ -1,32 +1,31 @@
 package io.rollcall.metrics;
 
-import io.rollcall.model.Experimental;
-import io.rollcall.event.InstrumentationListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.rollcall.event.BulkheadCreatedEvent;
 import io.rollcall.event.CallAttemptEvent;
-import io.rollcall.event.EntriesRefusedEvent;
-import io.rollcall.event.HealthChangedEvent;
 import io.rollcall.event.HeartbeatOverdueEvent;
+import io.rollcall.event.InstrumentationListener;
+import io.rollcall.event.InvalidEntriesEvent;
 import io.rollcall.event.RegistrationAddedEvent;
+import io.rollcall.event.RegistrationHealthChangedEvent;
 import io.rollcall.event.RegistrationStateChangedEvent;
+import io.rollcall.event.RegistryAddedEvent;
 import io.rollcall.event.RegistryCallEvent;
-import io.rollcall.event.RegistryReadEvent;
-import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceChangedEvent;
-import io.rollcall.event.ServiceFollowedEvent;
-import io.rollcall.event.ServiceForgottenEvent;
+import io.rollcall.event.ServiceEvictedEvent;
 import io.rollcall.event.ServiceRefreshedEvent;
+import io.rollcall.event.ServiceWatchedEvent;
 import io.rollcall.event.WatchChangedEvent;
 import io.rollcall.event.WatchFailedEvent;
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
-import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
 import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.PanicEvent;
 import io.rollcall.loadbalancer.event.PlanCompiledEvent;
 import io.rollcall.loadbalancer.event.StrategyFailureEvent;
+import io.rollcall.model.Experimental;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
@@ -43,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * listener automatically.
  *
  * <pre>{@code
- * Rollcall rollcall = Rollcall.builder().registry(url).listener(RollcallMetrics.in(meters)).build();
+ * Rollcall rollcall = Rollcall.builder().registry(url).listener(RollcallMetrics.of(meters)).build();
  * }</pre>
  *
  * <p>See docs/reference/metrics.md for the meter names. To limit cardinality, only the first 200 services appear by
@@ -80,15 +79,15 @@ public final class RollcallMetrics implements InstrumentationListener, AutoClose
      * Creates a listener that registers its meters in {@code meters}. Use each listener for only one
      * {@link io.rollcall.Rollcall}.
      */
-    public static RollcallMetrics in(MeterRegistry meters) {
-        return in(meters, Tags.empty());
+    public static RollcallMetrics of(MeterRegistry meters) {
+        return of(meters, Tags.empty());
     }
 
     /**
      * Creates a listener that adds {@code tags} to all of its meters. Use the tags to distinguish several
      * {@link io.rollcall.Rollcall} objects in one process.
      */
-    public static RollcallMetrics in(MeterRegistry meters, Iterable<Tag> tags) {
+    public static RollcallMetrics of(MeterRegistry meters, Iterable<Tag> tags) {
         return new RollcallMetrics(meters, tags);
     }
 
@@ -116,7 +115,7 @@ public final class RollcallMetrics implements InstrumentationListener, AutoClose
     }
 
     @Override
-    public void onHealthChanged(HealthChangedEvent event) {
+    public void onRegistrationHealthChanged(RegistrationHealthChangedEvent event) {
         RegistrationMeters own = metersOf(event.registration());
         if (own != null) {
             own.healthy(event.healthy());
@@ -140,7 +139,7 @@ public final class RollcallMetrics implements InstrumentationListener, AutoClose
     private @Nullable RegistrationMeters metersOf(Registration registration) {
         RegistrationMeters now = registrations.compute(key(registration), (key, known) -> {
             boolean own = known != null && known.isOf(registration);
-            boolean over = registration.state().isOver();
+            boolean over = registration.state().isTerminal();
             if (own != over) {
                 // Change nothing. Either the meters are already correct, or they belong to a newer registration with
                 // the same id.
@@ -172,7 +171,7 @@ public final class RollcallMetrics implements InstrumentationListener, AutoClose
      */
     @Override
     @Experimental
-    public void onRegistryRead(RegistryReadEvent event) {
+    public void onRegistryAdded(RegistryAddedEvent event) {
         meters.gauge(
                 "rollcall.discovery.registry",
                 "1 for each registry that this process uses for discovery",
@@ -196,7 +195,7 @@ public final class RollcallMetrics implements InstrumentationListener, AutoClose
                         outcome,
                         "error.type",
                         error)
-                .record(call.took());
+                .record(call.duration());
         if (call.operation() == RegistryCallEvent.Operation.HEARTBEAT) {
             meters.counter(
                             "rollcall.registry.heartbeats",
@@ -242,7 +241,7 @@ public final class RollcallMetrics implements InstrumentationListener, AutoClose
 
     @Override
     @Experimental
-    public void onServiceForgotten(ServiceForgottenEvent event) {
+    public void onServiceEvicted(ServiceEvictedEvent event) {
         forget(event.service());
     }
 
@@ -259,7 +258,7 @@ public final class RollcallMetrics implements InstrumentationListener, AutoClose
      */
     @Override
     @Experimental
-    public void onEntriesRefused(EntriesRefusedEvent event) {
+    public void onInvalidEntries(InvalidEntriesEvent event) {
         ServiceMeters known = event.service() == null ? null : services.get(event.service());
         (known == null ? new ServiceMeters(others, false) : known).refused(event.count());
     }
@@ -316,7 +315,7 @@ public final class RollcallMetrics implements InstrumentationListener, AutoClose
     }
 
     @Override
-    public void onHealthChanged(InstanceHealthEvent event) {
+    public void onInstanceHealthChanged(InstanceHealthChangedEvent event) {
         count(event.instance().service(), event, ServiceMeters::healthChanged);
     }
 
@@ -361,7 +360,7 @@ public final class RollcallMetrics implements InstrumentationListener, AutoClose
     /** Creates the meters of the service. Earlier events for the service are not recorded. */
     @Override
     @Experimental
-    public void onServiceFollowed(ServiceFollowedEvent event) {
+    public void onServiceWatched(ServiceWatchedEvent event) {
         if (watchIsShown.compareAndSet(false, true)) {
             meters.gauge(
                     "rollcall.discovery.watch.connected",

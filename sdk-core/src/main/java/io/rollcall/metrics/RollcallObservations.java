@@ -1,6 +1,5 @@
 package io.rollcall.metrics;
 
-import io.rollcall.model.Experimental;
 import io.micrometer.common.KeyValue;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -11,6 +10,7 @@ import io.rollcall.call.CallRequest;
 import io.rollcall.call.ObservedAttempt;
 import io.rollcall.call.ObservedCall;
 import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.model.Experimental;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.util.Locale;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * the instance and all attempts. The Spring starter adds this observer automatically.
  *
  * <pre>{@code
- * Rollcall rollcall = Rollcall.builder().registry(url).callObserver(RollcallObservations.in(observations)).build();
+ * Rollcall rollcall = Rollcall.builder().registry(url).callObserver(RollcallObservations.of(observations)).build();
  * }</pre>
  *
  * <p>Each call creates one observation named {@value #NAME}, which spans all attempts. Retries and hedged attempts are
@@ -62,7 +62,7 @@ public final class RollcallObservations implements CallObserver {
     }
 
     /** Creates an observer that records its observations in {@code registry}. */
-    public static RollcallObservations in(ObservationRegistry registry) {
+    public static RollcallObservations of(ObservationRegistry registry) {
         return new RollcallObservations(registry);
     }
 

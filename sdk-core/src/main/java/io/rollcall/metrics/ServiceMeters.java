@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
 import io.rollcall.event.BulkheadCreatedEvent;
 import io.rollcall.event.ServiceChangedEvent;
-import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
 import io.rollcall.loadbalancer.event.PanicEvent;
 import io.rollcall.loadbalancer.event.PlanCompiledEvent;
 import io.rollcall.loadbalancer.event.StrategyFailureEvent;
@@ -66,7 +66,8 @@ final class ServiceMeters {
         this.calls = new CallMeters(meters);
         this.changes = meters.counter(
                 "rollcall.discovery.changes", "Snapshots whose instances differ from the previous snapshot");
-        this.refusals = meters.counter("rollcall.discovery.refusals", "Registry entries that were ignored as invalid");
+        this.refusals =
+                meters.counter("rollcall.discovery.invalid.entries", "Registry entries that were ignored as invalid");
         this.misses =
                 meters.counter("rollcall.loadbalancer.misses", "Calls that failed because no instance was available");
         this.unusableLanes = laneMisses("unavailable");
@@ -210,7 +211,7 @@ final class ServiceMeters {
         removeGauge(ejected, instance);
     }
 
-    void healthChanged(InstanceHealthEvent event) {
+    void healthChanged(InstanceHealthChangedEvent event) {
         if (event.degraded()) {
             addGauge(
                     degraded,

@@ -64,7 +64,7 @@ public interface Registration extends AutoCloseable {
         SUPERSEDED;
 
         /** Returns whether this state is final, which means that the registration has ended. */
-        public boolean isOver() {
+        public boolean isTerminal() {
             return switch (this) {
                 case CLOSED, ABANDONED, SUPERSEDED -> true;
                 case REGISTERING, REGISTERED, LOST, DRAINING -> false;

@@ -1,11 +1,11 @@
 package io.rollcall.registration;
 
-import java.util.Objects;
 import io.rollcall.Rollcall;
 import io.rollcall.health.HealthCheck;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Options that apply to a single registration, in addition to the process-wide settings.

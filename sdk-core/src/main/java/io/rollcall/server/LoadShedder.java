@@ -1,7 +1,6 @@
 package io.rollcall.server;
 
 import io.rollcall.http.RollcallHeaders;
-import io.rollcall.internal.call.LoadHeaders;
 import io.rollcall.internal.call.LongLivedRequests;
 import io.rollcall.time.TimeSource;
 import java.util.Optional;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Optional<LoadShedder.Admitted> admitted = shedder.admit(request::getHeader);
  * if (admitted.isEmpty()) {
  *     response.setStatus(503);
- *     LoadShedder.refuse(response::setHeader);
+ *     LoadShedder.setRejectionHeaders(response::setHeader);
  *     return;
  * }
  * try {
@@ -125,14 +124,14 @@ public final class LoadShedder {
      * Sets the headers for the 503 response to a rejected request. The headers tell callers that they may retry on
      * another instance immediately, or on this instance after one second.
      */
-    public static void refuse(BiConsumer<String, String> headers) {
+    public static void setRejectionHeaders(BiConsumer<String, String> headers) {
         headers.accept("Retry-After", "1");
         headers.accept(RollcallHeaders.REFUSED, "true");
     }
 
     /**
-     * Returns the load during the last second, as a value for the {@value RollcallHeaders#LOAD_METRICS} header. Returns null
-     * during the first second.
+     * Returns the load during the last second, as a value for the {@value RollcallHeaders#LOAD_METRICS} header. Returns
+     * null during the first second.
      */
     public @Nullable String report() {
         return load.report(now(), limit.found());
@@ -156,7 +155,7 @@ public final class LoadShedder {
     }
 
     /** Returns the total number of rejected requests with the given priority. */
-    public long refused(Priority priority) {
+    public long rejected(Priority priority) {
         return refused.get(priority.ordinal());
     }
 

@@ -15,37 +15,37 @@ class DeadlineOfARequestTest {
 
     @Test
     void expiresAfterReceivedDuration() {
-        Deadline deadline = Deadline.in(Duration.ofMillis(300), time);
+        Deadline deadline = Deadline.after(Duration.ofMillis(300), time);
 
         time.advance(Duration.ofMillis(299));
-        assertThat(deadline.left()).isEqualTo(Duration.ofMillis(1));
-        assertThat(deadline.isPassed()).isFalse();
+        assertThat(deadline.remaining()).isEqualTo(Duration.ofMillis(1));
+        assertThat(deadline.isExpired()).isFalse();
 
         time.advance(Duration.ofMillis(5));
-        assertThat(deadline.left()).isZero();
-        assertThat(deadline.isPassed()).isTrue();
+        assertThat(deadline.remaining()).isZero();
+        assertThat(deadline.isExpired()).isTrue();
     }
 
     @ParameterizedTest
     @NullSource
     @ValueSource(strings = {"", "-1", "1.5", "soon", "86400001", "1798502400000", "99999999999999999999"})
     void anAbsurdValueIsIgnored(String millis) {
-        assertThat(Deadline.received(millis).left()).isNull();
-        assertThat(Deadline.received(millis).isPassed()).isFalse();
+        assertThat(Deadline.fromHeader(millis).remaining()).isNull();
+        assertThat(Deadline.fromHeader(millis).isExpired()).isFalse();
     }
 
     @Test
     void zeroDurationIsAlreadyExpired() {
-        assertThat(Deadline.received("0").isPassed()).isTrue();
-        assertThat(Deadline.received("60000").isPassed()).isFalse();
+        assertThat(Deadline.fromHeader("0").isExpired()).isTrue();
+        assertThat(Deadline.fromHeader("60000").isExpired()).isFalse();
     }
 
     @Test
     void scopeRestoresPreviousDeadline() {
-        Deadline outer = Deadline.in(Duration.ofSeconds(2));
+        Deadline outer = Deadline.after(Duration.ofSeconds(2));
         try (Deadline.Scope first = outer.open()) {
             try (Deadline.Scope second = Deadline.none().open()) {
-                assertThat(Deadline.current().left()).isNull();
+                assertThat(Deadline.current().remaining()).isNull();
             }
             assertThat(Deadline.current()).isSameAs(outer);
         }
@@ -56,12 +56,12 @@ class DeadlineOfARequestTest {
     @CsvSource({"500, false, false", "500, true, false", "1500, false, false", "1500, true, true"})
     void completedResponseLiftsDeadlineUnlessRequestFailedLate(long tookMillis, boolean failed, boolean stays) {
         VirtualScheduler clock = new VirtualScheduler();
-        Deadline deadline = Deadline.in(Duration.ofSeconds(1), clock);
+        Deadline deadline = Deadline.after(Duration.ofSeconds(1), clock);
         clock.advance(Duration.ofMillis(tookMillis));
 
         deadline.responseCompleted(failed);
         clock.advance(Duration.ofMinutes(1));
 
-        assertThat(deadline.isPassed()).isEqualTo(stays);
+        assertThat(deadline.isExpired()).isEqualTo(stays);
     }
 }

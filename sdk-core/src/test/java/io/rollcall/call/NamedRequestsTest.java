@@ -35,7 +35,7 @@ class NamedRequestsTest {
 
     private static int attempts(DiscoveredService service, String name, int status) throws IOException {
         AtomicInteger attempts = new AtomicInteger();
-        return service.call(CallRequest.repeatable(name), attempt -> {
+        return service.call(CallRequest.idempotent(name), attempt -> {
             attempt.responded(status);
             return attempts.incrementAndGet();
         });

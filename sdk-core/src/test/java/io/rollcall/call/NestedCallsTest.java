@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
-import io.rollcall.loadbalancer.policy.Bulkhead;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,7 +30,8 @@ class NestedCallsTest {
     private final Rollcall rollcall = Rollcall.builder()
             .registry("static:accounts=" + accounts.instance().build().authority())
             .lookupTimeout(SOON)
-            .defaultPolicy(policy -> policy.bulkhead(b -> b.maxConcurrentCalls(1).maxQueuedCalls(0)))
+            .defaultPolicy(
+                    policy -> policy.bulkhead(b -> b.maxConcurrentCalls(1).maxQueuedCalls(0)))
             .build();
 
     @AfterEach
@@ -79,7 +79,8 @@ class NestedCallsTest {
         DiscoveredService service = rollcall.service("accounts");
 
         String reply = service.call(
-                CallRequest.once("outer"), outer -> service.call(CallRequest.once("inner"), inner -> "token"));
+                CallRequest.nonIdempotent("outer"),
+                outer -> service.call(CallRequest.nonIdempotent("inner"), inner -> "token"));
 
         assertThat(reply).isEqualTo("token");
     }

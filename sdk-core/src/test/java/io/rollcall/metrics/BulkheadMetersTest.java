@@ -7,7 +7,6 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.call.CallRequest;
-import io.rollcall.loadbalancer.policy.Bulkhead;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +22,7 @@ class BulkheadMetersTest {
     void countsRunningAndQueuedCalls() {
         try (Rollcall rollcall = Rollcall.builder()
                 .registry("static:users=127.0.0.1:1")
-                .listener(RollcallMetrics.in(meters))
+                .listener(RollcallMetrics.of(meters))
                 .build()) {
             DiscoveredService users = rollcall.service("users");
             users.setPolicy(ServicePolicy.builder()
@@ -32,7 +31,7 @@ class BulkheadMetersTest {
             users.awaitInstances(1, TIMEOUT);
             CompletableFuture<String> reply = new CompletableFuture<>();
 
-            var calls = Stream.generate(() -> users.callAsync(CallRequest.repeatable("GET"), attempt -> reply))
+            var calls = Stream.generate(() -> users.callAsync(CallRequest.idempotent("GET"), attempt -> reply))
                     .limit(5)
                     .toList();
 

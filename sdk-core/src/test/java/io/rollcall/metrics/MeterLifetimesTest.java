@@ -7,21 +7,21 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.rollcall.event.BulkheadCreatedEvent;
 import io.rollcall.event.CallAttemptEvent;
-import io.rollcall.event.EntriesRefusedEvent;
 import io.rollcall.event.HeartbeatOverdueEvent;
+import io.rollcall.event.InvalidEntriesEvent;
 import io.rollcall.event.RegistrationAddedEvent;
 import io.rollcall.event.RegistrationStateChangedEvent;
+import io.rollcall.event.RegistryAddedEvent;
 import io.rollcall.event.RegistryCallEvent;
 import io.rollcall.event.RegistryCallEvent.Operation;
-import io.rollcall.event.RegistryReadEvent;
 import io.rollcall.event.ServiceChangedEvent;
-import io.rollcall.event.ServiceFollowedEvent;
-import io.rollcall.event.ServiceForgottenEvent;
+import io.rollcall.event.ServiceEvictedEvent;
 import io.rollcall.event.ServiceRefreshedEvent;
+import io.rollcall.event.ServiceWatchedEvent;
 import io.rollcall.event.WatchChangedEvent;
 import io.rollcall.event.WatchFailedEvent;
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
-import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
 import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.PanicEvent;
 import io.rollcall.loadbalancer.event.PlanCompiledEvent;
@@ -53,15 +53,15 @@ class MeterLifetimesTest {
 
     private final VirtualScheduler time = new VirtualScheduler();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final RollcallMetrics metrics = RollcallMetrics.in(meters);
+    private final RollcallMetrics metrics = RollcallMetrics.of(meters);
 
     @Test
     void removesGaugeOfDegradedInstanceWhenItRecovers() {
         follow("user-service");
-        metrics.onHealthChanged(new InstanceHealthEvent(ONE, true, "slow"));
+        metrics.onInstanceHealthChanged(new InstanceHealthChangedEvent(ONE, true, "slow"));
         assertThat(meters.find("rollcall.loadbalancer.degraded").gauges()).hasSize(1);
 
-        metrics.onHealthChanged(new InstanceHealthEvent(ONE, false, "recovered"));
+        metrics.onInstanceHealthChanged(new InstanceHealthChangedEvent(ONE, false, "recovered"));
         assertThat(meters.find("rollcall.loadbalancer.degraded").gauges()).isEmpty();
     }
 
@@ -88,7 +88,7 @@ class MeterLifetimesTest {
         useAll("user-service");
         assertThat(ids()).hasSizeGreaterThan(before.size());
 
-        metrics.onServiceForgotten(new ServiceForgottenEvent("user-service"));
+        metrics.onServiceEvicted(new ServiceEvictedEvent("user-service"));
 
         assertThat(ids()).containsExactlyInAnyOrderElementsOf(before);
     }
@@ -97,7 +97,7 @@ class MeterLifetimesTest {
     @Tag("F29")
     void lateEventsCreateNoMeter() {
         follow("user-service");
-        metrics.onServiceForgotten(new ServiceForgottenEvent("user-service"));
+        metrics.onServiceEvicted(new ServiceEvictedEvent("user-service"));
         List<Meter.Id> before = ids();
 
         metrics.onPlanCompiled(new PlanCompiledEvent("user-service", "random", 1, 1, null));
@@ -111,9 +111,9 @@ class MeterLifetimesTest {
 
     @Test
     void twoRollcallsOfAProcessAreDistinguishedByTags() {
-        RollcallMetrics second = RollcallMetrics.in(meters, Tags.of("registry", "eu"));
+        RollcallMetrics second = RollcallMetrics.of(meters, Tags.of("registry", "eu"));
         follow("user-service");
-        second.onServiceFollowed(new ServiceFollowedEvent("user-service"));
+        second.onServiceWatched(new ServiceWatchedEvent("user-service"));
 
         second.onWatchChanged(new WatchChangedEvent(true));
         metrics.close();
@@ -176,7 +176,7 @@ class MeterLifetimesTest {
 
         assertThat(meters.get("rollcall.server.limit").gauge().value()).isEqualTo(1);
         assertThat(meters.get("rollcall.server.in.progress").gauge().value()).isEqualTo(1);
-        assertThat(meters.get("rollcall.server.refused").functionCounters())
+        assertThat(meters.get("rollcall.server.rejected").functionCounters())
                 .allSatisfy(refused -> assertThat(refused.count())
                         .isEqualTo(
                                 List.of("normal", "low")
@@ -187,7 +187,7 @@ class MeterLifetimesTest {
     }
 
     private void follow(String service) {
-        metrics.onServiceFollowed(new ServiceFollowedEvent(service));
+        metrics.onServiceWatched(new ServiceWatchedEvent(service));
     }
 
     private void useAll(String service) {
@@ -197,20 +197,20 @@ class MeterLifetimesTest {
         metrics.onPlanCompiled(new PlanCompiledEvent(service, "random", 1, 1, null));
         metrics.onServiceRefreshed(new ServiceRefreshedEvent(snapshot(service, ONE)));
         metrics.onServiceChanged(ServiceChangedEvent.between(snapshot(service), snapshot(service)));
-        metrics.onEntriesRefused(new EntriesRefusedEvent(service, 1));
+        metrics.onInvalidEntries(new InvalidEntriesEvent(service, 1));
         metrics.onWatchFailed(
                 new WatchFailedEvent(service, new RegistryException(RegistryException.Kind.UNAVAILABLE, "")));
         metrics.onCallAttempt(attempt(service));
         metrics.onSelected(one);
         metrics.onFinished(one, Outcome.SUCCESS);
         metrics.onEjected(new InstanceEjectedEvent(one, "failures", Duration.ofMillis(1)));
-        metrics.onHealthChanged(new InstanceHealthEvent(one, true, "slow"));
+        metrics.onInstanceHealthChanged(new InstanceHealthChangedEvent(one, true, "slow"));
         metrics.onPanic(new PanicEvent(service, "any", 1, 3));
         metrics.onPlanCompiled(new PlanCompiledEvent(service, "random", 1, 3, null));
     }
 
     private void register(String service) {
-        metrics.onRegistryRead(new RegistryReadEvent("http://10.0.0.5:8848"));
+        metrics.onRegistryAdded(new RegistryAddedEvent("http://10.0.0.5:8848"));
         Registration registration = registration(service);
         metrics.onRegistrationAdded(new RegistrationAddedEvent(registration));
         metrics.onRegistrationStateChanged(

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.rollcall.Rollcall;
-import io.rollcall.event.HealthChangedEvent;
 import io.rollcall.event.HeartbeatOverdueEvent;
+import io.rollcall.event.RegistrationHealthChangedEvent;
 import io.rollcall.event.RegistrationStateChangedEvent;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
@@ -21,7 +21,7 @@ class RegistrationMetricsTest {
 
     private final MockRegistry registry = MockRegistry.start();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final RollcallMetrics metrics = RollcallMetrics.in(meters);
+    private final RollcallMetrics metrics = RollcallMetrics.of(meters);
     private final Rollcall rollcall = Rollcall.builder()
             .registry(registry.uri().toString())
             .drainDelay(Duration.ZERO)
@@ -70,7 +70,7 @@ class RegistrationMetricsTest {
         before.close();
         register().awaitUp(SOON);
 
-        metrics.onHealthChanged(new HealthChangedEvent(before, false, "late"));
+        metrics.onRegistrationHealthChanged(new RegistrationHealthChangedEvent(before, false, "late"));
         metrics.onRegistrationStateChanged(
                 new RegistrationStateChangedEvent(before, Registration.State.DRAINING, Registration.State.CLOSED));
 

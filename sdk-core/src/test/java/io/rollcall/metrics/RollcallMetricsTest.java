@@ -8,8 +8,8 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.RegistryCallEvent;
 import io.rollcall.event.RegistryCallEvent.Operation;
-import io.rollcall.event.ServiceFollowedEvent;
 import io.rollcall.event.ServiceRefreshedEvent;
+import io.rollcall.event.ServiceWatchedEvent;
 import io.rollcall.event.WatchFailedEvent;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.NoInstanceException;
@@ -43,11 +43,11 @@ class RollcallMetricsTest {
 
     private final VirtualScheduler time = new VirtualScheduler();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final RollcallMetrics metrics = RollcallMetrics.in(meters);
+    private final RollcallMetrics metrics = RollcallMetrics.of(meters);
 
     @BeforeEach
     void follow() {
-        metrics.onServiceFollowed(new ServiceFollowedEvent("user-service"));
+        metrics.onServiceWatched(new ServiceWatchedEvent("user-service"));
     }
 
     @Test
@@ -69,7 +69,8 @@ class RollcallMetricsTest {
                 .isZero();
 
         metrics.onServiceRefreshed(new ServiceRefreshedEvent(snapshot("user-service", ONE, TWO)
-                .with(new UnconfirmedInstances(Set.of("u-1"), Set.of("u-2", "u-3"), Set.of("u-4", "u-5", "u-6")))));
+                .withUnconfirmed(
+                        new UnconfirmedInstances(Set.of("u-1"), Set.of("u-2", "u-3"), Set.of("u-4", "u-5", "u-6")))));
 
         assertThat(gauge("rollcall.discovery.retained", "service", "user-service"))
                 .isEqualTo(1);

@@ -44,7 +44,7 @@ class RollcallObservationsTest {
 
     private final List<String> received = new CopyOnWriteArrayList<>();
     private final ObservationRegistry observations = ObservationRegistry.create();
-    private final RollcallObservations observer = RollcallObservations.in(observations);
+    private final RollcallObservations observer = RollcallObservations.of(observations);
     private final MockRegistry registry =
             MockRegistry.builder().ttl(Duration.ofHours(1)).start();
     private final List<HttpInstance> users = new ArrayList<>();

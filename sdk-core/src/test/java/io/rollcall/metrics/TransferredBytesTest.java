@@ -28,7 +28,7 @@ class TransferredBytesTest {
             HttpInstance.start("users", "u-1", exchange -> HttpInstance.answer(exchange, 200, "thirteen char"));
     private final Rollcall rollcall = Patient.to(registry.uri())
             .defaultPolicy(policy -> policy.locality(Locality.auto("eu-1a")))
-            .listener(RollcallMetrics.in(meters))
+            .listener(RollcallMetrics.of(meters))
             .build();
 
     @AfterEach

@@ -1,9 +1,9 @@
 package io.rollcall.server;
 
-import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.server.SimulatedServer.Need;
 import io.rollcall.server.SimulatedServer.Result;
 import io.rollcall.time.TimeSource;
@@ -206,7 +206,7 @@ class LoadShedderTest {
     @Test
     void marksRejectionSoThatPostCanBeRetried() {
         Map<String, String> headers = new HashMap<>();
-        LoadShedder.refuse(headers::put);
+        LoadShedder.setRejectionHeaders(headers::put);
 
         assertThat(headers).containsOnly(Map.entry("Retry-After", "1"), Map.entry(RollcallHeaders.REFUSED, "true"));
     }

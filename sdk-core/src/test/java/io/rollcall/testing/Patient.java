@@ -15,7 +15,7 @@ public final class Patient {
     public static RollcallBuilder to(URI registry) {
         return Rollcall.builder()
                 .registry(registry.toString())
-                .requestTimeout(MINUTE)
+                .registryTimeout(MINUTE)
                 .lookupTimeout(MINUTE);
     }
 }

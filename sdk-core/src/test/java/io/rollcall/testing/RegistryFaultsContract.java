@@ -234,13 +234,14 @@ public abstract class RegistryFaultsContract {
                         .status(InstanceStatus.STARTING)
                         .build());
 
-        await().atMost(TIMEOUT).until(() -> !scaled.snapshot().refused().isEmpty()); // Both are listed.
+        await().atMost(TIMEOUT).until(() -> !scaled.snapshot().invalidEntries().isEmpty()); // Both are listed.
         awaitOnly(scaled, older);
     }
 
     /** Some backends detect a newer process only on every tenth heartbeat. */
     private Rollcall withFrequentHeartbeats() {
-        return opened(to(server().uri()).heartbeat(Duration.ofMillis(200)).build());
+        return opened(
+                to(server().uri()).heartbeatInterval(Duration.ofMillis(200)).build());
     }
 
     private static void awaitOnly(DiscoveredService service, Registration registration) {
@@ -377,7 +378,7 @@ public abstract class RegistryFaultsContract {
         provider.register(instance("stranded", 8080));
         followed.awaitInstances(1, TIMEOUT);
 
-        network.strand();
+        network.stallOpenConnections();
         provider.register(
                 instance("stranded", 8081).toBuilder().id("stranded-2").build());
 
@@ -389,7 +390,7 @@ public abstract class RegistryFaultsContract {
         needsItsServer();
         TcpProxy network = network();
         Rollcall caller = opened(
-                to(through(network)).requestTimeout(Duration.ofSeconds(1)).build());
+                to(through(network)).registryTimeout(Duration.ofSeconds(1)).build());
         caller.services();
 
         network.stall();

@@ -137,8 +137,8 @@ public record RollcallProperties(
      * @param shedLoad Whether to reject excess requests while this application is overloaded.
      * @param maxLimit Maximum number of concurrent requests when load shedding is enabled. Additional requests are
      *     rejected even if the application is not overloaded.
-     * @param neverRefused Paths that are exempt from load shedding, including their subpaths. Actuator paths are always
-     *     exempt.
+     * @param loadSheddingExemptPaths Paths that are exempt from load shedding, including their subpaths. Actuator paths
+     *     are always exempt.
      * @param deadlines Whether to apply the deadline of an incoming request to outgoing load-balanced calls. Requests
      *     that arrive after their deadline are rejected.
      * @param deadlineHeader Request header that contains the client's remaining timeout in milliseconds.
@@ -148,7 +148,7 @@ public record RollcallProperties(
             @DefaultValue("1000000") int maxLimit,
 
             @DefaultValue({"/livez", "/readyz", "/healthz", "/health"})
-            List<String> neverRefused,
+            List<String> loadSheddingExemptPaths,
 
             @DefaultValue("true") boolean deadlines,
             @DefaultValue(Deadline.HEADER) String deadlineHeader) {}
@@ -237,7 +237,7 @@ public record RollcallProperties(
      * HTTP settings for load-balanced calls.
      *
      * @param keepAlive How long an idle connection is kept open. Default: 15s.
-     * @param portInUrl How to handle a request URL that contains an explicit port. Default: socket.
+     * @param portInUrl How to handle a request URL that contains an explicit port. Default: direct.
      * @param deadlineHeaders Request headers in which the remaining timeout is sent to the instance, in milliseconds.
      * @param detectVanishedHosts Whether the built-in clients give up a connection whose host acknowledges nothing.
      */

@@ -101,7 +101,7 @@ class RollcallAutoConfigurationTest {
     void watchesLocalServiceWithZoneAwareRouting(String locality, String zone, @Nullable String followed) {
         connected
                 .withPropertyValues(locality, zone)
-                .run(context -> assertThat(context.getBean(Rollcall.class).followed())
+                .run(context -> assertThat(context.getBean(Rollcall.class).watchedServices())
                         .isEqualTo(Stream.ofNullable(followed).toList()));
     }
 
@@ -112,8 +112,8 @@ class RollcallAutoConfigurationTest {
                         "rollcall.defaults.locality=auto",
                         "rollcall.instance.zone=eu-1a",
                         "rollcall.discovery.own-service=all-callers")
-                .run(context ->
-                        assertThat(context.getBean(Rollcall.class).followed()).containsExactly("all-callers"));
+                .run(context -> assertThat(context.getBean(Rollcall.class).watchedServices())
+                        .containsExactly("all-callers"));
     }
 
     @Test

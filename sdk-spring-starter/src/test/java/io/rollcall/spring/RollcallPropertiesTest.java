@@ -43,7 +43,8 @@ class RollcallPropertiesTest {
         with(new SystemEnvironmentPropertySource(
                         "test-systemEnvironment", Map.of("ROLLCALL_SERVICES_USER_SERVICE_HASHKEY", "x-user")))
                 .withPropertyValues("rollcall.services[User_Service].strategy=round-robin")
-                .run(context -> assertThat(policies(context).of("User_Service").hashKey())
+                .run(context -> assertThat(
+                                policies(context).forService("User_Service").hashKey())
                         .isEqualTo("x-user"));
     }
 
@@ -62,7 +63,7 @@ class RollcallPropertiesTest {
 
             assertThat(instance.zone()).isEqualTo("a");
             assertThat(instance.metadata()).isEmpty();
-            assertThat(policies(context).of("users").hashKey()).isEqualTo("x-user");
+            assertThat(policies(context).forService("users").hashKey()).isEqualTo("x-user");
         });
     }
 
@@ -70,7 +71,7 @@ class RollcallPropertiesTest {
     void prefersAShortFormToNestedProperties() {
         app.withPropertyValues("rollcall.defaults.retry=off", "rollcall.defaults.retry.attempts=5")
                 .run(context ->
-                        assertThat(policies(context).defaultPolicy().retry()).isSameAs(RetryPolicy.off()));
+                        assertThat(policies(context).defaultPolicy().retry()).isSameAs(RetryPolicy.disabled()));
     }
 
     @Test

@@ -138,7 +138,7 @@ class CertificateRotationTest {
     private Rollcall connect(MockWebServer users) {
         return Rollcall.builder()
                 .registry("static:users=127.0.0.1:" + users.getPort() + "?secure=true")
-                .defaultPolicy(policy -> policy.retry(RetryPolicy.off()).timeout(SOON))
+                .defaultPolicy(policy -> policy.retry(RetryPolicy.disabled()).timeout(SOON))
                 .serviceTls(Tls.builder()
                         .trust(directory.resolve("ca.pem"))
                         .identity(directory.resolve("orders.pem"), directory.resolve("orders-key.pem"))

@@ -35,7 +35,7 @@ class NetworkFaultsTest {
     private final MockRegistry registry = opened(MockRegistry.builder()
             .ttl(TTL)
             .heartbeat(Duration.ofMillis(500))
-            .sweep(Duration.ofMillis(100))
+            .sweepInterval(Duration.ofMillis(100))
             .start());
 
     @AfterEach
@@ -52,7 +52,7 @@ class NetworkFaultsTest {
         silent.stall();
         Rollcall rollcall = opened(Rollcall.builder()
                 .registry(silent.uri().toString(), registry.uri().toString())
-                .requestTimeout(Duration.ofMillis(200))
+                .registryTimeout(Duration.ofMillis(200))
                 .build());
         HttpInstance server = opened(HttpInstance.start("user-service", "u-1"));
 
@@ -86,7 +86,7 @@ class NetworkFaultsTest {
         first.awaitUp(SOON);
         DiscoveredService service = opened(Rollcall.builder()
                         .registry(link.uri().toString())
-                        .requestTimeout(Duration.ofMillis(500))
+                        .registryTimeout(Duration.ofMillis(500))
                         .clock(time)
                         .build())
                 .service("user-service");
@@ -96,7 +96,7 @@ class NetworkFaultsTest {
         first.update(instance -> instance.weight(7));
         await().atMost(SOON).until(() -> service.snapshot().source() == Source.PUSH);
 
-        link.strand();
+        link.stallOpenConnections();
         provider.register(instance("u-2")).awaitUp(SOON);
         assertThat(service.instances()).hasSize(1);
         time.move(Duration.ofSeconds(46));
@@ -136,7 +136,7 @@ class NetworkFaultsTest {
         TcpProxy link = opened(TcpProxy.to(registry.uri()));
         Rollcall provider = opened(Rollcall.builder()
                 .registry(link.uri().toString())
-                .requestTimeout(Duration.ofMillis(300))
+                .registryTimeout(Duration.ofMillis(300))
                 .build());
         Registration registration = provider.register(instance("u-1"));
         registration.awaitUp(SOON);
@@ -163,7 +163,7 @@ class NetworkFaultsTest {
         TcpProxy link = opened(TcpProxy.to(registry.uri()));
         Rollcall old = opened(Rollcall.builder()
                 .registry(link.uri().toString())
-                .requestTimeout(Duration.ofMillis(300))
+                .registryTimeout(Duration.ofMillis(300))
                 .drainDelay(Duration.ZERO)
                 .build());
         Registration before = old.register(instance("u-1"));

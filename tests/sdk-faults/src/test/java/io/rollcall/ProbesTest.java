@@ -1,12 +1,12 @@
 package io.rollcall;
 
-import io.rollcall.health.HealthCheck;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.health.HealthCheck;
 import io.rollcall.health.HealthCheck.Result;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
@@ -159,7 +159,7 @@ class ProbesTest {
     void hungCheckIsDownAndDelaysNeitherHeartbeatNorClose() {
         CountDownLatch never = new CountDownLatch(1);
         Rollcall hung = rollcall(builder -> builder.healthTimeout(ofMillis(50))
-                .heartbeat(ofMillis(100))
+                .heartbeatInterval(ofMillis(100))
                 .healthCheck("db", HealthCheck.isTrue(() -> never.await(1, TimeUnit.DAYS))));
         hung.register(orders());
 

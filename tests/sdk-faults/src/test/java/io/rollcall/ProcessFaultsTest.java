@@ -48,7 +48,7 @@ class ProcessFaultsTest {
             .clock(clock)
             .ttl(TTL)
             .heartbeat(ofMillis(500))
-            .sweep(SWEEP)
+            .sweepInterval(SWEEP)
             .start();
     private final String url = registry.uri().toString();
     private final List<AutoCloseable> open = new ArrayList<>(List.of(registry));

@@ -1,6 +1,5 @@
 package io.rollcall;
 
-import io.rollcall.event.InstrumentationListener;
 import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.any;
 import static com.github.tomakehurst.wiremock.client.WireMock.temporaryRedirect;
@@ -10,9 +9,9 @@ import com.github.tomakehurst.wiremock.WireMockServer;
 import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
 import com.github.tomakehurst.wiremock.core.WireMockConfiguration;
 import com.github.tomakehurst.wiremock.http.Fault;
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RegistrationStateChangedEvent;
 import io.rollcall.event.RegistryCallEvent;
-import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceRefreshedEvent;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
@@ -82,9 +81,9 @@ final class SecretsDriver {
         for (int i = 0; i < responses.size(); i++) {
             server.stubFor(any(urlPathMatching("/" + i + "/.*")).willReturn(responses.get(i)));
             String authority = "localhost:" + server.port() + "/" + i;
-            drive(builder -> builder.registry("http://" + authority).token(SECRET));
-            drive(builder -> builder.registry("http://" + authority).tokenFile(file));
-            drive(builder -> builder.registry("http://" + authority).basic(SECRET, SECRET));
+            drive(builder -> builder.registry("http://" + authority).registryToken(SECRET));
+            drive(builder -> builder.registry("http://" + authority).registryTokenFile(file));
+            drive(builder -> builder.registry("http://" + authority).registryBasicAuth(SECRET, SECRET));
             drive(builder -> builder.registry("http://ann:" + SECRET + "@" + authority));
         }
         drive(builder -> builder.registry("http://" + SECRET + "@127.0.0.1:1"));
@@ -96,7 +95,7 @@ final class SecretsDriver {
 
     private void driveCalls(UnaryOperator<RollcallBuilder> way) {
         RollcallBuilder builder = way.apply(Rollcall.builder())
-                .requestTimeout(PATIENCE)
+                .registryTimeout(PATIENCE)
                 .lookupTimeout(PATIENCE)
                 .drainDelay(Duration.ZERO)
                 .snapshotDirectory(directory.resolve("snapshots"))
@@ -127,9 +126,9 @@ final class SecretsDriver {
                 "//u:" + SECRET + "@host",
                 SECRET + "@host")) {
             show(() -> Rollcall.connect(url));
-            show(() -> Rollcall.builder().registry(url).token(SECRET).build());
+            show(() -> Rollcall.builder().registry(url).registryToken(SECRET).build());
         }
-        show(() -> Rollcall.builder().basic(SECRET + ":", SECRET));
+        show(() -> Rollcall.builder().registryBasicAuth(SECRET + ":", SECRET));
         print(
                 Credentials.basic(SECRET, SECRET),
                 BackendContext.of(TimeSource.system(), SHORT).withCredentials(Credentials.token(() -> SECRET)));
@@ -138,8 +137,8 @@ final class SecretsDriver {
     private void driveBadFiles() throws IOException {
         for (String token : List.of(SECRET + " " + SECRET, SECRET + "\r\nX: 1", SECRET + "ü")) {
             Path file = Files.writeString(directory.resolve("bad-token-" + token.length()), token);
-            drive(builder -> builder.registry(server.baseUrl()).tokenFile(file));
-            drive(builder -> builder.registry(server.baseUrl()).token(() -> token));
+            drive(builder -> builder.registry(server.baseUrl()).registryTokenFile(file));
+            drive(builder -> builder.registry(server.baseUrl()).registryToken(() -> token));
         }
         HeldCertificate own = new HeldCertificate.Builder().build();
         Path chain = Files.writeString(directory.resolve("chain.pem"), own.certificatePem());

@@ -128,8 +128,8 @@ class StandstillTest {
         return MockRegistry.builder()
                 .ttl(Duration.ofSeconds(1))
                 .heartbeat(Duration.ofMillis(300))
-                .sweep(Duration.ofMillis(50))
-                .preservation(preservation)
+                .sweepInterval(Duration.ofMillis(50))
+                .selfPreservation(preservation)
                 .start();
     }
 

@@ -1,9 +1,8 @@
 package io.rollcall.ai;
 
-import io.rollcall.http.RollcallHeaders;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
-import io.rollcall.internal.call.Idempotency;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.internal.okhttp.caller.Cancellation;
 import io.rollcall.internal.okhttp.request.HttpRequestContext;
 import io.rollcall.model.RequestContext;

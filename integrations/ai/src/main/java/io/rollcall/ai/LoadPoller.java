@@ -129,7 +129,7 @@ final class LoadPoller implements Runnable, Callback {
     }
 
     private void report() {
-        service.reportedLoad(server.instance(), Math.max(0, load));
+        service.reportLoad(server.instance(), Math.max(0, load));
     }
 
     private void sendPoll() {

@@ -42,7 +42,7 @@ class LoadPollCredentialsTest {
         register(DEV, "dev");
         rollcall = Rollcall.builder()
                 .registry(registry.uri().toString())
-                .requestTimeout(TIMEOUT)
+                .registryTimeout(TIMEOUT)
                 .lookupTimeout(TIMEOUT)
                 .build();
         rollcall.service("llama").awaitInstances(2, TIMEOUT);

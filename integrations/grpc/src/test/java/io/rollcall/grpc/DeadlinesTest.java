@@ -31,7 +31,7 @@ class DeadlinesTest {
                 fleet.add(GreeterServer.start("a", ServerBuilder.forPort(0).intercept(RollcallGrpc.deadlines())));
         server.answering("deadline", answer -> {
             served.set(Deadline.current());
-            answer.onNext(String.valueOf(Deadline.current().left()));
+            answer.onNext(String.valueOf(Deadline.current().remaining()));
             answer.onCompleted();
         });
         server.register(fleet.rollcall);
@@ -43,7 +43,7 @@ class DeadlinesTest {
         serve();
 
         String left;
-        try (Deadline.Scope scope = Deadline.in(Duration.ofMinutes(1)).open()) {
+        try (Deadline.Scope scope = Deadline.after(Duration.ofMinutes(1)).open()) {
             left = greet(fleet.channel(), "deadline");
         }
 
@@ -57,7 +57,7 @@ class DeadlinesTest {
         CallOptions brief = CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS);
 
         String left;
-        try (Deadline.Scope scope = Deadline.in(Duration.ofMinutes(10)).open()) {
+        try (Deadline.Scope scope = Deadline.after(Duration.ofMinutes(10)).open()) {
             left = ClientCalls.blockingUnaryCall(fleet.channel(), GreeterServer.GREET, brief, "deadline");
         }
 
@@ -85,7 +85,7 @@ class DeadlinesTest {
 
         assertThat(served.get())
                 .isNotSameAs(Deadline.none())
-                .extracting(Deadline::left)
+                .extracting(Deadline::remaining)
                 .isNull();
     }
 }

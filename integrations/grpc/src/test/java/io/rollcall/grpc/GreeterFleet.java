@@ -1,6 +1,5 @@
 package io.rollcall.grpc;
 
-import io.rollcall.event.InstrumentationListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
-import io.rollcall.event.RollcallListener;
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
@@ -49,7 +48,7 @@ final class GreeterFleet implements AutoCloseable {
     GreeterFleet(@Nullable URI elsewhere, Consumer<RollcallBuilder> options) {
         RollcallBuilder builder = Rollcall.builder()
                 .registry((elsewhere == null ? registry.uri() : elsewhere).toString())
-                .requestTimeout(Duration.ofMinutes(1))
+                .registryTimeout(Duration.ofMinutes(1))
                 .lookupTimeout(Duration.ofMinutes(1))
                 .drainDelay(Duration.ZERO)
                 .listener(new InstrumentationListener() {

@@ -58,14 +58,14 @@ class OutcomesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "INVALID_ARGUMENT, REJECTED",
-        "NOT_FOUND, REJECTED",
-        "ALREADY_EXISTS, REJECTED",
-        "PERMISSION_DENIED, REJECTED",
-        "UNAUTHENTICATED, REJECTED",
-        "FAILED_PRECONDITION, REJECTED",
-        "ABORTED, REJECTED",
-        "OUT_OF_RANGE, REJECTED",
+        "INVALID_ARGUMENT, CLIENT_ERROR",
+        "NOT_FOUND, CLIENT_ERROR",
+        "ALREADY_EXISTS, CLIENT_ERROR",
+        "PERMISSION_DENIED, CLIENT_ERROR",
+        "UNAUTHENTICATED, CLIENT_ERROR",
+        "FAILED_PRECONDITION, CLIENT_ERROR",
+        "ABORTED, CLIENT_ERROR",
+        "OUT_OF_RANGE, CLIENT_ERROR",
         "RESOURCE_EXHAUSTED, OVERLOADED",
         "UNAVAILABLE, GATEWAY_ERROR",
         "DEADLINE_EXCEEDED, TIMEOUT",
@@ -141,7 +141,7 @@ class OutcomesTest {
     @Test
     void theDeadlineOfTheRequestBeingServedEndsTheCall() {
         expectOfLateCalls("CANCELLED", () -> {
-            try (Deadline.Scope scope = Deadline.in(Duration.ofMillis(100)).open()) {
+            try (Deadline.Scope scope = Deadline.after(Duration.ofMillis(100)).open()) {
                 greet(channel, "nothing");
             }
         });

@@ -108,7 +108,7 @@ class RetriesTest {
     void aRetryWhoseConnectionBreaksCounts() throws Exception {
         // One of the two calls must start at "a". With outlier detection, the first failure would change the rotation.
         try (GreeterFleet fleet = new GreeterFleet(builder -> builder.defaultPolicy(
-                policy -> policy.strategy(Strategies.roundRobin()).outlierDetection(OutlierDetection.off())))) {
+                policy -> policy.strategy(Strategies.roundRobin()).outlierDetection(OutlierDetection.disabled())))) {
             fleet.server("a").answering("fail", answer -> answer.onError(Status.UNAVAILABLE.asException()));
             fleet.server("b").answering("fail", answer -> answer.onError(Status.CANCELLED.asException()));
             ManagedChannel channel =

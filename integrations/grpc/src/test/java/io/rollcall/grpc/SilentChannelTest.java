@@ -58,7 +58,7 @@ class SilentChannelTest {
 
     @Test
     void afterALateCallOthersGoOverANewConnection() {
-        way.strand();
+        way.stallOpenConnections();
 
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
@@ -69,7 +69,7 @@ class SilentChannelTest {
 
     @Test
     void soTheyDoAfterASecondInWhichCallersGaveUp() {
-        way.strand();
+        way.stallOpenConnections();
 
         await().atMost(Duration.ofMinutes(1)).until(() -> {
             Future<String> call =
@@ -86,7 +86,7 @@ class SilentChannelTest {
     void soTheyDoIfTheNewConnectionFallsSilentSoon() {
         int late = 0;
         for (int i = 0; i < 3; i++) {
-            way.strand();
+            way.stallOpenConnections();
             while (!isGreetedWithin(100)) {
                 late++;
             }

@@ -24,7 +24,7 @@ public record CallerIdentity(
     }
 
     /** Returns the identity of a caller in {@code zone}. */
-    public static CallerIdentity in(String zone) {
+    public static CallerIdentity ofZone(String zone) {
         return new CallerIdentity(Objects.requireNonNull(zone), null);
     }
 

@@ -11,7 +11,7 @@ final class HealthReader {
 
     static void outlierDetection(Value value, ServicePolicy.Builder policy) {
         if (value.isText("off")) {
-            policy.outlierDetection(OutlierDetection.off());
+            policy.outlierDetection(OutlierDetection.disabled());
             return;
         }
         OutlierDetection.Builder detection = policy.build().outlierDetection().toBuilder();
@@ -23,7 +23,7 @@ final class HealthReader {
 
     static void slowStart(Value value, ServicePolicy.Builder policy) {
         if (value.isText("off")) {
-            policy.slowStart(SlowStart.off());
+            policy.slowStart(SlowStart.disabled());
         } else if (value.isText()) {
             value.duration(window -> policy.slowStart(SlowStart.over(window)));
         } else {
@@ -34,7 +34,7 @@ final class HealthReader {
     static void loadWeights(Value value, ServicePolicy.Builder policy) {
         value.text(
                 "off, or a metric such as application_utilization",
-                metric -> policy.loadWeights(metric.equals("off") ? LoadWeights.off() : LoadWeights.by(metric)));
+                metric -> policy.loadWeights(metric.equals("off") ? LoadWeights.disabled() : LoadWeights.by(metric)));
     }
 
     private static void ramp(Value value, ServicePolicy.Builder policy) {

@@ -21,8 +21,9 @@ record IstioService(
 
     /** Creates a service with Istio's defaults. */
     static IstioService of(String name, Value origin) {
-        ServicePolicy.Builder policy =
-                ServicePolicy.builder().outlierDetection(OutlierDetection.off()).drainingAsLastResort(false);
+        ServicePolicy.Builder policy = ServicePolicy.builder()
+                .outlierDetection(OutlierDetection.disabled())
+                .drainingAsLastResort(false);
         return new IstioService(name, origin, policy, new TreeMap<>(), new HashSet<>());
     }
 }

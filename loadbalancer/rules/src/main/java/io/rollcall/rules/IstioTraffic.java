@@ -56,7 +56,7 @@ record IstioTraffic(CallerIdentity caller) {
         if (enabled[0] && zone == null) {
             setting.owner()
                     .problem(
-                            "needs the caller's zone (expected: a document that is loaded for a CallerIdentity.in(zone))");
+                            "needs the caller's zone (expected: a document that is loaded for a CallerIdentity.ofZone(zone))");
         } else if (enabled[0] && zone != null) {
             to.locality(l -> l.zone(zone).minInstances(0).fallback(order));
         }

@@ -18,7 +18,7 @@ final class RetryReader {
 
     static void retry(Value value, ServicePolicy.Builder policy) {
         if (value.isText("off")) {
-            policy.retry(RetryPolicy.off());
+            policy.retry(RetryPolicy.disabled());
             return;
         }
         policy.retry(retry ->
@@ -55,7 +55,7 @@ final class RetryReader {
 
     static void hedging(Value value, ServicePolicy.Builder policy) {
         if (value.isText("off")) {
-            policy.hedging(Hedging.off());
+            policy.hedging(Hedging.disabled());
             return;
         }
         value.fields(fields -> fields.needEither("after", "percentile")

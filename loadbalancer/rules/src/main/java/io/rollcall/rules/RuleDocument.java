@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * a new build, or to share policies between services.
  *
  * <pre>{@code
- * RuleDocument rules = RuleDocument.load(Path.of("rules.yaml"), CallerIdentity.in("eu-1a").named(instanceId));
+ * RuleDocument rules = RuleDocument.load(Path.of("rules.yaml"), CallerIdentity.ofZone("eu-1a").named(instanceId));
  * Map<String, ServicePolicy> policies = rules.policies();
  * }</pre>
  *

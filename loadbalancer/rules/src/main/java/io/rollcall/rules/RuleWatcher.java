@@ -233,7 +233,7 @@ public final class RuleWatcher implements AutoCloseable {
         }
 
         /** Sets the consumer that is notified once for each invalid document. The default consumer logs a warning. */
-        public Builder onRefused(Consumer<RuleException> consumer) {
+        public Builder onInvalidRules(Consumer<RuleException> consumer) {
             this.refused = consumer;
             return this;
         }

@@ -43,7 +43,8 @@ record ServiceReader(CallerIdentity caller) {
 
     private static Bulkhead bulkhead(Value value, Bulkhead base) {
         Bulkhead.Builder limits = base.toBuilder();
-        value.fields(fields -> fields.read("maxConcurrentCalls", v -> v.integer(1, MAX_CALLS, limits::maxConcurrentCalls))
+        value.fields(fields -> fields.read(
+                        "maxConcurrentCalls", v -> v.integer(1, MAX_CALLS, limits::maxConcurrentCalls))
                 .read("maxQueuedCalls", v -> v.integer(0, MAX_CALLS, limits::maxQueuedCalls)));
         return limits.build();
     }
@@ -62,7 +63,7 @@ record ServiceReader(CallerIdentity caller) {
 
     private void locality(Value value, ServicePolicy.Builder policy) {
         if (value.isText("auto") || value.isText("off")) {
-            policy.locality(value.isText("off") ? Locality.off() : Locality.auto(caller.zone()));
+            policy.locality(value.isText("off") ? Locality.disabled() : Locality.auto(caller.zone()));
             return;
         }
         value.fields(fields -> {
@@ -70,7 +71,7 @@ record ServiceReader(CallerIdentity caller) {
             List<String> order = new ArrayList<>();
             fields.read("fallback", v -> v.items(MAX_ZONES, zone -> zone.text(order::add)))
                     .read("minInstances", v -> v.integer(0, MAX_INSTANCES, locality::minInstances));
-            String zone = named(fields, "zone", caller.zone(), "CallerIdentity.in(zone)");
+            String zone = named(fields, "zone", caller.zone(), "CallerIdentity.ofZone(zone)");
             if (zone != null) {
                 policy.locality(locality.zone(zone).fallback(order).build());
             }

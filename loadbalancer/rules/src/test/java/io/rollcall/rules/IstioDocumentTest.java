@@ -85,7 +85,8 @@ class IstioDocumentTest {
     void disablesOutlierDetectionIfAllThresholdsAreZero() {
         RuleDocument document = outlierDetection("{consecutive5xxErrors: 0}");
 
-        assertThat(Examples.policy(document, "users").outlierDetection().isOn()).isFalse();
+        assertThat(Examples.policy(document, "users").outlierDetection().isEnabled())
+                .isFalse();
         assertThat(document.warnings()).isEmpty();
     }
 
@@ -104,7 +105,7 @@ class IstioDocumentTest {
 
         assertThat(orders.strategy().name()).isEqualTo("least-request");
         assertThat(orders.slowStart()).isEqualTo(SlowStart.over(Duration.ofSeconds(30)));
-        assertThat(orders.outlierDetection()).isSameAs(OutlierDetection.off());
+        assertThat(orders.outlierDetection()).isSameAs(OutlierDetection.disabled());
     }
 
     @ParameterizedTest
@@ -166,6 +167,6 @@ class IstioDocumentTest {
     }
 
     private static RuleDocument parsed(String example) {
-        return RuleDocument.parse(Examples.text(example), example, CallerIdentity.in("eu-1a"));
+        return RuleDocument.parse(Examples.text(example), example, CallerIdentity.ofZone("eu-1a"));
     }
 }

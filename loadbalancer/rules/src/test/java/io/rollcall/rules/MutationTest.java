@@ -85,7 +85,7 @@ class MutationTest {
     /** The schema must accept every document that the reader accepts. */
     private static boolean isRefused(String text) {
         try {
-            RuleDocument.parse(text, "mutant", CallerIdentity.in("eu-1a"));
+            RuleDocument.parse(text, "mutant", CallerIdentity.ofZone("eu-1a"));
         } catch (RuleException e) {
             assertThat(e.problems())
                     .isNotEmpty()

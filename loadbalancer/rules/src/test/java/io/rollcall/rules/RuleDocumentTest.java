@@ -44,7 +44,7 @@ class RuleDocumentTest {
     @ParameterizedTest
     @ValueSource(strings = {"good/everything.yaml", "istio/good/everything.yaml"})
     void producesEqualPoliciesForSameDocument(String name) {
-        CallerIdentity caller = CallerIdentity.in("eu-1a");
+        CallerIdentity caller = CallerIdentity.ofZone("eu-1a");
 
         assertThat(RuleDocument.parse(Examples.text(name), name, caller).policies())
                 .isEqualTo(RuleDocument.parse(Examples.text(name), name, caller).policies());
@@ -122,7 +122,10 @@ class RuleDocumentTest {
         assertThat(policy.timeout()).isEqualTo(Duration.ofSeconds(2));
         assertThat(policy.attemptTimeout()).isEqualTo(Duration.ofMillis(300));
         assertThat(policy.bulkhead())
-                .isEqualTo(Bulkhead.builder().maxConcurrentCalls(50).maxQueuedCalls(0).build());
+                .isEqualTo(Bulkhead.builder()
+                        .maxConcurrentCalls(50)
+                        .maxQueuedCalls(0)
+                        .build());
         assertThat(policy.retry())
                 .usingRecursiveComparison()
                 .isEqualTo(RetryPolicy.builder()
@@ -153,7 +156,7 @@ class RuleDocumentTest {
     void disablesFeaturesSetToOff() {
         ServicePolicy policy = policy("good/everything.yaml", "order-service");
 
-        assertThat(policy.outlierDetection()).isSameAs(OutlierDetection.off());
+        assertThat(policy.outlierDetection()).isSameAs(OutlierDetection.disabled());
         assertThat(policy.retry().attempts()).isEqualTo(1);
         assertThat(policy.slowStart()).isEqualTo(SlowStart.over(Duration.ofSeconds(30)));
         assertThat(policy.hedging()).usingRecursiveComparison().isEqualTo(Hedging.after(Duration.ofMillis(50)));
@@ -179,10 +182,10 @@ class RuleDocumentTest {
                 RuleDocument.parse(
                         "services: {a: {locality: {}, instancesPerCaller: {size: 3}}}",
                         "x",
-                        CallerIdentity.in("eu-1a").named("order-7")),
+                        CallerIdentity.ofZone("eu-1a").named("order-7")),
                 "a");
 
-        assertThat(policy.locality()).isEqualTo(Locality.in("eu-1a"));
+        assertThat(policy.locality()).isEqualTo(Locality.ofZone("eu-1a"));
         assertThat(policy.instancesPerCaller()).isEqualTo(InstancesPerCaller.of(3, "order-7"));
     }
 

@@ -188,7 +188,7 @@ class RuleWatcherTest {
         return RuleWatcher.builder(file)
                 .scheduler(scheduler)
                 .onRules(document -> taken.add(strategy(document)))
-                .onRefused(e -> refused.add(e.getMessage()))
+                .onInvalidRules(e -> refused.add(e.getMessage()))
                 .build()
                 .start();
     }

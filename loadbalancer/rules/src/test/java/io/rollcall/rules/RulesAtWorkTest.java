@@ -88,7 +88,8 @@ class RulesAtWorkTest {
         String text = Examples.text("istio/good/everything.yaml");
         LoadBalancer balancer = LoadBalancer.of("user-service");
         balancer.update(instances("v1"));
-        balancer.setPolicy(Examples.policy(RuleDocument.parse(text, "x", CallerIdentity.in("eu-1a")), "user-service"));
+        balancer.setPolicy(
+                Examples.policy(RuleDocument.parse(text, "x", CallerIdentity.ofZone("eu-1a")), "user-service"));
 
         assertThatThrownBy(() -> balancer.choose(RequestContext.of(":path", "/other")))
                 .isInstanceOf(NoInstanceException.class)

@@ -46,7 +46,7 @@ public interface LoadBalancerListener {
     default void onFinished(ServiceInstance instance, Outcome outcome) {}
 
     /** Called when an instance becomes degraded or recovers. */
-    default void onHealthChanged(InstanceHealthEvent event) {}
+    default void onInstanceHealthChanged(InstanceHealthChangedEvent event) {}
 
     /** Called when an instance is ejected. New calls avoid the instance, except in panic mode. */
     default void onEjected(InstanceEjectedEvent event) {}

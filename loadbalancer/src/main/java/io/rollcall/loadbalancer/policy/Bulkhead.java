@@ -62,7 +62,9 @@ public final class Bulkhead {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Bulkhead that && Objects.equals(maxConcurrentCalls, that.maxConcurrentCalls) && Objects.equals(maxQueuedCalls, that.maxQueuedCalls);
+        return other instanceof Bulkhead that
+                && Objects.equals(maxConcurrentCalls, that.maxConcurrentCalls)
+                && Objects.equals(maxQueuedCalls, that.maxQueuedCalls);
     }
 
     @Override
@@ -87,8 +89,8 @@ public final class Bulkhead {
         private Builder() {}
 
         /**
-         * Sets the maximum number of running calls. The limit is shared by all HTTP clients and includes blocking calls.
-         * A blocking call that is nested in another call to the same service uses the outer call's permit.
+         * Sets the maximum number of running calls. The limit is shared by all HTTP clients and includes blocking
+         * calls. A blocking call that is nested in another call to the same service uses the outer call's permit.
          * {@link Bulkhead#defaults()} describes the default.
          *
          * @throws IllegalArgumentException if {@code calls} is less than 1

@@ -1,7 +1,7 @@
 package io.rollcall.loadbalancer.policy;
 
-import java.util.Objects;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 public final class Hedging {
-    private static final Hedging OFF = new Hedging(null, 0);
+    private static final Hedging DISABLED = new Hedging(null, 0);
 
     private final @Nullable Duration delay;
     private final double percentile;
@@ -25,8 +25,8 @@ public final class Hedging {
     }
 
     /** Returns settings that disable hedging. This is the default. */
-    public static Hedging off() {
-        return OFF;
+    public static Hedging disabled() {
+        return DISABLED;
     }
 
     /**
@@ -49,7 +49,7 @@ public final class Hedging {
     }
 
     /** Returns whether hedging is enabled. */
-    public boolean isOn() {
+    public boolean isEnabled() {
         return delay != null || percentile > 0;
     }
 
@@ -65,7 +65,9 @@ public final class Hedging {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Hedging that && Objects.equals(delay, that.delay) && Double.compare(percentile, that.percentile) == 0;
+        return other instanceof Hedging that
+                && Objects.equals(delay, that.delay)
+                && Double.compare(percentile, that.percentile) == 0;
     }
 
     @Override

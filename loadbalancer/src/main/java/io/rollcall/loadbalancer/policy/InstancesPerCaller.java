@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 public final class InstancesPerCaller {
-    private static final InstancesPerCaller OFF = new InstancesPerCaller(Integer.MAX_VALUE, null);
+    private static final InstancesPerCaller DISABLED = new InstancesPerCaller(Integer.MAX_VALUE, null);
 
     private final int size;
     private final @Nullable String caller;
@@ -25,8 +25,8 @@ public final class InstancesPerCaller {
     }
 
     /** Returns settings that let a caller use all instances. This is the default. */
-    public static InstancesPerCaller off() {
-        return OFF;
+    public static InstancesPerCaller disabled() {
+        return DISABLED;
     }
 
     /**
@@ -40,7 +40,7 @@ public final class InstancesPerCaller {
     }
 
     /** Returns whether subsetting is enabled. */
-    public boolean isOn() {
+    public boolean isEnabled() {
         return caller != null;
     }
 
@@ -66,6 +66,6 @@ public final class InstancesPerCaller {
 
     @Override
     public String toString() {
-        return isOn() ? size + " for " + caller : "off";
+        return isEnabled() ? size + " for " + caller : "off";
     }
 }

@@ -1,13 +1,13 @@
 package io.rollcall.loadbalancer.policy;
 
 import io.rollcall.model.Experimental;
-import java.util.Objects;
 import io.rollcall.model.LoadReport;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Weights instances by the load that they {@linkplain io.rollcall.loadbalancer.Selection#reportedLoad report}. If two
+ * Weights instances by the load that they {@linkplain io.rollcall.loadbalancer.Selection#reportLoad report}. If two
  * instances handle the same traffic, the one with the lower utilization gets more calls. Use this setting if instances
  * differ in size or speed by an unknown amount.
  *
@@ -29,7 +29,7 @@ public final class LoadWeights {
     private static final String UTILIZATION = "application_utilization";
 
     private static final Pattern NAME = Pattern.compile("[\\w./:-]{1,200}");
-    private static final LoadWeights OFF = new LoadWeights(null);
+    private static final LoadWeights DISABLED = new LoadWeights(null);
 
     private final @Nullable String metric;
 
@@ -42,8 +42,8 @@ public final class LoadWeights {
     }
 
     /** Returns settings that ignore load reports. This is the default. */
-    public static LoadWeights off() {
-        return OFF;
+    public static LoadWeights disabled() {
+        return DISABLED;
     }
 
     /** Weights instances by application utilization, falling back to CPU utilization. */
@@ -61,7 +61,7 @@ public final class LoadWeights {
     }
 
     /** Returns whether load-based weights are enabled. */
-    public boolean isOn() {
+    public boolean isEnabled() {
         return metric != null;
     }
 

@@ -1,7 +1,7 @@
 package io.rollcall.loadbalancer.policy;
 
-import java.util.Objects;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Locality {
     private static final int ENVOYS_MINIMUM = 6;
-    private static final Locality OFF = new Locality(null, ENVOYS_MINIMUM, List.of());
+    private static final Locality DISABLED = new Locality(null, ENVOYS_MINIMUM, List.of());
 
     private final @Nullable String zone;
     private final int minInstances;
@@ -28,8 +28,8 @@ public final class Locality {
     }
 
     /** Returns settings that ignore zones. This is the default. */
-    public static Locality off() {
-        return OFF;
+    public static Locality disabled() {
+        return DISABLED;
     }
 
     /**
@@ -37,7 +37,7 @@ public final class Locality {
      *
      * @throws IllegalArgumentException if {@code zone} is empty
      */
-    public static Locality in(String zone) {
+    public static Locality ofZone(String zone) {
         return builder().zone(zone).build();
     }
 
@@ -47,7 +47,7 @@ public final class Locality {
      */
     public static Locality auto(@Nullable String zone) {
         return zone == null || zone.isBlank()
-                ? off()
+                ? disabled()
                 : builder().zone(zone).minInstances(0).build();
     }
 
@@ -66,7 +66,7 @@ public final class Locality {
     }
 
     /** Returns whether zone-aware routing is enabled. */
-    public boolean isOn() {
+    public boolean isEnabled() {
         return zone != null;
     }
 
@@ -87,7 +87,10 @@ public final class Locality {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Locality that && Objects.equals(zone, that.zone) && minInstances == that.minInstances && fallback.equals(that.fallback);
+        return other instanceof Locality that
+                && Objects.equals(zone, that.zone)
+                && minInstances == that.minInstances
+                && fallback.equals(that.fallback);
     }
 
     @Override
@@ -97,7 +100,7 @@ public final class Locality {
 
     @Override
     public String toString() {
-        return isOn() ? "in " + zone + ", from " + minInstances + " instances, then " + fallback : "off";
+        return isEnabled() ? "in " + zone + ", from " + minInstances + " instances, then " + fallback : "off";
     }
 
     /**

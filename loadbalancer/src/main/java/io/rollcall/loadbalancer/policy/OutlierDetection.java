@@ -1,8 +1,8 @@
 package io.rollcall.loadbalancer.policy;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Configures outlier detection, which sends fewer calls to instances that perform worse than their peers. Each instance
@@ -13,22 +13,22 @@ import java.time.Duration;
  * <p>An instance that refuses connections receives no calls until a probe connects. {@code maxEjection} and
  * {@code maxEjected} do not apply to such an instance.
  *
- * <p>Outlier detection is enabled by default and needs no tuning. Use {@link #off()} if another layer, such as a
+ * <p>Outlier detection is enabled by default and needs no tuning. Use {@link #disabled()} if another layer, such as a
  * service mesh, already ejects instances. This class is immutable and thread-safe.
  *
  * @since 0.1
  */
 public final class OutlierDetection {
     private static final OutlierDetection DEFAULTS = builder().build();
-    private static final OutlierDetection OFF = builder().enabled(false).build();
+    private static final OutlierDetection DISABLED = builder().enabled(false).build();
 
-    private final boolean isOn;
+    private final boolean isEnabled;
     private final boolean slowness;
     private final Duration maxEjection;
     private final double maxEjected;
 
-    private OutlierDetection(boolean isOn, boolean slowness, Duration maxEjection, double maxEjected) {
-        this.isOn = isOn;
+    private OutlierDetection(boolean isEnabled, boolean slowness, Duration maxEjection, double maxEjected) {
+        this.isEnabled = isEnabled;
         this.slowness = slowness;
         this.maxEjection = maxEjection;
         this.maxEjected = maxEjected;
@@ -40,8 +40,8 @@ public final class OutlierDetection {
     }
 
     /** Returns settings that disable outlier detection. */
-    public static OutlierDetection off() {
-        return OFF;
+    public static OutlierDetection disabled() {
+        return DISABLED;
     }
 
     /** Returns a builder that starts from the defaults. */
@@ -52,15 +52,15 @@ public final class OutlierDetection {
     /** Returns a builder that starts from these values. */
     public Builder toBuilder() {
         return builder()
-                .enabled(isOn)
+                .enabled(isEnabled)
                 .slowness(slowness)
                 .maxEjection(maxEjection)
                 .maxEjected(maxEjected);
     }
 
     /** Returns whether outlier detection is enabled. */
-    public boolean isOn() {
-        return isOn;
+    public boolean isEnabled() {
+        return isEnabled;
     }
 
     /** Returns whether slow instances receive fewer calls if the strategy balances load. */
@@ -80,17 +80,24 @@ public final class OutlierDetection {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof OutlierDetection that && isOn == that.isOn && slowness == that.slowness && maxEjection.equals(that.maxEjection) && Double.compare(maxEjected, that.maxEjected) == 0;
+        return other instanceof OutlierDetection that
+                && isEnabled == that.isEnabled
+                && slowness == that.slowness
+                && maxEjection.equals(that.maxEjection)
+                && Double.compare(maxEjected, that.maxEjected) == 0;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(isOn, slowness, maxEjection, maxEjected);
+        return Objects.hash(isEnabled, slowness, maxEjection, maxEjected);
     }
 
     @Override
     public String toString() {
-        return !isOn ? "off" : "OutlierDetection[slowness=" + slowness + ", maxEjection=" + maxEjection + ", maxEjected=" + maxEjected + "]";
+        return !isEnabled
+                ? "off"
+                : "OutlierDetection[slowness=" + slowness + ", maxEjection=" + maxEjection + ", maxEjected="
+                        + maxEjected + "]";
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.rollcall.loadbalancer.policy;
 
-import java.util.Objects;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Validates policy values. Each exception message names the invalid value and the expected range. */

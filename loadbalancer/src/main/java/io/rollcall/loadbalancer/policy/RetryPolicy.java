@@ -1,11 +1,11 @@
 package io.rollcall.loadbalancer.policy;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Configures how failed calls are retried on another instance. A retry budget limits retries to a fraction of all calls
@@ -22,7 +22,7 @@ import java.util.TreeSet;
  */
 public final class RetryPolicy {
     private static final RetryPolicy DEFAULTS = builder().build();
-    private static final RetryPolicy OFF = builder().attempts(1).build();
+    private static final RetryPolicy DISABLED = builder().attempts(1).build();
 
     private final int attempts;
     private final double budget;
@@ -34,7 +34,16 @@ public final class RetryPolicy {
     private final Duration backoffMax;
     private final Duration maxRetryAfter;
 
-    private RetryPolicy(int attempts, double budget, int minPerSecond, Set<Integer> statuses, boolean onTimeout, boolean nonIdempotentOnTooManyRequests, Duration backoffBase, Duration backoffMax, Duration maxRetryAfter) {
+    private RetryPolicy(
+            int attempts,
+            double budget,
+            int minPerSecond,
+            Set<Integer> statuses,
+            boolean onTimeout,
+            boolean nonIdempotentOnTooManyRequests,
+            Duration backoffBase,
+            Duration backoffMax,
+            Duration maxRetryAfter) {
         this.attempts = attempts;
         this.budget = budget;
         this.minPerSecond = minPerSecond;
@@ -52,8 +61,8 @@ public final class RetryPolicy {
     }
 
     /** Returns a policy that disables retries. */
-    public static RetryPolicy off() {
-        return OFF;
+    public static RetryPolicy disabled() {
+        return DISABLED;
     }
 
     /** Returns a builder initialized with the defaults. */
@@ -67,7 +76,7 @@ public final class RetryPolicy {
     }
 
     /** Returns whether retries are enabled. */
-    public boolean isOn() {
+    public boolean isEnabled() {
         return attempts > 1;
     }
 
@@ -118,17 +127,38 @@ public final class RetryPolicy {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof RetryPolicy that && attempts == that.attempts && Double.compare(budget, that.budget) == 0 && minPerSecond == that.minPerSecond && statuses.equals(that.statuses) && onTimeout == that.onTimeout && nonIdempotentOnTooManyRequests == that.nonIdempotentOnTooManyRequests && backoffBase.equals(that.backoffBase) && backoffMax.equals(that.backoffMax) && maxRetryAfter.equals(that.maxRetryAfter);
+        return other instanceof RetryPolicy that
+                && attempts == that.attempts
+                && Double.compare(budget, that.budget) == 0
+                && minPerSecond == that.minPerSecond
+                && statuses.equals(that.statuses)
+                && onTimeout == that.onTimeout
+                && nonIdempotentOnTooManyRequests == that.nonIdempotentOnTooManyRequests
+                && backoffBase.equals(that.backoffBase)
+                && backoffMax.equals(that.backoffMax)
+                && maxRetryAfter.equals(that.maxRetryAfter);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(attempts, budget, minPerSecond, statuses, onTimeout, nonIdempotentOnTooManyRequests, backoffBase, backoffMax, maxRetryAfter);
+        return Objects.hash(
+                attempts,
+                budget,
+                minPerSecond,
+                statuses,
+                onTimeout,
+                nonIdempotentOnTooManyRequests,
+                backoffBase,
+                backoffMax,
+                maxRetryAfter);
     }
 
     @Override
     public String toString() {
-        return "RetryPolicy[attempts=" + attempts + ", budget=" + budget + ", minPerSecond=" + minPerSecond + ", statuses=" + statuses + ", onTimeout=" + onTimeout + ", nonIdempotentOnTooManyRequests=" + nonIdempotentOnTooManyRequests + ", backoffBase=" + backoffBase + ", backoffMax=" + backoffMax + ", maxRetryAfter=" + maxRetryAfter + "]";
+        return "RetryPolicy[attempts=" + attempts + ", budget=" + budget + ", minPerSecond=" + minPerSecond
+                + ", statuses=" + statuses + ", onTimeout=" + onTimeout + ", nonIdempotentOnTooManyRequests="
+                + nonIdempotentOnTooManyRequests + ", backoffBase=" + backoffBase + ", backoffMax=" + backoffMax
+                + ", maxRetryAfter=" + maxRetryAfter + "]";
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.rollcall.loadbalancer.policy;
 
-import java.util.Objects;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The policies of all services. Use this record to replace all policies in one step, for example after a rule file has
@@ -32,7 +32,7 @@ public record ServicePolicies(ServicePolicy defaultPolicy, Map<String, ServicePo
     }
 
     /** Returns the policy for {@code service}, or the default policy if the service has none. */
-    public ServicePolicy of(String service) {
+    public ServicePolicy forService(String service) {
         return services.getOrDefault(service, defaultPolicy);
     }
 

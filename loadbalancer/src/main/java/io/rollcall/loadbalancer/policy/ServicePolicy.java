@@ -1,17 +1,17 @@
 package io.rollcall.loadbalancer.policy;
 
-import io.rollcall.model.Experimental;
-import java.util.Objects;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.loadbalancer.strategy.Strategy;
+import io.rollcall.model.Experimental;
 import io.rollcall.model.RequestContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,24 @@ public final class ServicePolicy {
     private final RetryPolicy retry;
     private final Hedging hedging;
 
-    private ServicePolicy(Strategy strategy, @Nullable String hashKey, List<Route> routes, @Nullable String laneHeader, List<Subset> required, List<Subset> preferred, OutlierDetection outlierDetection, boolean drainingAsLastResort, SlowStart slowStart, LoadWeights loadWeights, Locality locality, InstancesPerCaller instancesPerCaller, @Nullable Duration timeout, @Nullable Duration attemptTimeout, Bulkhead bulkhead, RetryPolicy retry, Hedging hedging) {
+    private ServicePolicy(
+            Strategy strategy,
+            @Nullable String hashKey,
+            List<Route> routes,
+            @Nullable String laneHeader,
+            List<Subset> required,
+            List<Subset> preferred,
+            OutlierDetection outlierDetection,
+            boolean drainingAsLastResort,
+            SlowStart slowStart,
+            LoadWeights loadWeights,
+            Locality locality,
+            InstancesPerCaller instancesPerCaller,
+            @Nullable Duration timeout,
+            @Nullable Duration attemptTimeout,
+            Bulkhead bulkhead,
+            RetryPolicy retry,
+            Hedging hedging) {
         this.strategy = strategy;
         this.hashKey = hashKey;
         this.routes = List.copyOf(routes);
@@ -238,15 +255,15 @@ public final class ServicePolicy {
         private final List<Subset> preferred = new ArrayList<>();
         private OutlierDetection outlierDetection = OutlierDetection.defaults();
         private boolean drainingAsLastResort = true;
-        private SlowStart slowStart = SlowStart.earned();
-        private LoadWeights loadWeights = LoadWeights.off();
-        private Locality locality = Locality.off();
-        private InstancesPerCaller instancesPerCaller = InstancesPerCaller.off();
+        private SlowStart slowStart = SlowStart.adaptive();
+        private LoadWeights loadWeights = LoadWeights.disabled();
+        private Locality locality = Locality.disabled();
+        private InstancesPerCaller instancesPerCaller = InstancesPerCaller.disabled();
         private @Nullable Duration timeout;
         private @Nullable Duration attemptTimeout;
         private Bulkhead bulkhead = Bulkhead.defaults();
         private RetryPolicy retry = RetryPolicy.defaults();
-        private Hedging hedging = Hedging.off();
+        private Hedging hedging = Hedging.disabled();
 
         private Builder() {}
 
@@ -388,7 +405,7 @@ public final class ServicePolicy {
             return this;
         }
 
-        /** Sets how traffic to new instances ramps up. Default: {@link SlowStart#earned()}. */
+        /** Sets how traffic to new instances ramps up. Default: {@link SlowStart#adaptive()}. */
         public Builder slowStart(SlowStart slowStart) {
             Objects.requireNonNull(slowStart, "slowStart");
             this.slowStart = slowStart;
@@ -401,7 +418,7 @@ public final class ServicePolicy {
             return slowStart(changed(slowStart.toBuilder(), change).build());
         }
 
-        /** Sets whether instances are weighted by their reported load. Default: {@link LoadWeights#off()}. */
+        /** Sets whether instances are weighted by their reported load. Default: {@link LoadWeights#disabled()}. */
         @Experimental
         public Builder loadWeights(LoadWeights loadWeights) {
             Objects.requireNonNull(loadWeights, "loadWeights");
@@ -409,7 +426,7 @@ public final class ServicePolicy {
             return this;
         }
 
-        /** Sets the zone-aware routing settings. Default: {@link Locality#off()}. */
+        /** Sets the zone-aware routing settings. Default: {@link Locality#disabled()}. */
         public Builder locality(Locality locality) {
             Objects.requireNonNull(locality, "locality");
             this.locality = locality;
@@ -422,7 +439,7 @@ public final class ServicePolicy {
             return locality(changed(locality.toBuilder(), change).build());
         }
 
-        /** Limits the number of instances that this caller uses. Default: {@link InstancesPerCaller#off()}. */
+        /** Limits the number of instances that this caller uses. Default: {@link InstancesPerCaller#disabled()}. */
         public Builder instancesPerCaller(InstancesPerCaller instancesPerCaller) {
             Objects.requireNonNull(instancesPerCaller, "instancesPerCaller");
             this.instancesPerCaller = instancesPerCaller;
@@ -479,7 +496,7 @@ public final class ServicePolicy {
             return retry(changed(retry.toBuilder(), change).build());
         }
 
-        /** Sets when a slow request is also sent to a second instance. Default: {@link Hedging#off()}. */
+        /** Sets when a slow request is also sent to a second instance. Default: {@link Hedging#disabled()}. */
         public Builder hedging(Hedging hedging) {
             Objects.requireNonNull(hedging, "hedging");
             this.hedging = hedging;

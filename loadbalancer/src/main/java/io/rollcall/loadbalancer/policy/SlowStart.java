@@ -1,16 +1,16 @@
 package io.rollcall.loadbalancer.policy;
 
 import io.rollcall.model.Experimental;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Configures how traffic ramps up to a new or restarted instance. A new process is slow while it fills caches, compiles
  * code and opens connections. There are two modes:
  *
  * <ul>
- *   <li>{@link #earned()} is the default. The instance starts with few calls. Its traffic grows once it responds as
+ *   <li>{@link #adaptive()} is the default. The instance starts with few calls. Its traffic grows once it responds as
  *       fast as the other instances.
  *   <li>{@link #over(Duration)} ramps up by time alone, as in Envoy. After time t, the instance's weight is multiplied
  *       by max({@code minShare}, (t / window)^(1 / aggression)).
@@ -22,29 +22,29 @@ import java.time.Duration;
  * @since 0.1
  */
 public final class SlowStart {
-    private static final SlowStart OFF = builder().window(Duration.ZERO).build();
-    private static final SlowStart EARNED = builder().build();
+    private static final SlowStart DISABLED = builder().window(Duration.ZERO).build();
+    private static final SlowStart ADAPTIVE = builder().build();
     /**
      * A new instance's weight rises in this many steps instead of continuously, because every change recompiles the
      * routing plan.
      */
     private static final int STEPS = 20;
 
-    private final boolean isEarned;
+    private final boolean isAdaptive;
     private final Duration window;
     private final double aggression;
     private final double minShare;
 
-    private SlowStart(boolean isEarned, Duration window, double aggression, double minShare) {
-        this.isEarned = isEarned;
+    private SlowStart(boolean isAdaptive, Duration window, double aggression, double minShare) {
+        this.isAdaptive = isAdaptive;
         this.window = window;
         this.aggression = aggression;
         this.minShare = minShare;
     }
 
     /** Returns settings that give new instances their full weight immediately. */
-    public static SlowStart off() {
-        return OFF;
+    public static SlowStart disabled() {
+        return DISABLED;
     }
 
     /**
@@ -63,8 +63,8 @@ public final class SlowStart {
      * than once every two seconds. If the client {@linkplain io.rollcall.loadbalancer.LoadBalancer#choose() chooses}
      * instances without reporting outcomes, a new instance's traffic quadruples every second.
      */
-    public static SlowStart earned() {
-        return EARNED;
+    public static SlowStart adaptive() {
+        return ADAPTIVE;
     }
 
     /**
@@ -83,7 +83,7 @@ public final class SlowStart {
 
     /** Returns a builder initialized with these settings. */
     public Builder toBuilder() {
-        Builder builder = new Builder(isEarned);
+        Builder builder = new Builder(isAdaptive);
         builder.window = window;
         builder.aggression = aggression;
         builder.minShare = minShare;
@@ -91,8 +91,8 @@ public final class SlowStart {
     }
 
     /** Returns whether slow start is enabled. */
-    public boolean isOn() {
-        return isEarned || !window.isZero();
+    public boolean isEnabled() {
+        return isAdaptive || !window.isZero();
     }
 
     /** Returns the weight factor after {@code nanos} nanoseconds, rounded down to a multiple of 5%. */
@@ -106,11 +106,11 @@ public final class SlowStart {
     }
 
     /** Returns whether the ramp-up depends on latency instead of time. */
-    public boolean isEarned() {
-        return isEarned;
+    public boolean isAdaptive() {
+        return isAdaptive;
     }
 
-    /** Returns the duration of the ramp-up, or zero if slow start is disabled or {@linkplain #earned() adaptive}. */
+    /** Returns the duration of the ramp-up, or zero if slow start is disabled or {@linkplain #adaptive() adaptive}. */
     public Duration window() {
         return window;
     }
@@ -127,20 +127,24 @@ public final class SlowStart {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof SlowStart that && isEarned == that.isEarned && window.equals(that.window) && Double.compare(aggression, that.aggression) == 0 && Double.compare(minShare, that.minShare) == 0;
+        return other instanceof SlowStart that
+                && isAdaptive == that.isAdaptive
+                && window.equals(that.window)
+                && Double.compare(aggression, that.aggression) == 0
+                && Double.compare(minShare, that.minShare) == 0;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(isEarned, window, aggression, minShare);
+        return Objects.hash(isAdaptive, window, aggression, minShare);
     }
 
     @Override
     public String toString() {
-        if (isEarned) {
-            return "earned";
+        if (isAdaptive) {
+            return "adaptive";
         }
-        return isOn() ? "over " + window + ", aggression " + aggression + ", from " + minShare : "off";
+        return isEnabled() ? "over " + window + ", aggression " + aggression + ", from " + minShare : "off";
     }
 
     /**
@@ -149,15 +153,15 @@ public final class SlowStart {
      * @since 0.1
      */
     public static final class Builder {
-        private final boolean earned;
+        private final boolean adaptive;
         private Duration window = Duration.ZERO;
         private double aggression = 1;
         private double minShare = 0.1;
         private boolean hasWindow;
         private boolean needsWindow;
 
-        private Builder(boolean earned) {
-            this.earned = earned;
+        private Builder(boolean adaptive) {
+            this.adaptive = adaptive;
         }
 
         /**
@@ -204,7 +208,7 @@ public final class SlowStart {
                 throw new IllegalArgumentException("minShare and aggression apply only to a slow start with a window."
                         + " Next: set window, or remove them.");
             }
-            return new SlowStart(earned && !hasWindow, window, aggression, minShare);
+            return new SlowStart(adaptive && !hasWindow, window, aggression, minShare);
         }
     }
 }

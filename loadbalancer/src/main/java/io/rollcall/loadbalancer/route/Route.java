@@ -1,10 +1,10 @@
 package io.rollcall.loadbalancer.route;
 
 import io.rollcall.model.Experimental;
-import java.util.Objects;
 import io.rollcall.model.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,7 +39,12 @@ public final class Route {
     private final @Nullable String stickyBy;
     private final boolean isStrict;
 
-    private Route(@Nullable RequestMatch condition, List<Destination> destinations, List<Subset> fallbacks, @Nullable String stickyBy, boolean isStrict) {
+    private Route(
+            @Nullable RequestMatch condition,
+            List<Destination> destinations,
+            List<Subset> fallbacks,
+            @Nullable String stickyBy,
+            boolean isStrict) {
         this.condition = condition;
         this.destinations = List.copyOf(destinations);
         this.fallbacks = List.copyOf(fallbacks);
@@ -170,7 +175,12 @@ public final class Route {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Route that && Objects.equals(condition, that.condition) && destinations.equals(that.destinations) && fallbacks.equals(that.fallbacks) && Objects.equals(stickyBy, that.stickyBy) && isStrict == that.isStrict;
+        return other instanceof Route that
+                && Objects.equals(condition, that.condition)
+                && destinations.equals(that.destinations)
+                && fallbacks.equals(that.fallbacks)
+                && Objects.equals(stickyBy, that.stickyBy)
+                && isStrict == that.isStrict;
     }
 
     @Override

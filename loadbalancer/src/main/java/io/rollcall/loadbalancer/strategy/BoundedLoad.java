@@ -60,7 +60,7 @@ final class BoundedLoad {
         if (all[home].load() == 0) {
             return home;
         }
-        if ((random.bits() & refreshMask) == 0) {
+        if ((random.nextLong() & refreshMask) == 0) {
             total = sum(all);
         }
         return hasRoom(home) ? home : walk(placement, hash);

@@ -24,6 +24,6 @@ interface Placement {
     /** Returns the hash of the request's key, or a random value if the request has no key. */
     static long hash(RequestContext request, Candidates candidates) {
         String key = candidates.key(request);
-        return key == null ? candidates.randomness().bits() : Hash.ofKey(key, SALT);
+        return key == null ? candidates.randomness().nextLong() : Hash.ofKey(key, SALT);
     }
 }

@@ -64,7 +64,7 @@ abstract class PowerOfChoices implements RandomPicker {
         if (choices != 2) {
             return all[choices == 1 ? 0 : bestOfSeveral()];
         }
-        long bits = random.bits();
+        long bits = random.nextLong();
         AliasTable byWeight = table;
         int first = byWeight == null ? spread(bits >>> 32, all.length) : byWeight.at(bits >>> 32);
         int second = byWeight == null ? other(bits & LOW, first) : otherByWeight(byWeight, bits & LOW, first);
@@ -73,11 +73,12 @@ abstract class PowerOfChoices implements RandomPicker {
 
     private int bestOfSeveral() {
         AliasTable byWeight = table;
-        long turned = random.bits();
+        long turned = random.nextLong();
         int best = byWeight == null ? inArc(0, turned) : byWeight.at(turned & LOW);
         for (int draw = 1; draw < choices; draw++) {
             best = chosen(
-                    byWeight == null ? inArc(draw, turned) : otherByWeight(byWeight, random.bits() >>> 32, best), best);
+                    byWeight == null ? inArc(draw, turned) : otherByWeight(byWeight, random.nextLong() >>> 32, best),
+                    best);
         }
         return best;
     }
@@ -100,9 +101,9 @@ abstract class PowerOfChoices implements RandomPicker {
     private int otherByWeight(AliasTable byWeight, long bits32, int taken) {
         int drawn = byWeight.at(bits32);
         for (int redraw = 0; drawn == taken && redraw < REDRAWS; redraw++) {
-            drawn = byWeight.at(random.bits() >>> 32);
+            drawn = byWeight.at(random.nextLong() >>> 32);
         }
-        return drawn == taken ? other(random.bits() & LOW, taken) : drawn;
+        return drawn == taken ? other(random.nextLong() & LOW, taken) : drawn;
     }
 
     /**
@@ -113,7 +114,7 @@ abstract class PowerOfChoices implements RandomPicker {
         int n = all.length;
         int from = (int) ((long) draw * n / choices);
         int to = (int) ((draw + 1L) * n / choices);
-        int at = spread(turned >>> 32, n) + from + spread(random.bits() & LOW, to - from);
+        int at = spread(turned >>> 32, n) + from + spread(random.nextLong() & LOW, to - from);
         return at - (n & n - 1 - at >> 31); // wraps around at n
     }
 

@@ -20,9 +20,9 @@ record RandomChoice(boolean weighted) implements Strategy {
         Randomness random = candidates.randomness();
         double[] weights = weighted ? candidates.weights() : candidates.shares();
         if (weights.length == 0 || (weighted && candidates.equalWeights())) {
-            return (RandomPicker) request -> all[random.below(all.length)];
+            return (RandomPicker) request -> all[random.nextInt(all.length)];
         }
         AliasTable table = AliasTable.of(weights);
-        return (RandomPicker) request -> all[table.at(random.bits() >>> 32)];
+        return (RandomPicker) request -> all[table.at(random.nextLong() >>> 32)];
     }
 }

@@ -29,7 +29,7 @@ final class RoundRobinPicker implements Picker {
         this.schedule = schedule;
         this.length = schedule == null ? all.length : schedule.length;
         this.random = candidates.randomness();
-        this.sequence = candidates.keep(Sequence.class, () -> new Sequence((int) random.bits()));
+        this.sequence = candidates.keep(Sequence.class, () -> new Sequence((int) random.nextLong()));
     }
 
     @Override
@@ -44,7 +44,7 @@ final class RoundRobinPicker implements Picker {
 
     @Override
     public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
-        RandomPicker drawn = any -> at(random.below(length));
+        RandomPicker drawn = any -> at(random.nextInt(length));
         return drawn.pickOther(request, tried);
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.loadbalancer.strategy;
 
 import io.rollcall.model.Experimental;
+
 /**
  * Creates strategies whose names start with a scheme, such as {@code wasm:/etc/rollcall/p2c.wasm}. The rest of the name
  * locates or configures the strategy. A strategy with a fixed name needs no provider.

@@ -97,7 +97,7 @@ class PolicyValuesTest {
                         .build())
                 .hasToString("{strategy=LeastRequest[choices=3], required=[env prod]}");
         assertThat(ServicePolicy.builder()
-                        .outlierDetection(OutlierDetection.off())
+                        .outlierDetection(OutlierDetection.disabled())
                         .build())
                 .hasToString("{outlierDetection=off}");
     }
@@ -157,9 +157,9 @@ class PolicyValuesTest {
 
         same(retry, retry.toBuilder().build(), RetryPolicy.defaults());
         same(outlierDetection, outlierDetection.toBuilder().build(), OutlierDetection.defaults());
-        same(slowStart, slowStart.toBuilder().build(), SlowStart.off());
-        same(SlowStart.earned(), SlowStart.earned().toBuilder().build(), SlowStart.off());
-        same(locality, locality.toBuilder().build(), Locality.off());
+        same(slowStart, slowStart.toBuilder().build(), SlowStart.disabled());
+        same(SlowStart.adaptive(), SlowStart.adaptive().toBuilder().build(), SlowStart.disabled());
+        same(locality, locality.toBuilder().build(), Locality.disabled());
     }
 
     private static void same(Object value, Object rebuilt, Object other) {
@@ -170,16 +170,16 @@ class PolicyValuesTest {
 
     @Test
     void disablesFeaturesSetToOff() {
-        assertThat(OutlierDetection.off().isOn()).isFalse();
-        assertThat(RetryPolicy.off().isOn()).isFalse();
-        assertThat(Hedging.off().isOn()).isFalse();
-        assertThat(SlowStart.off().isOn()).isFalse();
-        assertThat(Locality.off().isOn()).isFalse();
-        assertThat(InstancesPerCaller.off().isOn()).isFalse();
-        assertThat(OutlierDetection.defaults().isOn()).isTrue();
-        assertThat(RetryPolicy.defaults().isOn()).isTrue();
-        assertThat(Locality.in("a").isOn()).isTrue();
-        assertThat(InstancesPerCaller.of(1, "me").isOn()).isTrue();
+        assertThat(OutlierDetection.disabled().isEnabled()).isFalse();
+        assertThat(RetryPolicy.disabled().isEnabled()).isFalse();
+        assertThat(Hedging.disabled().isEnabled()).isFalse();
+        assertThat(SlowStart.disabled().isEnabled()).isFalse();
+        assertThat(Locality.disabled().isEnabled()).isFalse();
+        assertThat(InstancesPerCaller.disabled().isEnabled()).isFalse();
+        assertThat(OutlierDetection.defaults().isEnabled()).isTrue();
+        assertThat(RetryPolicy.defaults().isEnabled()).isTrue();
+        assertThat(Locality.ofZone("a").isEnabled()).isTrue();
+        assertThat(InstancesPerCaller.of(1, "me").isEnabled()).isTrue();
     }
 
     @Test
@@ -201,7 +201,7 @@ class PolicyValuesTest {
                         .attemptTimeout(Duration.ofSeconds(1))
                         .build()
                         .toBuilder()
-                        .retry(RetryPolicy.off())
+                        .retry(RetryPolicy.disabled())
                         .build();
 
         assertThat(policy.timeout()).isEqualTo(Duration.ofSeconds(2));

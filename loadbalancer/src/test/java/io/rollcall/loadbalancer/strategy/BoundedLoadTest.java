@@ -92,7 +92,7 @@ class BoundedLoadTest {
     void anInstanceThatReportsMoreThanItsShareGetsNoCalls(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3));
         Selection home = balancer.select(HOT);
-        home.reportedLoad(50);
+        home.reportLoad(50);
         home.succeeded();
 
         assertThat(IntStream.range(0, 100).mapToObj(i -> balancer.choose(HOT).id()))
@@ -109,8 +109,8 @@ class BoundedLoadTest {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3));
         ServiceInstance home = balancer.choose(HOT);
 
-        balancer.reportedLoad(home, 50);
-        balancer.reportedLoad(ServiceInstance.named("gone").id("gone").port(1).build(), 50);
+        balancer.reportLoad(home, 50);
+        balancer.reportLoad(ServiceInstance.named("gone").id("gone").port(1).build(), 50);
 
         assertThat(IntStream.range(0, 100).mapToObj(i -> balancer.choose(HOT).id()))
                 .doesNotContain(home.id());

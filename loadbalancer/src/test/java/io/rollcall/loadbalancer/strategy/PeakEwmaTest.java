@@ -27,7 +27,7 @@ class PeakEwmaTest {
 
     private LoadBalancer balancer(List<ServiceInstance> fleet) {
         ServicePolicy.Builder policy = ServicePolicy.builder().strategy(Strategies.peakEwma());
-        return Balancers.of(policy.slowStart(SlowStart.off()), fleet, time);
+        return Balancers.of(policy.slowStart(SlowStart.disabled()), fleet, time);
     }
 
     /** Makes sequential calls with each instance's latency, and returns the share of {@code i0}. */
@@ -160,9 +160,9 @@ class PeakEwmaTest {
     void reportsCostOfCall() {
         Strategy strategy = Strategies.peakEwma();
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(1), time);
-        assertThat(balancer.explain(ANY).candidates().get(0).figures()).isEqualTo("cost unknown, 0 in flight");
+        assertThat(balancer.explain(ANY).candidates().get(0).stats()).isEqualTo("cost unknown, 0 in flight");
 
         shareOfI0(balancer, 1, id -> 3.1, Outcome.SUCCESS);
-        assertThat(balancer.explain(ANY).candidates().get(0).figures()).isEqualTo("cost 3.1 ms, 0 in flight");
+        assertThat(balancer.explain(ANY).candidates().get(0).stats()).isEqualTo("cost 3.1 ms, 0 in flight");
     }
 }

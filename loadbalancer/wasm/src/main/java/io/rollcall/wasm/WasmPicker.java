@@ -55,7 +55,7 @@ final class WasmPicker implements Picker, ModuleFile.ChangeListener {
         GuestPool.Task task = now.task();
         if (task != null && !task.module().isDisabled()) {
             String key = candidates.key(request);
-            int row = guests.pick(task, random.bits(), CandidateTable.hash(key));
+            int row = guests.pick(task, random.nextLong(), CandidateTable.hash(key));
             if (row != GuestPool.ABSTAINS) {
                 return task.table().candidate(row);
             }

@@ -35,7 +35,7 @@ class GuestPoolTest {
                 .mapToObj(i -> new Thread(() -> {
                     await(begin);
                     for (int pick = 0; pick < 10; pick++) {
-                        assertThat(guests.pick(task, random.bits(), 0)).isBetween(-1, 9);
+                        assertThat(guests.pick(task, random.nextLong(), 0)).isBetween(-1, 9);
                     }
                 }))
                 .toList();
@@ -59,7 +59,7 @@ class GuestPoolTest {
 
             deeper(guests, task);
 
-            assertThat(guests.pick(task, random.bits(), 0)).isBetween(0, 9);
+            assertThat(guests.pick(task, random.nextLong(), 0)).isBetween(0, 9);
             assertThat(task.module().failure()).isNull();
         }
     }
@@ -68,7 +68,7 @@ class GuestPoolTest {
     @SuppressWarnings("InfiniteRecursion") // Recurses until the stack overflows.
     private void deeper(GuestPool guests, GuestPool.Task task) {
         try {
-            guests.pick(task, random.bits(), 0);
+            guests.pick(task, random.nextLong(), 0);
             deeper(guests, task);
         } catch (StackOverflowError e) {
             // The caller would get this error in any case.

@@ -40,7 +40,7 @@ public interface RegistryClock {
      * Returns whether a test has advanced this clock. Once a test has advanced the clock, the registry reports expired
      * instances as terminated. Clients stop using terminated instances immediately.
      */
-    default boolean isMoved() {
+    default boolean isAdvanced() {
         return true;
     }
 

@@ -47,7 +47,7 @@ final class SystemClock implements RegistryClock {
     }
 
     @Override
-    public boolean isMoved() {
+    public boolean isAdvanced() {
         return offsetNanos > 0;
     }
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * A builder for a fault. First select the affected requests, then choose the effect. Each effect method returns a
- * {@link FaultOrder}, which sets the duration and injects the fault. This class is immutable.
+ * {@link FaultSchedule}, which sets the duration and injects the fault. This class is immutable.
  *
  * @since 0.1
  */
@@ -49,7 +49,7 @@ public final class FaultBuilder {
     }
 
     /** Responds with the given status and an RFC 9457 problem body, without processing the request. */
-    public FaultOrder respond(int status) {
+    public FaultSchedule respond(int status) {
         String problem = "{\"type\":\"urn:rollcall:problem:injected-fault\",\"title\":\"Fault injected by a test\","
                 + "\"status\":" + status + ",\"detail\":\"An injected fault is active.\","
                 + "\"action\":\"Clear the fault.\"}";
@@ -57,57 +57,57 @@ public final class FaultBuilder {
     }
 
     /** Responds with the given status and JSON body, without processing the request. */
-    public FaultOrder respond(int status, String body) {
+    public FaultSchedule respond(int status, String body) {
         return order(new FaultEffect(FaultEffect.Kind.RESPOND, status, body));
     }
 
     /** Processes the request after a fixed delay. */
-    public FaultOrder delay(Duration delay) {
+    public FaultSchedule delay(Duration delay) {
         return delay(delay, delay);
     }
 
     /** Processes the request after a random delay, uniformly distributed between the given bounds. */
-    public FaultOrder delay(Duration shortest, Duration longest) {
+    public FaultSchedule delay(Duration shortest, Duration longest) {
         return order(FaultEffect.of(FaultEffect.Kind.DELAY)).after(shortest, longest);
     }
 
     /** Closes the connection without processing the request or sending a response. */
-    public FaultOrder reset() {
+    public FaultSchedule reset() {
         return order(FaultEffect.of(FaultEffect.Kind.RESET));
     }
 
     /** Leaves the request unprocessed and sends no response. The connection is closed when the fault is cleared. */
-    public FaultOrder hang() {
+    public FaultSchedule hang() {
         return order(FaultEffect.of(FaultEffect.Kind.HANG));
     }
 
     /** Processes the request, but closes the connection after sending half of the response body. */
-    public FaultOrder truncate() {
+    public FaultSchedule truncate() {
         return order(FaultEffect.of(FaultEffect.Kind.TRUNCATE));
     }
 
     /** Responds with status 200 and malformed JSON, without processing the request. */
-    public FaultOrder garbage() {
+    public FaultSchedule garbage() {
         return order(FaultEffect.of(FaultEffect.Kind.GARBAGE));
     }
 
     /** Responds with an empty instance list at the current revision, to simulate data loss. */
-    public FaultOrder emptyList() {
+    public FaultSchedule emptyList() {
         return order(FaultEffect.of(FaultEffect.Kind.EMPTY_LIST));
     }
 
     /** Responds with revision 0, to simulate a registry with stale data. */
-    public FaultOrder staleRevision() {
+    public FaultSchedule staleRevision() {
         return order(FaultEffect.of(FaultEffect.Kind.STALE_REVISION));
     }
 
     /** Responds with success but ignores the request. For example, a heartbeat does not renew the lease. */
-    public FaultOrder ignore() {
+    public FaultSchedule ignore() {
         return order(FaultEffect.of(FaultEffect.Kind.IGNORE));
     }
 
     /** Expires the lease just before processing the heartbeat, so that the registry responds with status 404. */
-    public FaultOrder loseLease() {
+    public FaultSchedule loseLease() {
         return order(FaultEffect.of(FaultEffect.Kind.LOSE_LEASE));
     }
 
@@ -116,12 +116,12 @@ public final class FaultBuilder {
      *
      * @throws IllegalArgumentException if the kind is {@link FaultEffect.Kind#RESPOND}, which needs a status
      */
-    public FaultOrder effect(FaultEffect.Kind kind) {
+    public FaultSchedule effect(FaultEffect.Kind kind) {
         return order(FaultEffect.of(kind));
     }
 
-    private FaultOrder order(FaultEffect effect) {
-        return new FaultOrder(
+    private FaultSchedule order(FaultEffect effect) {
+        return new FaultSchedule(
                 faults,
                 new FaultSpec(
                         pattern, share, effect, Duration.ZERO, Duration.ZERO, Integer.MAX_VALUE, Optional.empty()));

@@ -7,9 +7,9 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the fields of a registration. Each check returns the valid value or throws {@link RefusedException}. The
- * SDK has its own checks for the same limits. Both sets of checks are tested against
- * {@code mock-registry/contract/instance-limits.csv}.
+ * Validates the fields of a registration. Each check returns the valid value or throws
+ * {@link RejectedRequestException}. The SDK has its own checks for the same limits. Both sets of checks are tested
+ * against {@code mock-registry/contract/instance-limits.csv}.
  */
 public final class InstanceValidator {
     /** The maximum length of a service name or instance ID, in characters. */
@@ -40,7 +40,7 @@ public final class InstanceValidator {
      * {@code .} and {@code ..} are invalid because they are special in URL paths.
      *
      * @param field the field name to use in the error message
-     * @throws RefusedException if the name is invalid
+     * @throws RejectedRequestException if the name is invalid
      */
     public static String service(String field, @Nullable String name) {
         return name(field, name, SERVICE_SIGNS);
@@ -51,7 +51,7 @@ public final class InstanceValidator {
      * and {@code ..} are invalid because they are special in URL paths.
      *
      * @param field the field name to use in the error message
-     * @throws RefusedException if the ID is invalid
+     * @throws RejectedRequestException if the ID is invalid
      */
     public static String id(String field, @Nullable String id) {
         return name(field, id, ID_SIGNS);
@@ -60,7 +60,7 @@ public final class InstanceValidator {
     private static String name(String field, @Nullable String name, String signs) {
         if (name == null || !isName(name, signs)) {
             String shown = signs.replace("", " ").strip();
-            throw RefusedException.invalid(
+            throw RejectedRequestException.invalid(
                     field, name, "1 to 128 characters of A-Z a-z 0-9 " + shown + ", not . or ..");
         }
         return name;
@@ -85,12 +85,12 @@ public final class InstanceValidator {
      * Validates a host name or IP address. Clients insert the host into URLs, so the host must not contain URL
      * delimiters.
      *
-     * @throws RefusedException if the host is malformed, or is an unspecified, link-local, multicast or broadcast
-     *     address
+     * @throws RejectedRequestException if the host is malformed, or is an unspecified, link-local, multicast or
+     *     broadcast address
      */
     public static String host(@Nullable String host) {
         if (host == null || !HostRule.isLegal(host)) {
-            throw RefusedException.invalid("ip", host, HOST_RULE);
+            throw RejectedRequestException.invalid("ip", host, HOST_RULE);
         }
         return host;
     }
@@ -98,11 +98,11 @@ public final class InstanceValidator {
     /**
      * Validates a port.
      *
-     * @throws RefusedException if the port is not between 1 and 65535
+     * @throws RejectedRequestException if the port is not between 1 and 65535
      */
     public static int port(long port) {
         if (port < 1 || port > MAX_PORT) {
-            throw RefusedException.invalid("port", port, "1 to 65535");
+            throw RejectedRequestException.invalid("port", port, "1 to 65535");
         }
         return (int) port;
     }
@@ -110,7 +110,7 @@ public final class InstanceValidator {
     /**
      * Parses and validates a port.
      *
-     * @throws RefusedException if the string is not a number between 1 and 65535
+     * @throws RejectedRequestException if the string is not a number between 1 and 65535
      */
     public static int port(String digits) {
         return port(digits.matches("[0-9]{1,9}") ? Long.parseLong(digits) : -1);
@@ -120,11 +120,11 @@ public final class InstanceValidator {
      * Validates a generation or a timestamp.
      *
      * @param field the field name to use in the error message
-     * @throws RefusedException if the number is negative
+     * @throws RejectedRequestException if the number is negative
      */
     public static long notNegative(String field, long number) {
         if (number < 0) {
-            throw RefusedException.invalid(field, number, "at least 0");
+            throw RejectedRequestException.invalid(field, number, "at least 0");
         }
         return number;
     }
@@ -133,13 +133,13 @@ public final class InstanceValidator {
      * Validates and copies the metadata of an instance.
      *
      * @return an immutable copy
-     * @throws RefusedException if the metadata is too large, a key is empty, an entry contains a control character, or
-     *     {@code weight} is not an integer from 0 to 10,000
+     * @throws RejectedRequestException if the metadata is too large, a key is empty, an entry contains a control
+     *     character, or {@code weight} is not an integer from 0 to 10,000
      */
     public static Map<String, String> metadata(Map<String, String> metadata) {
         Map<String, String> copy = Map.copyOf(metadata);
         if (copy.size() > MAX_METADATA_ENTRIES) {
-            throw RefusedException.invalid(
+            throw RejectedRequestException.invalid(
                     "metadata", copy.size() + " entries", "at most " + MAX_METADATA_ENTRIES + " entries");
         }
         copy.forEach(InstanceValidator::entry);
@@ -149,12 +149,12 @@ public final class InstanceValidator {
     /**
      * Validates a metadata key.
      *
-     * @throws RefusedException if the key is empty, is longer than 128 characters, or contains a control character or
-     *     unpaired surrogate
+     * @throws RejectedRequestException if the key is empty, is longer than 128 characters, or contains a control
+     *     character or unpaired surrogate
      */
     public static String metadataKey(String key) {
         if (key.isEmpty() || key.length() > MAX_KEY_LENGTH || isNotText(key)) {
-            throw RefusedException.invalid("metadata", key, "keys of 1 to " + MAX_KEY_LENGTH + NO_CONTROL);
+            throw RejectedRequestException.invalid("metadata", key, "keys of 1 to " + MAX_KEY_LENGTH + NO_CONTROL);
         }
         return key;
     }
@@ -162,10 +162,11 @@ public final class InstanceValidator {
     private static void entry(String key, String value) {
         metadataKey(key);
         if (value.length() > MAX_VALUE_LENGTH || isNotText(value)) {
-            throw RefusedException.invalid("metadata." + key, value, "at most " + MAX_VALUE_LENGTH + NO_CONTROL);
+            throw RejectedRequestException.invalid(
+                    "metadata." + key, value, "at most " + MAX_VALUE_LENGTH + NO_CONTROL);
         }
         if (key.equals("weight") && !isWeight(value)) {
-            throw RefusedException.invalid("metadata.weight", value, "a whole number from 0 to " + MAX_WEIGHT);
+            throw RejectedRequestException.invalid("metadata.weight", value, "a whole number from 0 to " + MAX_WEIGHT);
         }
     }
 

@@ -30,7 +30,7 @@ public record RegisteredInstance(
     /**
      * Creates an instance with a copy of the metadata.
      *
-     * @throws RefusedException if a value is invalid
+     * @throws RejectedRequestException if a value is invalid
      */
     public RegisteredInstance {
         InstanceValidator.service("serviceName", serviceName);

@@ -39,11 +39,13 @@ public final class RegistrationRequest {
      *
      * @param instance the instance, whose ID, generation and timestamp are preserved
      */
-    public static RegistrationRequest again(RegisteredInstance instance) {
+    public static RegistrationRequest from(RegisteredInstance instance) {
         return new RegistrationRequest(instance, true);
     }
 
-    /** Returns the instance to register. The instance's timestamp is meaningful only if {@link #timed()} is true. */
+    /**
+     * Returns the instance to register. The instance's timestamp is meaningful only if {@link #hasTimestamp()} is true.
+     */
     public RegisteredInstance instance() {
         return instance;
     }
@@ -52,7 +54,7 @@ public final class RegistrationRequest {
      * Returns whether the request has an explicit timestamp. Without an explicit timestamp, the registry uses its own
      * clock.
      */
-    public boolean timed() {
+    public boolean hasTimestamp() {
         return timed;
     }
 
@@ -128,7 +130,7 @@ public final class RegistrationRequest {
         /**
          * Builds the request.
          *
-         * @throws RefusedException if a value is invalid
+         * @throws RejectedRequestException if a value is invalid
          */
         public RegistrationRequest build() {
             Long time = timestamp;

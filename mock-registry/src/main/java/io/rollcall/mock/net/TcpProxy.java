@@ -170,7 +170,7 @@ public final class TcpProxy implements AutoCloseable {
      * Blocks all data on the currently open connections, without closing them. This simulates a firewall that has lost
      * its connection state. New connections work normally.
      */
-    public void strand() {
+    public void stallOpenConnections() {
         execute(() -> List.copyOf(connections).forEach(connection -> connection.setStalled(Stall.BOTH)));
     }
 

@@ -131,7 +131,7 @@ class TcpProxyTest {
                 Socket next = new Socket()) {
             assertThat(echo(old, 1)).isEqualTo(1);
 
-            proxy.strand();
+            proxy.stallOpenConnections();
 
             assertSilent(old, 2);
             next.connect(proxy.address());

@@ -61,7 +61,7 @@ final class BlockingQueries implements Watch {
 
     /** Starts the queries for the given services in random order. */
     synchronized Watch open(Set<String> names) {
-        names.stream().sorted().forEach(name -> services.add(randomness.below(services.size() + 1), name));
+        names.stream().sorted().forEach(name -> services.add(randomness.nextInt(services.size() + 1), name));
         assign();
         return this;
     }
@@ -133,7 +133,7 @@ final class BlockingQueries implements Watch {
         ServiceQuery query = new ServiceQuery(this, service, polled);
         queries.put(service, query);
         if (polled) {
-            later((long) (pollNanos * randomness.unit()), query);
+            later((long) (pollNanos * randomness.nextDouble()), query);
         } else {
             query.start();
         }
@@ -169,7 +169,7 @@ final class BlockingQueries implements Watch {
     /** Sends {@code request} and passes the response to {@code query}. Does nothing if the watch has ended. */
     void send(ServiceQuery query, Catalog.Query request) {
         Duration wait =
-                config.longPoll().multipliedBy(80 + randomness.below(21)).dividedBy(100);
+                config.longPoll().multipliedBy(80 + randomness.nextInt(21)).dividedBy(100);
         Call call = agent.query("watching", agent.get(catalog.urlOf(request, wait)));
         calls.put(query, call);
         if (events.isOver() || query.isStopped()) {

@@ -6,7 +6,7 @@ import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.internal.json.UnreadableException;
 import io.rollcall.registry.internal.view.Incarnations;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.registry.support.RegistryFailures;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Catalog {
     private final ConsulUrl url;
     private final RegistryFailures failures;
-    private final RefusedEntries refusedEntries;
+    private final InvalidEntries refusedEntries;
     private final Incarnations incarnations = new Incarnations();
 
     /**
@@ -37,7 +37,7 @@ final class Catalog {
     Catalog(ConsulUrl url, RegistryFailures failures, ObjIntConsumer<String> refusedEntries) {
         this.url = url;
         this.failures = failures;
-        this.refusedEntries = new RefusedEntries(url.toString(), refusedEntries);
+        this.refusedEntries = new InvalidEntries(url.toString(), refusedEntries);
     }
 
     /**
@@ -120,7 +120,7 @@ final class Catalog {
 
     /** Parses the instances in a response of {@code /v1/health/service}, ignoring the index. */
     ServiceView listed(String service, AgentResponse response) throws UnreadableException {
-        RefusedEntries.Entries<CatalogEntry> read = refusedEntries.read(
+        InvalidEntries.Entries<CatalogEntry> read = refusedEntries.read(
                 service,
                 Json.array(response.body()),
                 entry -> CatalogEntry.read(service, entry),
@@ -147,7 +147,7 @@ final class Catalog {
                         .filter(CatalogEntry::suspect)
                         .map(entry -> entry.instance().id())
                         .collect(Collectors.toSet()))
-                .refused(read.refused())
+                .invalidEntries(read.refused())
                 .build();
     }
 

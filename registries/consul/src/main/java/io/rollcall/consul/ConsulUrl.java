@@ -73,7 +73,7 @@ record ConsulUrl(
 
     private static IllegalArgumentException basicRefused(String url) {
         return new IllegalArgumentException("registry: " + url + " with a user and a password (expected: an ACL token,"
-                + " set with token(…) or tokenFile(…) on the builder, or with ?token=… in the URL)");
+                + " set with registryToken(…) or registryTokenFile(…) on the builder, or with ?token=… in the URL)");
     }
 
     private static Consistency consistency(RegistryUrl url) {

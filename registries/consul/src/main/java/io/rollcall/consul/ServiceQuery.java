@@ -221,8 +221,9 @@ final class ServiceQuery implements Callback {
     }
 
     private void repeatAfter(long pauseNanos) {
-        long untilPoll =
-                isPolled() && !needsConsistent ? (long) (watch.pollNanos() * (0.8 + 0.4 * watch.randomness.unit())) : 0;
+        long untilPoll = isPolled() && !needsConsistent
+                ? (long) (watch.pollNanos() * (0.8 + 0.4 * watch.randomness.nextDouble()))
+                : 0;
         long pause = Math.max(pauseNanos, untilPoll);
         if (pause > 0) {
             watch.later(pause, this);

@@ -38,7 +38,7 @@ final class Backend {
 
     /** Returns a backend that adds the number of dropped entries to {@code refused}. */
     static ConsulRegistry counting(URI uri, AtomicInteger refused) {
-        BackendContext context = CONTEXT.withRefusedEntries((service, count) -> refused.addAndGet(count));
+        BackendContext context = CONTEXT.withInvalidEntries((service, count) -> refused.addAndGet(count));
         return new ConsulRegistry(ConsulUrl.of(uri), context, WatchConfig.of(50));
     }
 

@@ -1,6 +1,5 @@
 package io.rollcall.consul;
 
-import io.rollcall.event.InstrumentationListener;
 import static io.rollcall.consul.Backend.assertKind;
 import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
 import static io.rollcall.consul.Connected.orders;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RegistrationStateChangedEvent;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.event.WatchFailedEvent;
@@ -120,7 +120,7 @@ class ConsulAclTest {
             }
         };
         try (Rollcall rollcall = Connected.to(agent.uri("ttl=3s"))
-                .tokenFile(file)
+                .registryTokenFile(file)
                 .listener(listener)
                 .build()) {
             rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);

@@ -240,7 +240,7 @@ class ConsulFaultsTest {
         AGENT.every(list(7, "[" + entry("orders", 80) + "," + entry("users", 81) + ",7,{}]"));
         List<String> reported = new ArrayList<>();
         BackendContext context = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60))
-                .withRefusedEntries((service, count) -> reported.add(service + " " + count));
+                .withInvalidEntries((service, count) -> reported.add(service + " " + count));
 
         try (ConsulRegistry reporting = new ConsulRegistry(ConsulUrl.of(AGENT.uri("")), context, WatchConfig.of(1))) {
             assertThat(reporting.fetch("orders", null).orElseThrow().instances())

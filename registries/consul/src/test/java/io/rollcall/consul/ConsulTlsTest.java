@@ -66,7 +66,8 @@ class ConsulTlsTest {
     @Test
     void registersAndDiscoversOverMutualTls() {
         Tls tls = Tls.builder().trust(authority).identity(own, own).build();
-        try (Rollcall rollcall = Connected.to(agent.secureUri("")).tls(tls).build()) {
+        try (Rollcall rollcall =
+                Connected.to(agent.secureUri("")).registryTls(tls).build()) {
             rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);
 
             assertThat(rollcall.service("orders")

@@ -83,7 +83,7 @@ class ConsulUrlTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Rollcall.builder()
                         .registry("consul://h?token=s3cret-2")
-                        .token("s3cret")
+                        .registryToken("s3cret")
                         .build())
                 .withMessageContaining("consul://h:8500 with two tokens")
                 .withMessageNotContaining("s3cret");
@@ -98,7 +98,7 @@ class ConsulUrlTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Rollcall.builder()
                         .registry("consul://h")
-                        .basic("ann", "s3cret")
+                        .registryBasicAuth("ann", "s3cret")
                         .build())
                 .withMessageContaining("expected: an ACL token");
     }

@@ -57,7 +57,7 @@ class ReplicasAtTwoAgentsTest {
     @Test
     void olderReplicaMovesToANewIdAndRemovesItsFormerEntry() {
         try (Rollcall older = Connected.to(server.uri(""))
-                        .heartbeat(Duration.ofMillis(100))
+                        .heartbeatInterval(Duration.ofMillis(100))
                         .build();
                 Rollcall newer = Connected.to(client.uri("")).build()) {
             Registration first = older.register(replica("stock").build());

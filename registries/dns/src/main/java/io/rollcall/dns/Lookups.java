@@ -7,7 +7,7 @@ import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.view.ClockRevisions;
 import io.rollcall.registry.internal.view.Incarnations;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.registry.support.RegistryFailures;
 import java.time.Duration;
 import java.util.Comparator;
@@ -29,14 +29,14 @@ final class Lookups {
     private final ServiceLookup lookup;
     private final ClockRevisions revisions;
     private final Incarnations incarnations = new Incarnations();
-    private final RefusedEntries refusedEntries;
+    private final InvalidEntries refusedEntries;
     private final Duration timeout;
     private final RegistryFailures failures;
 
     Lookups(NameServers servers, DnsUrl url, BackendContext context, RegistryFailures failures) {
         this.lookup = new ServiceLookup(servers, url.port());
         this.revisions = new ClockRevisions(context.clock());
-        this.refusedEntries = new RefusedEntries(url.toString(), context.refusedEntries());
+        this.refusedEntries = new InvalidEntries(url.toString(), context.refusedEntries());
         this.timeout = context.requestTimeout();
         this.failures = failures;
     }
@@ -77,7 +77,7 @@ final class Lookups {
         String service = pending.service;
         List<Endpoint> found = await(pending).endpoints();
         SrvWeights shares = new SrvWeights(found);
-        RefusedEntries.Entries<ServiceInstance> read = refusedEntries.read(
+        InvalidEntries.Entries<ServiceInstance> read = refusedEntries.read(
                 service,
                 distinct(found),
                 endpoint -> endpoint.instance(service, shares.weight(endpoint)),
@@ -92,7 +92,7 @@ final class Lookups {
                 .instances(read.legal().stream()
                         .sorted(Comparator.comparing(ServiceInstance::id))
                         .toList())
-                .refused(read.refused())
+                .invalidEntries(read.refused())
                 .build();
     }
 

@@ -93,6 +93,6 @@ final class TtlPoll implements PollingWatch.Poll {
      */
     private long delayNanos(long ttlSeconds) {
         long nanos = TimeUnit.SECONDS.toNanos(Math.min(ttlSeconds, MAX_INTERVAL.toSeconds()));
-        return (long) (Math.max(nanos, minNanos) * (0.9 + 0.2 * randomness.unit()));
+        return (long) (Math.max(nanos, minNanos) * (0.9 + 0.2 * randomness.nextDouble()));
     }
 }

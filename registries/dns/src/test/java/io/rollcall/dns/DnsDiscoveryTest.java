@@ -118,7 +118,7 @@ class DnsDiscoveryTest {
         ServiceView view = fetch("domain=shop.test", "orders");
 
         assertThat(view.instances()).extracting(ServiceInstance::port).containsExactly(8080);
-        assertThat(view.refused())
+        assertThat(view.invalidEntries())
                 .extracting(entry -> entry.reason().split("[: ]")[0])
                 .containsExactlyInAnyOrder("port", "host", "target");
     }

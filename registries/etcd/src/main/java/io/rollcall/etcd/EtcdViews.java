@@ -4,7 +4,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.view.Incarnations;
 import io.rollcall.registry.internal.view.InferredDepartures;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 /** Converts the etcd entries of a service to views. This class is thread-safe. */
 final class EtcdViews {
     private final Keys keys;
-    private final RefusedEntries refusedEntries;
+    private final InvalidEntries refusedEntries;
     private final Incarnations incarnations = new Incarnations();
     private final InferredDepartures departures = new InferredDepartures();
 
@@ -28,7 +28,7 @@ final class EtcdViews {
      */
     EtcdViews(Keys keys, String endpoint, ObjIntConsumer<String> refused) {
         this.keys = keys;
-        this.refusedEntries = new RefusedEntries(endpoint, refused);
+        this.refusedEntries = new InvalidEntries(endpoint, refused);
     }
 
     /**
@@ -42,14 +42,14 @@ final class EtcdViews {
         // A lower revision than before means that etcd has lost its data. etcd reads are linearizable (never stale), so
         // no second read is needed to confirm the lower revision.
         String incarnation = Objects.requireNonNull(incarnations.incarnation(service, revision, mark, true));
-        RefusedEntries.Entries<ServiceInstance> read = refusedEntries.read(
+        InvalidEntries.Entries<ServiceInstance> read = refusedEntries.read(
                 service, entries, entry -> entry.instance(service, keys), entry -> keys.idOf(entry.key()));
         ServiceView view = ServiceView.builder(service)
                 .incarnation(incarnation)
                 .revision(revision)
                 .instances(read.legal())
                 .validator(validator(entries))
-                .refused(read.refused())
+                .invalidEntries(read.refused())
                 .build();
         return departures.complete(view, before);
     }

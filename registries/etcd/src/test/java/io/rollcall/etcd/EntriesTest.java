@@ -89,7 +89,7 @@ class EntriesTest {
         ServiceView view = users();
 
         assertThat(view.instances()).extracting(ServiceInstance::id).containsExactly("u-1");
-        assertThat(view.refused().stream().map(refused -> refused.id()).collect(Collectors.toSet()))
+        assertThat(view.invalidEntries().stream().map(refused -> refused.id()).collect(Collectors.toSet()))
                 .containsExactlyInAnyOrder("garbage", "nowhere", "empty", "stolen", "large");
     }
 }

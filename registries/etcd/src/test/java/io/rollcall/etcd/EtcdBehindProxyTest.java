@@ -31,7 +31,7 @@ class EtcdBehindProxyTest {
     private Rollcall connect(Nginx proxy) {
         return Rollcall.builder()
                 .registry("etcd://" + proxy.authority())
-                .requestTimeout(Duration.ofSeconds(15))
+                .registryTimeout(Duration.ofSeconds(15))
                 .listener(new RollcallListener() {
                     @Override
                     public void onWatchChanged(WatchChangedEvent event) {

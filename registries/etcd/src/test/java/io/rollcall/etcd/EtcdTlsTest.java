@@ -65,7 +65,7 @@ class EtcdTlsTest {
     void registersAndDiscoversOverMutualTls() {
         try (Rollcall rollcall = Rollcall.builder()
                 .registry(etcd.secureUri().toString())
-                .tls(TLS)
+                .registryTls(TLS)
                 .drainDelay(Duration.ZERO)
                 .build()) {
             rollcall.register(ORDERS).awaitUp(AWAIT_TIMEOUT);

@@ -12,7 +12,7 @@ import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.Watch;
 import io.rollcall.registry.WatchListener;
 import io.rollcall.registry.internal.watch.Polls;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.registry.support.TimedViews;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -54,7 +54,7 @@ final class EurekaRegistry implements RegistryBackend {
         this.server = new EurekaServer(url, context);
         this.watches = new Polls(url.toString(), url.poll());
         this.views = new Views(
-                new TimedViews(context.clock()), new RefusedEntries(url.toString(), context.refusedEntries()));
+                new TimedViews(context.clock()), new InvalidEntries(url.toString(), context.refusedEntries()));
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.WatchListener;
 import io.rollcall.registry.internal.watch.WatchEvents;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.registry.support.TimedViews;
 import io.rollcall.time.TimeSource;
 import java.net.URI;
@@ -35,7 +35,7 @@ class DeltaPollTest {
     private final DeltaPoll changes = new DeltaPoll(
             server,
             url,
-            new Views(new TimedViews(context.clock()), new RefusedEntries("test", (service, count) -> {})),
+            new Views(new TimedViews(context.clock()), new InvalidEntries("test", (service, count) -> {})),
             Set.of("orders"));
     private List<String> listed = List.of();
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.internal.json.Json;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.registry.support.TimedViews;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
@@ -22,7 +22,7 @@ class ViewsTest {
             .build();
 
     private final Views views =
-            new Views(new TimedViews(TimeSource.system()), new RefusedEntries("test", (service, count) -> {}));
+            new Views(new TimedViews(TimeSource.system()), new InvalidEntries("test", (service, count) -> {}));
 
     @Test
     @Tag("F79")

@@ -4,7 +4,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.watch.WatchEvents;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.registry.support.TimedViews;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class Directory {
     private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
     private final Wire wire;
-    private final RefusedEntries refusedEntries;
+    private final InvalidEntries refusedEntries;
     private final TimedViews views;
     private final DetailsFetcher details;
     private final Map<String, List<Announcement>> byMember = new HashMap<>();
@@ -37,7 +37,7 @@ final class Directory {
     /** A watch and the views that were last published to it. */
     private record ActiveWatch(Set<String> services, WatchEvents events, Map<String, ServiceView> published) {}
 
-    Directory(Wire wire, RefusedEntries refusedEntries, TimedViews views) {
+    Directory(Wire wire, InvalidEntries refusedEntries, TimedViews views) {
         this.wire = wire;
         this.refusedEntries = refusedEntries;
         this.views = views;

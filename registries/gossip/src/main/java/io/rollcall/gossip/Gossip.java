@@ -99,7 +99,7 @@ final class Gossip {
     }
 
     private void scheduleWithin(Duration within, Runnable task) {
-        wire.schedule(GossipTiming.times(within, randomness.unit()), task);
+        wire.schedule(GossipTiming.times(within, randomness.nextDouble()), task);
     }
 
     private void repeat(Supplier<Duration> period, Runnable task) {

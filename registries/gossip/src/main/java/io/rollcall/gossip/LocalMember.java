@@ -9,7 +9,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.registry.support.TimedViews;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -65,7 +65,7 @@ final class LocalMember {
         Keyring keys = file == null ? new Keyring(List.of()) : file.keys();
         this.sockets = Sockets.bind(bound, url.ports(), new Streams(keys), context.clock());
         this.directory = new Directory(
-                sockets, new RefusedEntries(url.toString(), context.refusedEntries()), new TimedViews(context.clock()));
+                sockets, new InvalidEntries(url.toString(), context.refusedEntries()), new TimedViews(context.clock()));
         this.peers = new KnownPeers(url.seeds(), url.peers(), JOIN_INTERVAL_ALONE);
         InetSocketAddress self = new InetSocketAddress(address, sockets.port());
         this.gossip = new Gossip(new Gossip.Parts(

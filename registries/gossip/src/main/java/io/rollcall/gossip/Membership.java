@@ -293,7 +293,7 @@ final class Membership {
         // Pick members at random with a limited number of tries, as memberlist does. This is fast in a large cluster,
         // but may miss a matching member in a small cluster.
         for (int tries = 3 * all.size(); tries > 0 && chosen.size() < count; tries--) {
-            Member member = all.get(randomness.below(all.size()));
+            Member member = all.get(randomness.nextInt(all.size()));
             if (!member.name().equals(name) && !chosen.contains(member) && fitting.test(member)) {
                 chosen.add(member);
             }

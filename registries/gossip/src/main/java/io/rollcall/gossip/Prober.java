@@ -94,7 +94,7 @@ final class Prober {
     private @Nullable Member next() {
         if (round.isEmpty()) {
             members.all().forEach(member -> round.add(member.name()));
-            Collections.shuffle(round, new Random(randomness.bits()));
+            Collections.shuffle(round, new Random(randomness.nextLong()));
         }
         while (!round.isEmpty()) {
             Member next = members.get(round.remove(round.size() - 1));

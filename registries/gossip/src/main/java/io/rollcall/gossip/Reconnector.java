@@ -47,8 +47,8 @@ final class Reconnector {
         long now = wire.nanoTime();
         since.values().removeIf(death -> now - death > RECONNECT_TIMEOUT.toNanos());
         members.all().stream().filter(member -> member.isHere()).forEach(member -> since.remove(member.address()));
-        if (!since.isEmpty() && randomness.unit() * members.size() < since.size()) {
-            join.accept(List.copyOf(since.keySet()).get(randomness.below(since.size())));
+        if (!since.isEmpty() && randomness.nextDouble() * members.size() < since.size()) {
+            join.accept(List.copyOf(since.keySet()).get(randomness.nextInt(since.size())));
         }
     }
 }

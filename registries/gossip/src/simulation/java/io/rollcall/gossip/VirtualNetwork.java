@@ -127,7 +127,7 @@ final class VirtualNetwork {
             }
             bytes += packet.length;
             Node receiver = nodes.get(to);
-            if (receiver != null && !isCut.test(this, receiver) && randomness.unit() >= loss) {
+            if (receiver != null && !isCut.test(this, receiver) && randomness.nextDouble() >= loss) {
                 receiver.run(held() + LATENCY.toNanos(), () -> receiver.receive(address, packet));
             }
         }

@@ -28,7 +28,7 @@ class CutLineTest {
     private final MockRegistry registry = opened(MockRegistry.builder()
             .ttl(LEASE)
             .heartbeat(LEASE.dividedBy(3))
-            .preservation(Duration.ZERO)
+            .selfPreservation(Duration.ZERO)
             .start());
     private final TcpProxy line = opened(TcpProxy.to(registry.uri()));
     private final int port = ServerProcess.freePort();
@@ -48,8 +48,8 @@ class CutLineTest {
     private Rollcall process(String options) {
         return opened(Rollcall.builder()
                 .registry(line.uri().toString())
-                .fallback("gossip://127.0.0.1:" + port + options)
-                .requestTimeout(Duration.ofMillis(500))
+                .fallbackRegistry("gossip://127.0.0.1:" + port + options)
+                .registryTimeout(Duration.ofMillis(500))
                 .drainDelay(Duration.ofMillis(100))
                 .build());
     }

@@ -160,7 +160,7 @@ final class ApiServer extends EndpointClient {
 
     /** Returns the stream duration minus a jitter of up to 20%, so that clients do not reconnect at the same time. */
     private long streamSeconds() {
-        return Math.max(1, Math.round(stream.toSeconds() * (0.8 + 0.2 * randomness.unit())));
+        return Math.max(1, Math.round(stream.toSeconds() * (0.8 + 0.2 * randomness.nextDouble())));
     }
 
     private Response execute(OkHttpClient by, String operation, HttpUrl url, String accept, Consumer<Call> opened)

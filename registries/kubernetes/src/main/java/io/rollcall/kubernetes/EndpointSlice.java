@@ -1,6 +1,6 @@
 package io.rollcall.kubernetes;
 
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.ServiceView;
 import java.util.Collection;
@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param refused the endpoints that are not valid instances
  */
 record EndpointSlice(
-        String name, String service, boolean isPart, List<ServiceInstance> instances, List<RefusedEntry> refused) {
+        String name, String service, boolean isPart, List<ServiceInstance> instances, List<InvalidEntry> refused) {
     private static final int MAX_REFUSED = 32;
 
     /**
@@ -49,7 +49,7 @@ record EndpointSlice(
         return ServiceView.builder(service)
                 .revision(revision)
                 .instances(List.copyOf(byId.values()))
-                .refused(slices.stream()
+                .invalidEntries(slices.stream()
                         .flatMap(slice -> slice.refused.stream())
                         .limit(MAX_REFUSED)
                         .toList())

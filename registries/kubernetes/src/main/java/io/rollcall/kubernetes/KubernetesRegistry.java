@@ -8,7 +8,7 @@ import io.rollcall.registry.WatchListener;
 import io.rollcall.registry.internal.view.ClockRevisions;
 import io.rollcall.registry.internal.watch.StreamWatches;
 import io.rollcall.registry.internal.watch.WatchEvents;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class KubernetesRegistry implements RegistryBackend {
     private final Cluster cluster;
     private final TimeSource time;
     private final ClockRevisions revisions;
-    private final RefusedEntries refused;
+    private final InvalidEntries refused;
     private final ApiServer server;
     private final StreamWatches watches;
 
@@ -49,7 +49,7 @@ final class KubernetesRegistry implements RegistryBackend {
         this.cluster = cluster;
         this.time = cluster.context().clock();
         this.revisions = new ClockRevisions(time);
-        this.refused = new RefusedEntries(cluster.name(), cluster.context().refusedEntries());
+        this.refused = new InvalidEntries(cluster.name(), cluster.context().refusedEntries());
         this.server = new ApiServer(cluster, stream);
         this.watches = new StreamWatches(cluster.name());
     }

@@ -3,7 +3,7 @@ package io.rollcall.kubernetes;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.internal.view.ForeignInstance;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
  * @param port the name or number of the port to call, or null
  * @param services the services whose slices are parsed
  */
-record SliceReader(RefusedEntries refused, @Nullable String port, NamespaceServices services) {
+record SliceReader(InvalidEntries refused, @Nullable String port, NamespaceServices services) {
     /**
      * The metadata key prefix for Kubernetes topology hints. A hint names a zone whose callers should use the endpoint.
      * Each hint becomes one metadata key, such as {@code for-zone.eu-1a}.
@@ -46,7 +46,7 @@ record SliceReader(RefusedEntries refused, @Nullable String port, NamespaceServi
         // Kubernetes serializes an empty list as null.
         Iterable<JsonNode> each = endpoints.isArray() || endpoints.isNull() ? endpoints : List.of(endpoints);
         Map<String, String> own = own(slice);
-        RefusedEntries.Entries<ServiceInstance> read =
+        InvalidEntries.Entries<ServiceInstance> read =
                 refused.read(service, each, endpoint -> instance(service, own, endpoint, ports), SliceReader::target);
         boolean isPart = !service.equals(services.named(label(slice, NamespaceServices.LABEL)));
         return new EndpointSlice(nameOf(slice), service, isPart, read.legal(), read.refused());

@@ -80,7 +80,7 @@ class KubernetesDiscoveryTest {
     void aHeadlessServiceWithoutPortsNeedsOneInTheUrlAndTheMessageSaysSo() {
         SERVER.put(Slice.of("orders", "a").pod("orders-1", "10.0.0.1", "ready"));
 
-        assertThat(fetch("orders", "").refused())
+        assertThat(fetch("orders", "").invalidEntries())
                 .singleElement()
                 .satisfies(refused -> assertThat(refused.reason()).contains("Next: ", "?port=8080"));
         assertThat(orders("&port=8080")).extracting(ServiceInstance::port).containsExactly(8080);
@@ -193,7 +193,7 @@ class KubernetesDiscoveryTest {
         assertThat(orders("&port=8443"))
                 .extracting(ServiceInstance::port, ServiceInstance::secure)
                 .containsExactly(tuple(8443, true));
-        assertThat(fetch("users", "&port=http").refused())
+        assertThat(fetch("users", "&port=http").invalidEntries())
                 .singleElement()
                 .satisfies(refused -> assertThat(refused.reason()).contains("[grpc, metrics]", "named http"));
     }
@@ -210,7 +210,7 @@ class KubernetesDiscoveryTest {
         ServiceView view = fetch("orders", "");
 
         assertThat(view.instances()).extracting(ServiceInstance::host).containsExactly("10.0.0.1");
-        assertThat(view.refused())
+        assertThat(view.invalidEntries())
                 .extracting(entry -> entry.reason().split(":")[0])
                 .containsExactlyInAnyOrder("host", "addresses", "addresses");
     }

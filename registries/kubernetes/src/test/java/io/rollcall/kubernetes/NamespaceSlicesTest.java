@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.view.ClockRevisions;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.testing.VirtualScheduler;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ class NamespaceSlicesTest {
     private final NamespaceSlices followed = new NamespaceSlices(
             BOTH,
             new SliceReader(
-                    new RefusedEntries("cluster", (service, count) -> {}),
+                    new InvalidEntries("cluster", (service, count) -> {}),
                     null,
                     new NamespaceServices(NamespaceServices.LABEL, "", BOTH)),
             revisions);

@@ -4,7 +4,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.json.Json;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.registry.support.TimedViews;
 import java.io.IOException;
 import java.util.Comparator;
@@ -37,13 +37,13 @@ final class NacosLists {
     private final NacosServer server;
     private final NacosUrl url;
     private final TimedViews views;
-    private final RefusedEntries refusedEntries;
+    private final InvalidEntries refusedEntries;
 
     NacosLists(NacosServer server, NacosUrl url, BackendContext context) {
         this.server = server;
         this.url = url;
         this.views = new TimedViews(context.clock());
-        this.refusedEntries = new RefusedEntries(url.toString(), context.refusedEntries());
+        this.refusedEntries = new InvalidEntries(url.toString(), context.refusedEntries());
     }
 
     JsonNode entries(String operation, String service) {
@@ -96,7 +96,7 @@ final class NacosLists {
 
     private ServiceView view(String service, long revision, JsonNode entries, @Nullable ServiceView known) {
         double scale = NacosInstance.scale(entries);
-        RefusedEntries.Entries<NacosInstance> read = refusedEntries.read(
+        InvalidEntries.Entries<NacosInstance> read = refusedEntries.read(
                 service, entries, json -> NacosInstance.read(service, json, scale), NacosInstance::id);
         Map<String, NacosInstance> byId = new LinkedHashMap<>();
         read.legal().forEach(entry -> byId.merge(entry.instance().id(), entry, BinaryOperator.maxBy(PREFERENCE)));
@@ -106,7 +106,7 @@ final class NacosLists {
                 .filter(NacosInstance::suspect)
                 .map(entry -> entry.instance().id())
                 .collect(Collectors.toSet());
-        return views.view(service, revision, new RefusedEntries.Entries<>(instances, read.refused()), suspects, known);
+        return views.view(service, revision, new InvalidEntries.Entries<>(instances, read.refused()), suspects, known);
     }
 
     /**

@@ -1,11 +1,11 @@
 package io.rollcall.nacos;
 
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import io.rollcall.random.Randomness;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.Watch;
 import io.rollcall.registry.internal.watch.FetchingPoll;
 import io.rollcall.registry.internal.watch.PollingWatch;
-import io.rollcall.loadbalancer.internal.retry.Backoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;

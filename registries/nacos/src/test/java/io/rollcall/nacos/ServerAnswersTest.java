@@ -75,7 +75,7 @@ class ServerAnswersTest {
         ServiceView view = fetched();
 
         assertThat(view.instances()).extracting(ServiceInstance::port).containsExactly(80, 83);
-        assertThat(view.refused()).hasSize(5);
+        assertThat(view.invalidEntries()).hasSize(5);
     }
 
     @Test

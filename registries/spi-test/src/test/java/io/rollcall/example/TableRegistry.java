@@ -10,9 +10,9 @@ import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.Watch;
 import io.rollcall.registry.WatchListener;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.registry.support.Login;
 import io.rollcall.registry.support.PollingWatches;
-import io.rollcall.registry.support.RefusedEntries;
 import io.rollcall.registry.support.RegistryFailures;
 import io.rollcall.registry.support.RegistryUrl;
 import io.rollcall.registry.support.TimedViews;
@@ -44,7 +44,7 @@ final class TableRegistry implements RegistryBackend {
     private final BackendContext context;
     private final Duration ttl;
     private final RegistryFailures failures;
-    private final RefusedEntries refused;
+    private final InvalidEntries refused;
     private final TimedViews views;
     private final PollingWatches watches;
     private volatile boolean closed;
@@ -54,7 +54,7 @@ final class TableRegistry implements RegistryBackend {
         this.context = context;
         this.ttl = url.duration("ttl", Duration.ofSeconds(30), Duration.ofSeconds(3), Duration.ofMinutes(10));
         this.failures = new RegistryFailures(url.toString(), ADVICE, context.credentials());
-        this.refused = new RefusedEntries(url.toString(), context.refusedEntries());
+        this.refused = new InvalidEntries(url.toString(), context.refusedEntries());
         this.views = new TimedViews(context.clock());
         this.watches = new PollingWatches(
                 url.toString(),
@@ -137,7 +137,7 @@ final class TableRegistry implements RegistryBackend {
     public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
         long revision = views.revision();
         List<Row> rows = query("fetching " + service, "SELECT id, instance" + LISTED + " AND service = ?", service);
-        RefusedEntries.Entries<ServiceInstance> instances =
+        InvalidEntries.Entries<ServiceInstance> instances =
                 refused.read(service, rows, row -> InstanceText.read(service, row.text()), Row::id);
         ServiceView view = views.view(service, revision, instances, Set.of(), known);
         return view.differsFrom(known) ? Optional.of(view) : Optional.empty();

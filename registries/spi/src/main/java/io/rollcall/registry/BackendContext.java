@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS configuration, or null to use the JVM's defaults
  * @param refusedEntries the callback that is invoked for each response with invalid entries. The callback receives the
  *     service name and the number of dropped entries, and never throws. The service name is empty if the response is
- *     the list of services. {@link io.rollcall.registry.support.RefusedEntries} invokes this callback
+ *     the list of services. {@link io.rollcall.registry.support.InvalidEntries} invokes this callback
  * @since 0.1
  */
 @Experimental
@@ -53,7 +53,7 @@ public record BackendContext(
     }
 
     /** Returns a copy of this context with the given {@linkplain #refusedEntries() callback for invalid entries}. */
-    public BackendContext withRefusedEntries(ObjIntConsumer<String> refusedEntries) {
+    public BackendContext withInvalidEntries(ObjIntConsumer<String> refusedEntries) {
         return new BackendContext(clock, requestTimeout, credentials, tls, refusedEntries);
     }
 }

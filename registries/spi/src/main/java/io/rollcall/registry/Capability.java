@@ -1,6 +1,7 @@
 package io.rollcall.registry;
 
 import io.rollcall.model.Experimental;
+
 /**
  * An optional feature of a registry. Each backend declares its capabilities, and the SDK emulates some of the missing
  * features.

@@ -1,6 +1,7 @@
 package io.rollcall.registry;
 
 import io.rollcall.model.Experimental;
+
 /**
  * The reason why an instance left a registry.
  *

@@ -1,7 +1,7 @@
 package io.rollcall.registry;
 
 import io.rollcall.model.Experimental;
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *     such instances with a delay, or keep them while too many leases are overdue. If such an instance is listed as
  *     DOWN, the overdue lease is the only reason
  * @param validator a value for conditional requests, such as an ETag, or null
- * @param refused the invalid entries that were dropped from {@code instances}. The list is truncated if there are many
- *     invalid entries
+ * @param invalidEntries the invalid entries that were dropped from {@code instances}. The list is truncated if there
+ *     are many invalid entries
  * @since 0.1
  */
 @Experimental
@@ -39,13 +39,13 @@ public record ServiceView(
         Map<String, Departure> departures,
         Set<String> suspects,
         @Nullable String validator,
-        List<RefusedEntry> refused) {
+        List<InvalidEntry> invalidEntries) {
 
     public ServiceView {
         instances = List.copyOf(instances);
         departures = Map.copyOf(departures);
         suspects = Set.copyOf(suspects);
-        refused = List.copyOf(refused);
+        invalidEntries = List.copyOf(invalidEntries);
     }
 
     /**
@@ -65,7 +65,7 @@ public record ServiceView(
                 .departures(departures)
                 .suspects(suspects)
                 .validator(validator)
-                .refused(refused);
+                .invalidEntries(invalidEntries);
     }
 
     /**
@@ -87,7 +87,7 @@ public record ServiceView(
                 || !Objects.equals(incarnation, before.incarnation)
                 || !instances.equals(before.instances)
                 || !suspects.equals(before.suspects)
-                || !refused.equals(before.refused);
+                || !invalidEntries.equals(before.invalidEntries);
     }
 
     /**
@@ -103,7 +103,7 @@ public record ServiceView(
         private Map<String, Departure> departures = Map.of();
         private Set<String> suspects = Set.of();
         private @Nullable String validator;
-        private List<RefusedEntry> refused = List.of();
+        private List<InvalidEntry> refused = List.of();
 
         private Builder(String service) {
             this.service = service;
@@ -148,8 +148,8 @@ public record ServiceView(
             return this;
         }
 
-        /** Sets {@link ServiceView#refused()}. */
-        public Builder refused(List<RefusedEntry> refused) {
+        /** Sets {@link ServiceView#invalidEntries()}. */
+        public Builder invalidEntries(List<InvalidEntry> refused) {
             this.refused = refused;
             return this;
         }

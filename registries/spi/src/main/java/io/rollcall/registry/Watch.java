@@ -1,6 +1,7 @@
 package io.rollcall.registry;
 
 import io.rollcall.model.Experimental;
+
 /**
  * A handle to a running watch of a {@link RegistryBackend}. Implementations must be thread-safe.
  *

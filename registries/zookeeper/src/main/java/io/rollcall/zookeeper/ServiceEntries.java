@@ -3,7 +3,7 @@ package io.rollcall.zookeeper;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.view.InferredDepartures;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceEntries {
     private final String service;
-    private final RefusedEntries refusedEntries;
+    private final InvalidEntries refusedEntries;
     private final InferredDepartures departures;
     /** The entries by node name. */
     private final Map<String, Entry> entries = new TreeMap<>();
@@ -42,7 +42,7 @@ final class ServiceEntries {
      * @param known the last view of the service, or null
      */
     ServiceEntries(
-            String service, RefusedEntries refusedEntries, InferredDepartures departures, @Nullable ServiceView known) {
+            String service, InvalidEntries refusedEntries, InferredDepartures departures, @Nullable ServiceView known) {
         this.service = service;
         this.refusedEntries = refusedEntries;
         this.departures = departures;
@@ -121,7 +121,7 @@ final class ServiceEntries {
     }
 
     private ServiceView view(long revision) {
-        RefusedEntries.Entries<ServiceInstance> read = refusedEntries.read(
+        InvalidEntries.Entries<ServiceInstance> read = refusedEntries.read(
                 service,
                 entries.entrySet(),
                 entry -> entry.getValue().instance().get(),
@@ -130,7 +130,7 @@ final class ServiceEntries {
                 .incarnation(incarnation)
                 .revision(revision)
                 .instances(read.legal())
-                .refused(read.refused())
+                .invalidEntries(read.refused())
                 .build();
         return departures.complete(next, view);
     }

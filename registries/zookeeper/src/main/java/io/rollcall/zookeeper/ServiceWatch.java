@@ -107,7 +107,7 @@ final class ServiceWatch implements StreamWatches.Stream, Watcher {
      * Subtracts a jitter of up to 20%, so that clients that reconnected together do not send requests at the same time.
      */
     private Duration shortened(Duration longest) {
-        return Duration.ofNanos((long) (longest.toNanos() * (1 - randomness.unit() / 5)));
+        return Duration.ofNanos((long) (longest.toNanos() * (1 - randomness.nextDouble() / 5)));
     }
 
     private void check(Session session) {

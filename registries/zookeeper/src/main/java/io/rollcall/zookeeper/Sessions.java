@@ -26,7 +26,7 @@ final class Sessions implements AutoCloseable {
     private static final RegistryFailures.Advice ADVICE = new RegistryFailures.Advice(
             "Check that ZooKeeper is running and reachable, and list all of its servers in the registry's URL.",
             "Check the registry's URL, and that the servers have version 3.6 or newer.",
-            "Check the credentials, basic(user, password), and the ACL of the nodes.");
+            "Check the credentials, registryBasicAuth(user, password), and the ACL of the nodes.");
 
     private final ZookeeperUrl url;
     private final BackendContext context;

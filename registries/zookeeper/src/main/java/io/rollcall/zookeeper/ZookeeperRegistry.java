@@ -12,7 +12,7 @@ import io.rollcall.registry.internal.view.ClockRevisions;
 import io.rollcall.registry.internal.view.InferredDepartures;
 import io.rollcall.registry.internal.watch.StreamWatches;
 import io.rollcall.registry.security.Credentials;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -35,7 +35,7 @@ final class ZookeeperRegistry implements RegistryBackend {
     private final TimeSource time;
     private final Sessions sessions;
     private final NodeReader lists;
-    private final RefusedEntries refusedEntries;
+    private final InvalidEntries refusedEntries;
     private final InferredDepartures departures = new InferredDepartures();
     private final Registrations registrations;
     private final StreamWatches watches;
@@ -49,7 +49,7 @@ final class ZookeeperRegistry implements RegistryBackend {
         Credentials credentials = context.credentials();
         if (credentials != Credentials.none() && !credentials.isBasic()) {
             throw new IllegalArgumentException(
-                    "token: ZooKeeper does not support tokens. Next: use basic(user, password), or no credentials.");
+                    "token: ZooKeeper does not support tokens. Next: use registryBasicAuth(user, password), or no credentials.");
         }
         if (context.tls() != null) {
             throw new IllegalArgumentException(
@@ -61,7 +61,7 @@ final class ZookeeperRegistry implements RegistryBackend {
         this.time = context.clock();
         this.sessions = new Sessions(url, context);
         this.lists = new NodeReader(sessions, url.root(), new ClockRevisions(context.clock()));
-        this.refusedEntries = new RefusedEntries(url.toString(), context.refusedEntries());
+        this.refusedEntries = new InvalidEntries(url.toString(), context.refusedEntries());
         this.registrations = new Registrations(sessions, url, credentials.isBasic());
         this.watches = new StreamWatches(url.toString());
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.model.InstanceStatus;
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
@@ -242,8 +242,8 @@ class EntriesTest {
         ServiceView view = users(backend);
 
         assertThat(view.instances()).extracting(ServiceInstance::id).containsExactlyInAnyOrder("u-1", "strange");
-        assertThat(view.refused())
-                .extracting(RefusedEntry::id)
+        assertThat(view.invalidEntries())
+                .extracting(InvalidEntry::id)
                 .containsExactlyInAnyOrder("garbage", "nowhere", "empty", "stolen", "large");
     }
 }

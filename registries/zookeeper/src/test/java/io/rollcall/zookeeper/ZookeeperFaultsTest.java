@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.model.InstanceStatus;
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.Departure;
@@ -274,7 +274,7 @@ class ZookeeperFaultsTest {
             assertThat(watch).isNotNull();
             ServiceView seen = listener.awaitView(view -> view.service().equals("orders"));
             assertThat(seen.instances()).containsExactly(orders(1));
-            assertThat(seen.refused()).extracting(RefusedEntry::id).containsExactly("hidden");
+            assertThat(seen.invalidEntries()).extracting(InvalidEntry::id).containsExactly("hidden");
             listener.awaitKeepAlives(1);
             assertThat(listener.failures()).isNotEmpty().allMatch(failure -> failure.startsWith("secret: "));
             assertKind(Kind.UNAUTHORIZED, () -> backend.fetch("secret", null));
@@ -361,7 +361,8 @@ class ZookeeperFaultsTest {
             // The entries are now readable, and are rejected for their content instead of their ACL.
             await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(listener.views())
-                            .filteredOn(view -> !view.refused().toString().contains("read access denied"))
+                            .filteredOn(
+                                    view -> !view.invalidEntries().toString().contains("read access denied"))
                             .extracting(ServiceView::service)
                             .containsAll(services));
         }
@@ -382,7 +383,7 @@ class ZookeeperFaultsTest {
             }
             ServiceView view = backend.fetch("orders", null).orElseThrow();
             assertThat(view.instances()).containsExactly(orders(1));
-            assertThat(view.refused()).isNotEmpty();
+            assertThat(view.invalidEntries()).isNotEmpty();
             return view;
         });
         backend.renew(orders(1));

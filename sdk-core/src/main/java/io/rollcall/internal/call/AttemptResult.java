@@ -54,7 +54,7 @@ public interface AttemptResult {
 
     /** Returns whether the instance may have processed the request. */
     default boolean mayHaveBeenProcessed() {
-        return isSent() && (hasResponse() ? !isRefused() : kindOfFailure() != AttemptFailure.REFUSED);
+        return isSent() && (hasResponse() ? !isRefused() : kindOfFailure() != AttemptFailure.REJECTED);
     }
 
     /** Returns the kind of failure. Call this method only for an attempt without a response. */
@@ -73,6 +73,6 @@ public interface AttemptResult {
 
     /** Returns whether the attempt timed out while connecting or while waiting for the response. */
     default boolean isTimeout() {
-        return kindOfFailure() == AttemptFailure.TIMED_OUT || ConnectErrors.isTimedOut(failure());
+        return kindOfFailure() == AttemptFailure.TIMEOUT || ConnectErrors.isTimedOut(failure());
     }
 }

@@ -149,11 +149,11 @@ public final class CallState {
         if (bounds.isMissed()) {
             return bounds.limit().reason();
         }
-        // If the connection to a redirect target may have failed, the attempt is classified as BROKEN. The reason in
+        // If the connection to a redirect target may have failed, the attempt is classified as CONNECTION_LOST. The reason in
         // the exception should still be CONNECT_FAILED.
         AttemptFailure failure = last.kindOfFailure();
-        boolean unconnected =
-                failure == AttemptFailure.BROKEN && ConnectionFailures.of(last.failure()) == AttemptFailure.NOT_SENT;
+        boolean unconnected = failure == AttemptFailure.CONNECTION_LOST
+                && ConnectionFailures.of(last.failure()) == AttemptFailure.NOT_SENT;
         return unconnected ? Reason.CONNECT_FAILED : ConnectionFailures.reason(failure);
     }
 
@@ -230,7 +230,8 @@ public final class CallState {
         }
         Map<String, String> headers = new HashMap<>();
         for (String name : calls.config().deadlineHeaders()) {
-            Duration own = Deadline.received(request.context().attribute(name)).left();
+            Duration own =
+                    Deadline.fromHeader(request.context().attribute(name)).remaining();
             if (own == null || own.compareTo(left) > 0) {
                 headers.put(name, Long.toString(Math.max(1, left.toMillis())));
             }

@@ -3,11 +3,11 @@ package io.rollcall.internal.call;
 import io.rollcall.call.ObservedAttempt;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.CallAttemptEvent.Kind;
-import io.rollcall.internal.call.LoadHeaders;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.internal.call.failure.ConnectErrors;
 import io.rollcall.internal.call.failure.ConnectionFailures;
 import io.rollcall.internal.call.shared.Probe;
+import io.rollcall.internal.header.LoadHeaders;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
@@ -103,7 +103,7 @@ public final class OutcomeReporter {
         Outcome outcome = attempt.outcome();
         Duration wait = outcome == Outcome.OVERLOADED ? attempt.retryAfter() : null;
         if (wait != null) {
-            selection.reportedWait(wait);
+            selection.reportRetryAfter(wait);
         }
         selection.responded(outcome);
         LoadHeaders.report(headers, selection);

@@ -5,11 +5,11 @@ import io.rollcall.call.CallRequest;
 import io.rollcall.internal.call.failure.ConnectErrors;
 import io.rollcall.internal.call.failure.ConnectionFailures;
 import io.rollcall.loadbalancer.Selection;
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;
 import io.rollcall.random.Randomness;
-import io.rollcall.loadbalancer.internal.retry.Backoff;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -59,21 +59,22 @@ public record RetryDecision(
         if (call.bounds().isMissed()) {
             return fail(call.bounds().limit().describe());
         }
-        if (call.bounds().isCancelled() || attempt.kindOfFailure() == AttemptFailure.CALLER) {
+        if (call.bounds().isCancelled() || attempt.kindOfFailure() == AttemptFailure.CANCELLED) {
             return FINAL;
         }
         String obstacle = obstacle(attempt.kindOfFailure(), call);
         if (obstacle != null) {
             return fail(obstacle);
         }
-        boolean refused =
-                call.policy().retry().isOn() && attempt.isUnconnected() && ConnectErrors.isRefusal(attempt.failure());
+        boolean refused = call.policy().retry().isEnabled()
+                && attempt.isUnconnected()
+                && ConnectErrors.isRefusal(attempt.failure());
         if (!refused && !hasAttemptsLeft(call)) {
             return tooManyAttempts(call);
         }
         Selection other = call.selector().other(call.last());
         if (other == null) {
-            return attempt.kindOfFailure() == AttemptFailure.REFUSED
+            return attempt.kindOfFailure() == AttemptFailure.REJECTED
                     ? onSameInstance(attempt, call)
                     : onNewConnection(attempt, call);
         }
@@ -85,7 +86,7 @@ public record RetryDecision(
         }
         return attempt.isUnconnected()
                         || attempt.hasHostVanished()
-                        || isGranted(other, attempt.kindOfFailure() != AttemptFailure.TIMED_OUT, call)
+                        || isGranted(other, attempt.kindOfFailure() != AttemptFailure.TIMEOUT, call)
                 ? new RetryDecision(other, Duration.ZERO, null)
                 : fail(
                         attempt.selection().isFailingEverywhere()
@@ -139,7 +140,7 @@ public record RetryDecision(
     /** A failure to connect to a redirect's target is also classified as broken, but a retry would not cure it. */
     private static boolean hasLostConnection(AttemptResult attempt) {
         return !attempt.hasResponse()
-                && attempt.kindOfFailure() == AttemptFailure.BROKEN
+                && attempt.kindOfFailure() == AttemptFailure.CONNECTION_LOST
                 && !attempt.hasHostVanished()
                 && ConnectionFailures.of(attempt.failure()) != AttemptFailure.NOT_SENT;
     }
@@ -213,7 +214,7 @@ public record RetryDecision(
     }
 
     public static boolean isHedged(CallRequest request, ServicePolicy policy) {
-        return policy.hedging().isOn() && isRepeatable(request);
+        return policy.hedging().isEnabled() && isRepeatable(request);
     }
 
     /** Returns whether the instance itself responded with a retryable status. */
@@ -226,13 +227,13 @@ public record RetryDecision(
         if (failure == AttemptFailure.NOT_SENT) {
             return null;
         }
-        if (failure == AttemptFailure.INVALID) {
+        if (failure == AttemptFailure.PROTOCOL_ERROR) {
             return "an invalid response is not retried";
         }
-        if (failure != AttemptFailure.REFUSED && !call.request().isIdempotent()) {
+        if (failure != AttemptFailure.REJECTED && !call.request().isIdempotent()) {
             return "the request is not idempotent, so it is not retried";
         }
-        if (failure == AttemptFailure.TIMED_OUT && !call.policy().retry().onTimeout()) {
+        if (failure == AttemptFailure.TIMEOUT && !call.policy().retry().onTimeout()) {
             return "retries after a timeout are disabled";
         }
         return call.request().isReplayable() ? null : BODY_IS_CONSUMED;

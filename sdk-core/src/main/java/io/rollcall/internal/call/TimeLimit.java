@@ -24,7 +24,7 @@ public record TimeLimit(@Nullable Duration bound, @Nullable Duration timeout, bo
 
     /** Returns the limit of a call that started {@code elapsedNanos} ago. */
     public static TimeLimit of(@Nullable Duration timeout, long elapsedNanos, Deadline served) {
-        Duration untilDeadline = served.left();
+        Duration untilDeadline = served.remaining();
         Duration rest = timeout == null ? null : Duration.ofNanos(Math.max(0, timeout.toNanos() - elapsedNanos));
         boolean deadlineFirst = untilDeadline != null && (rest == null || untilDeadline.compareTo(rest) < 0);
         Duration bound = deadlineFirst ? untilDeadline : rest;

@@ -1,6 +1,6 @@
 package io.rollcall.internal.discovery;
 
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.ServiceView;
 import java.util.List;
@@ -140,8 +140,8 @@ final class CurrentView {
         return view != null && LostInstances.isRemoved(instance, view);
     }
 
-    List<RefusedEntry> refused() {
+    List<InvalidEntry> refused() {
         ServiceView current = view;
-        return current == null ? List.of() : current.refused();
+        return current == null ? List.of() : current.invalidEntries();
     }
 }

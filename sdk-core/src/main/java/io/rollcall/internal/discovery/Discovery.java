@@ -2,7 +2,7 @@ package io.rollcall.internal.discovery;
 
 import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
-import io.rollcall.event.ServiceForgottenEvent;
+import io.rollcall.event.ServiceEvictedEvent;
 import io.rollcall.event.WatchChangedEvent;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.discovery.disk.SnapshotFile;
@@ -194,7 +194,8 @@ public final class Discovery implements AutoCloseable {
         CachedService entry = entries.remove(service);
         if (entry != null) {
             entry.forget();
-            listeners.notifyInstrumentation(InstrumentationListener::onServiceForgotten, new ServiceForgottenEvent(service));
+            listeners.notifyInstrumentation(
+                    InstrumentationListener::onServiceEvicted, new ServiceEvictedEvent(service));
         }
     }
 

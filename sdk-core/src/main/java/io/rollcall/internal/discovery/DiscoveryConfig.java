@@ -1,7 +1,7 @@
 package io.rollcall.internal.discovery;
 
-import io.rollcall.random.Randomness;
 import io.rollcall.loadbalancer.internal.retry.Backoff;
+import io.rollcall.random.Randomness;
 import java.time.Duration;
 
 /**
@@ -45,7 +45,7 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
     }
 
     private static long early(long nanos, Randomness randomness) {
-        return (long) (nanos * (1 - randomness.unit() / 5));
+        return (long) (nanos * (1 - randomness.nextDouble() / 5));
     }
 
     /**
@@ -60,7 +60,7 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
      * Returns a random delay of up to {@code unwatchedTtl}, so that clients do not all fetch together after an outage.
      */
     long soonNanos(Randomness randomness) {
-        return (long) (unwatchedTtl.toNanos() * randomness.unit());
+        return (long) (unwatchedTtl.toNanos() * randomness.nextDouble());
     }
 
     /**

@@ -2,7 +2,7 @@ package io.rollcall.internal.discovery;
 
 import io.rollcall.internal.discovery.duplicates.DuplicateEntries;
 import io.rollcall.internal.discovery.duplicates.DuplicateEntries.Entry;
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.model.ServiceSnapshot.Source;
@@ -53,12 +53,12 @@ final class RegistryViews {
         CurrentView only = all.get(0).current;
         if (all.size() == 1 && duplicates.areNone(only.served(), before.instances())) {
             return ServiceSnapshot.of(before.service(), only.revision(), only.served(), source, age, time)
-                    .with(only.lost.unconfirmed())
-                    .withRefused(only.refused());
+                    .withUnconfirmed(only.lost.unconfirmed())
+                    .withInvalidEntries(only.refused());
         }
         List<UnconfirmedInstances> unconfirmed = new ArrayList<>();
         Set<String> dropped = new HashSet<>();
-        List<RefusedEntry> refused = new ArrayList<>();
+        List<InvalidEntry> refused = new ArrayList<>();
         List<Entry> entries = new ArrayList<>();
         for (RegistryView view : fallsBack ? all : withoutFallback) {
             int registry = unconfirmed.size();
@@ -67,7 +67,7 @@ final class RegistryViews {
             dropped.addAll(there.dropped());
             refused.addAll(view.current.refused());
             for (ServiceInstance one : view.current.served()) {
-                entries.add(new Entry(one, registry, there.isOnTrust(one.id()) || view.current.isSuspect(one)));
+                entries.add(new Entry(one, registry, there.isStillCalled(one.id()) || view.current.isSuspect(one)));
             }
         }
         Map<String, Entry> merged = new LinkedHashMap<>();
@@ -77,7 +77,7 @@ final class RegistryViews {
                 .filter(id -> !merged.containsKey(id) && !shared.containsKey(id))
                 .limit(MAX_REPORTED_DUPLICATES)
                 .forEach(id ->
-                        refused.add(new RefusedEntry(id, "address: duplicate entry, or its process has deregistered")));
+                        refused.add(new InvalidEntry(id, "address: duplicate entry, or its process has deregistered")));
         dropped.removeAll(merged.keySet());
         List<ServiceInstance> now = new ArrayList<>();
         Set<String> retained = new HashSet<>();
@@ -86,14 +86,14 @@ final class RegistryViews {
             ServiceInstance one = entry.instance();
             now.add(id.equals(one.id()) ? one : one.toBuilder().id(id).build());
             UnconfirmedInstances there = unconfirmed.get(entry.registry());
-            if (there.isOnTrust(one.id())) {
+            if (there.isStillCalled(one.id())) {
                 (there.retained().contains(one.id()) ? retained : suspects).add(id);
             }
         });
         long revision = before.revision() + (now.equals(before.instances()) ? 0 : 1);
         return ServiceSnapshot.of(before.service(), revision, now, source, age, time)
-                .with(new UnconfirmedInstances(retained, suspects, dropped))
-                .withRefused(refused);
+                .withUnconfirmed(new UnconfirmedInstances(retained, suspects, dropped))
+                .withInvalidEntries(refused);
     }
 
     private boolean hasLeft(Entry entry) {

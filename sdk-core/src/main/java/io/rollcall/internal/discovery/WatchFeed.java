@@ -1,14 +1,13 @@
 package io.rollcall.internal.discovery;
 
 import io.rollcall.event.InstrumentationListener;
-import io.rollcall.event.RollcallListener;
 import io.rollcall.event.WatchFailedEvent;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.event.Listeners;
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.ServiceView;
-import io.rollcall.loadbalancer.internal.retry.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -259,7 +258,8 @@ final class WatchFeed implements AutoCloseable {
      */
     void serviceFailed(String service, RegistryException cause) {
         listeners.notifyInstrumentation(
-                InstrumentationListener::onWatchFailed, new WatchFailedEvent(service.isEmpty() ? null : service, cause));
+                InstrumentationListener::onWatchFailed,
+                new WatchFailedEvent(service.isEmpty() ? null : service, cause));
         if (service.isEmpty()) {
             services.values().forEach(any -> any.watchFailed(registry, cause, true));
             return;

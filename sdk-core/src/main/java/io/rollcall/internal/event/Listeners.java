@@ -3,7 +3,7 @@ package io.rollcall.internal.event;
 import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
-import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
 import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.event.PanicEvent;
@@ -71,8 +71,8 @@ public final class Listeners implements LoadBalancerListener {
     }
 
     @Override
-    public void onHealthChanged(InstanceHealthEvent event) {
-        notify(RollcallListener::onHealthChanged, event);
+    public void onInstanceHealthChanged(InstanceHealthChangedEvent event) {
+        notify(RollcallListener::onInstanceHealthChanged, event);
     }
 
     @Override

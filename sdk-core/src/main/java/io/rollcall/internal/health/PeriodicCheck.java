@@ -1,12 +1,10 @@
 package io.rollcall.internal.health;
 
-import java.util.Objects;
 import io.rollcall.health.HealthCheck;
 import io.rollcall.health.HealthCheck.Result;
 import io.rollcall.model.InstanceStatus;
-import java.util.concurrent.CompletionStage;
+import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;

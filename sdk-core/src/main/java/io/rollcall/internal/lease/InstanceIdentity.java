@@ -115,7 +115,7 @@ final class InstanceIdentity {
         if (!hasDefaultId || hasReplicaId) {
             return false;
         }
-        String suffix = Long.toUnsignedString(context.runtime().randomness().bits(), Character.MAX_RADIX);
+        String suffix = Long.toUnsignedString(context.runtime().randomness().nextLong(), Character.MAX_RADIX);
         String id = instance().id() + "-" + suffix;
         hasReplicaId = change(next -> next.id(id.substring(Math.max(0, id.length() - MAX_ID_LENGTH))));
         if (hasReplicaId) {

@@ -1,8 +1,7 @@
 package io.rollcall.internal.lease;
 
-import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.HeartbeatOverdueEvent;
-import io.rollcall.event.RollcallListener;
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.internal.health.Health;
 import io.rollcall.internal.lease.LeaseRequest.Kind;
 import io.rollcall.internal.lease.LeaseState.Phase;

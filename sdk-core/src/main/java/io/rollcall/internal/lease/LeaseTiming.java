@@ -1,8 +1,8 @@
 package io.rollcall.internal.lease;
 
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import io.rollcall.random.Randomness;
 import io.rollcall.registry.Lease;
-import io.rollcall.loadbalancer.internal.retry.Backoff;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ record LeaseTiming(Randomness randomness, @Nullable Duration heartbeat) {
     private static final Backoff REMOVAL_BACKOFF = new Backoff(FIRST_BACKOFF, Duration.ofSeconds(1));
 
     long untilNextHeartbeat(Lease lease) {
-        return Math.round(period(lease) * (0.9 + 0.2 * randomness.unit()));
+        return Math.round(period(lease) * (0.9 + 0.2 * randomness.nextDouble()));
     }
 
     /** Returns the shortest time between two heartbeats. */

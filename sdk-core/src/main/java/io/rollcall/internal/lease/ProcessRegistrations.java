@@ -2,7 +2,6 @@ package io.rollcall.internal.lease;
 
 import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RegistrationAddedEvent;
-import io.rollcall.event.RollcallListener;
 import io.rollcall.health.HealthCheck;
 import io.rollcall.internal.address.AllowedNetworks;
 import io.rollcall.internal.event.Listeners;
@@ -94,7 +93,8 @@ public final class ProcessRegistrations implements AutoCloseable {
                 registrars.register(completed, () -> health.health().and(own.health()));
         own.start(added::healthChanged);
         added.whenOver().thenRun(own::close);
-        listeners.notifyInstrumentation(InstrumentationListener::onRegistrationAdded, new RegistrationAddedEvent(added));
+        listeners.notifyInstrumentation(
+                InstrumentationListener::onRegistrationAdded, new RegistrationAddedEvent(added));
         return added;
     }
 

@@ -102,7 +102,7 @@ public final class Registrar implements AutoCloseable {
                 builder.host(context.ownAddress().get());
             } catch (IllegalStateException e) {
                 if (instance.id().isEmpty()) {
-                    long random = context.runtime().randomness().bits();
+                    long random = context.runtime().randomness().nextLong();
                     String host = "unknown-" + Long.toUnsignedString(random, Character.MAX_RADIX);
                     builder.id(InstanceIdentity.defaultId(instance, host));
                 }

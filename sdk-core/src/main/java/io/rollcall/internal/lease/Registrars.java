@@ -1,8 +1,8 @@
 package io.rollcall.internal.lease;
 
-import io.rollcall.event.InstrumentationListener;
-import io.rollcall.event.HealthChangedEvent;
 import io.rollcall.event.HeartbeatOverdueEvent;
+import io.rollcall.event.InstrumentationListener;
+import io.rollcall.event.RegistrationHealthChangedEvent;
 import io.rollcall.event.RegistrationStateChangedEvent;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.internal.event.Listeners;
@@ -135,12 +135,12 @@ public final class Registrars implements AutoCloseable {
         }
 
         @Override
-        public void onHealthChanged(HealthChangedEvent event) {
+        public void onRegistrationHealthChanged(RegistrationHealthChangedEvent event) {
             with(event.registration(), joint -> {
                 if (joint.isFirst(event.registration())) {
                     listeners.notify(
-                            RollcallListener::onHealthChanged,
-                            new HealthChangedEvent(joint, event.healthy(), event.reason()));
+                            RollcallListener::onRegistrationHealthChanged,
+                            new RegistrationHealthChangedEvent(joint, event.healthy(), event.reason()));
                 }
             });
         }
@@ -150,7 +150,8 @@ public final class Registrars implements AutoCloseable {
             with(
                     event.registration(),
                     joint -> listeners.notifyInstrumentation(
-                            InstrumentationListener::onHeartbeatOverdue, new HeartbeatOverdueEvent(joint, event.overdue())));
+                            InstrumentationListener::onHeartbeatOverdue,
+                            new HeartbeatOverdueEvent(joint, event.overdue())));
         }
     }
 }

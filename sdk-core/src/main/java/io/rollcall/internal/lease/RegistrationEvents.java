@@ -1,6 +1,6 @@
 package io.rollcall.internal.lease;
 
-import io.rollcall.event.HealthChangedEvent;
+import io.rollcall.event.RegistrationHealthChangedEvent;
 import io.rollcall.event.RegistrationStateChangedEvent;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.internal.event.Listeners;
@@ -52,8 +52,9 @@ final class RegistrationEvents {
     /** Records a new result of the health checks. */
     synchronized void record(Health health) {
         pending.add(() -> listeners.notify(
-                RollcallListener::onHealthChanged,
-                new HealthChangedEvent(registration, health.isUp(), health.isUp() ? null : health.reason())));
+                RollcallListener::onRegistrationHealthChanged,
+                new RegistrationHealthChangedEvent(
+                        registration, health.isUp(), health.isUp() ? null : health.reason())));
     }
 
     /** Publishes the recorded changes. Futures complete first, so that a blocking listener cannot delay them. */
@@ -76,7 +77,7 @@ final class RegistrationEvents {
         if (reachedUp) {
             waiting.complete(null);
         }
-        if (reached.isOver() && over.complete(reached)) {
+        if (reached.isTerminal() && over.complete(reached)) {
             log.over(reached);
             waiting.completeExceptionally(log.isOver(reached));
         }
@@ -94,7 +95,7 @@ final class RegistrationEvents {
 
     /** Returns a future that completes when the registration is up. */
     synchronized CompletableFuture<Void> whenUp(boolean upNow) {
-        if (state.isOver()) {
+        if (state.isTerminal()) {
             return CompletableFuture.failedFuture(log.isOver(state));
         }
         if (up.isDone() && !upNow) {

@@ -56,7 +56,7 @@ final class Succession {
     OptionalLong generationAfter(RegistryException refusal) {
         return refusal.newerGeneration().stream()
                 .filter(other -> possible && other.number() < Long.MAX_VALUE - SPREAD && isOlder(other))
-                .mapToLong(other -> other.number() + 1 + randomness.below(SPREAD))
+                .mapToLong(other -> other.number() + 1 + randomness.nextInt(SPREAD))
                 .findFirst();
     }
 

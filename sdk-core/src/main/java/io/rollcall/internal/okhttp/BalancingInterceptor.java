@@ -176,7 +176,7 @@ record BalancingInterceptor(
         AttemptFailure kind = ConnectionFailures.of(e);
         if (service == null
                 || call.isCanceled()
-                || kind == AttemptFailure.CALLER
+                || kind == AttemptFailure.CANCELLED
                 || ServiceCallException.find(e).isPresent()) {
             return e;
         }

@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.toSet;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.okhttp.attempt.HttpCall;
 import io.rollcall.internal.okhttp.socket.InstanceSocket;
-import io.rollcall.loadbalancer.Explanation.Figure;
+import io.rollcall.loadbalancer.Explanation.CandidateStats;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
@@ -72,7 +72,7 @@ final class EarlyConnections {
         LoadBalancer balancer = call.state().balancer();
         Set<String> old = before.stream().map(EarlyConnections::process).collect(toSet());
         Set<String> used = balancer.explain(call.state().request().context()).candidates().stream()
-                .map(Figure::instance)
+                .map(CandidateStats::instance)
                 .collect(toSet());
         double window =
                 Math.min(MAX_DELAY_NANOS, CALLS * 1e9 / balancer.retryBudget().callsPerSecond());
@@ -92,7 +92,7 @@ final class EarlyConnections {
             runtime.scheduler()
                     .schedule(
                             () -> background.execute(() -> connect(call)),
-                            (long) (runtime.randomness().unit() * window),
+                            (long) (runtime.randomness().nextDouble() * window),
                             TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // Rollcall is closed.

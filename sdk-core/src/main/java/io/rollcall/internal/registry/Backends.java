@@ -60,7 +60,7 @@ public final class Backends {
     private static RegistryBackend backend(
             String url, Map<String, RegistryBackendProvider> providers, BackendContext context) {
         URI given = parsed(url);
-        Credentials inUrl = Credentials.in(given);
+        Credentials inUrl = Credentials.fromUserInfo(given);
         if (inUrl != Credentials.none() && context.credentials() != Credentials.none()) {
             throw new IllegalArgumentException("registry: " + withoutUserInfo(given)
                     + " has user info (expected: credentials either in the URL or in the builder, not both)");

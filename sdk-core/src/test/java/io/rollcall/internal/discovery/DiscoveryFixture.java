@@ -1,9 +1,8 @@
 package io.rollcall.internal.discovery;
 
 import io.rollcall.event.InstrumentationListener;
-import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceChangedEvent;
-import io.rollcall.event.ServiceForgottenEvent;
+import io.rollcall.event.ServiceEvictedEvent;
 import io.rollcall.event.ServiceRefreshedEvent;
 import io.rollcall.event.UnconfirmedChangedEvent;
 import io.rollcall.event.WatchChangedEvent;
@@ -134,7 +133,7 @@ final class DiscoveryFixture implements AutoCloseable {
                 .randomness(Randomness.seeded(1))
                 .clock(time)
                 .policy(policies.getOrDefault(service, ServicePolicy.defaults()))
-                .refusals(instance -> discovery.refused(instance))
+                .onConnectionRefused(instance -> discovery.refused(instance))
                 .build();
     }
 
@@ -145,7 +144,7 @@ final class DiscoveryFixture implements AutoCloseable {
         }
 
         @Override
-        public void onServiceForgotten(ServiceForgottenEvent event) {
+        public void onServiceEvicted(ServiceEvictedEvent event) {
             forgotten.add(event.service());
         }
 

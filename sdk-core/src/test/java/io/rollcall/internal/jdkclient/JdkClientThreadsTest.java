@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.Rollcall;
-import io.rollcall.loadbalancer.policy.Bulkhead;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
 import java.io.InputStream;

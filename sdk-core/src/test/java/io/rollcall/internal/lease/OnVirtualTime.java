@@ -1,10 +1,9 @@
 package io.rollcall.internal.lease;
 
-import io.rollcall.event.InstrumentationListener;
-import io.rollcall.event.HealthChangedEvent;
 import io.rollcall.event.HeartbeatOverdueEvent;
+import io.rollcall.event.InstrumentationListener;
+import io.rollcall.event.RegistrationHealthChangedEvent;
 import io.rollcall.event.RegistrationStateChangedEvent;
-import io.rollcall.event.RollcallListener;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.address.HostAddress;
 import io.rollcall.internal.event.Listeners;
@@ -113,7 +112,7 @@ class OnVirtualTime {
         }
 
         @Override
-        public void onHealthChanged(HealthChangedEvent event) {
+        public void onRegistrationHealthChanged(RegistrationHealthChangedEvent event) {
             events.add(event.healthy() ? "healthy" : "unhealthy: " + event.reason());
         }
 

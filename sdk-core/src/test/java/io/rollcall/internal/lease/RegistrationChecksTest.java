@@ -8,7 +8,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.event.HealthChangedEvent;
+import io.rollcall.event.RegistrationHealthChangedEvent;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.health.HealthCheck;
 import io.rollcall.health.HealthCheck.Result;
@@ -287,7 +287,7 @@ class RegistrationChecksTest {
     private final class Recording implements RollcallListener {
 
         @Override
-        public void onHealthChanged(HealthChangedEvent event) {
+        public void onRegistrationHealthChanged(RegistrationHealthChangedEvent event) {
             events.add(event.registration().instance().service()
                     + (event.healthy() ? " healthy" : " unhealthy " + event.reason()));
         }

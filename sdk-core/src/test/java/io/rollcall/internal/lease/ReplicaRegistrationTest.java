@@ -108,7 +108,7 @@ class ReplicaRegistrationTest extends OnVirtualTime {
     @Test
     void metersAreRemovedAlthoughTheIdHasChanged() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
-        RollcallMetrics metrics = RollcallMetrics.in(meters);
+        RollcallMetrics metrics = RollcallMetrics.of(meters);
         LeaseLoop loop = supersede(REPLICA);
         metrics.onRegistrationAdded(new RegistrationAddedEvent(loop));
         time.advance(ofSeconds(11));

@@ -54,7 +54,7 @@ class InterceptorsTest {
             assertThat(response.body().string()).isEqualTo("u-2");
             assertThat(response.request().tag(ServiceInstance.class).id()).isEqualTo("u-2");
         }
-        assertThat(users.outcomes).containsExactly(Outcome.REJECTED, Outcome.SUCCESS);
+        assertThat(users.outcomes).containsExactly(Outcome.CLIENT_ERROR, Outcome.SUCCESS);
     }
 
     @Test

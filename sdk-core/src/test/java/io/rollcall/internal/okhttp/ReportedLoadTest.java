@@ -1,9 +1,8 @@
 package io.rollcall.internal.okhttp;
 
-import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.internal.call.LoadHeaders;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.internal.okhttp.request.ServiceNames;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.policy.LoadWeights;
@@ -50,7 +49,7 @@ class ReportedLoadTest {
         LoadBalancer balancer = LoadBalancer.builder("user-service")
                 .randomness(Randomness.seeded(1))
                 .policy(ServicePolicy.builder()
-                        .loadWeights(counts ? LoadWeights.byUtilization() : LoadWeights.off())
+                        .loadWeights(counts ? LoadWeights.byUtilization() : LoadWeights.disabled())
                         .build())
                 .build();
         AtomicReference<String> wanted = new AtomicReference<>("");

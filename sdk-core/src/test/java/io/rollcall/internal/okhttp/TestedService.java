@@ -191,7 +191,7 @@ public final class TestedService implements AutoCloseable {
 
     public int inFlight() {
         return balancer.explain(RequestContext.empty()).candidates().stream()
-                .mapToInt(c -> Integer.parseInt(c.figures().replaceAll(".*?(\\d+) in flight.*", "$1")))
+                .mapToInt(c -> Integer.parseInt(c.stats().replaceAll(".*?(\\d+) in flight.*", "$1")))
                 .sum();
     }
 

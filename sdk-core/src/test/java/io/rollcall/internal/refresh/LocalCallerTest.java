@@ -268,7 +268,7 @@ class LocalCallerTest {
     }
 
     private static int call(Rollcall caller, int status) throws IOException {
-        return caller.service("users").call(CallRequest.once("INCR"), attempt -> {
+        return caller.service("users").call(CallRequest.nonIdempotent("INCR"), attempt -> {
             attempt.responded(status);
             return status;
         });

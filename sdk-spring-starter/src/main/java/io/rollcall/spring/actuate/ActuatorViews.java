@@ -66,7 +66,7 @@ final class ActuatorViews {
         view.put("retry", policy.retry().toString());
         view.put("hedging", policy.hedging().toString());
         OutlierDetection detection = policy.outlierDetection();
-        view.put("outlierDetection", detection.isOn() ? detection.toString() : "off");
+        view.put("outlierDetection", detection.isEnabled() ? detection.toString() : "off");
         view.put("drainingAsLastResort", policy.drainingAsLastResort());
         view.put("slowStart", policy.slowStart().toString());
         view.put("loadWeights", policy.loadWeights().toString());

@@ -50,7 +50,7 @@ public final class RollcallEndpoint {
                         .toList());
         state.put(
                 "services",
-                rollcall.followed().stream()
+                rollcall.watchedServices().stream()
                         .map(name -> ActuatorViews.service(rollcall.service(name)))
                         .toList());
         if (policies != null) {
@@ -97,7 +97,7 @@ public final class RollcallEndpoint {
      * to watch a service that does not exist.
      */
     private boolean isKnown(String service) {
-        if (rollcall.followed().contains(service)) {
+        if (rollcall.watchedServices().contains(service)) {
             return true;
         }
         try {

@@ -31,7 +31,7 @@ class RollcallInfoContributor implements InfoContributor {
                         "registry",
                         registry(registrations),
                         "discoversFrom",
-                        rollcall.discoversFrom(),
+                        rollcall.discoveryRegistries(),
                         "registrations",
                         registrations.stream()
                                 .map(RollcallInfoContributor::registration)

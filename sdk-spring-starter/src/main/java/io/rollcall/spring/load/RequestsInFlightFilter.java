@@ -12,8 +12,8 @@ import java.io.IOException;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Reports the number of in-flight requests to clients in the {@value io.rollcall.http.RollcallHeaders#REQUESTS_IN_FLIGHT} response
- * header.
+ * Reports the number of in-flight requests to clients in the
+ * {@value io.rollcall.http.RollcallHeaders#REQUESTS_IN_FLIGHT} response header.
  *
  * <p>The requests are counted by a load shedder that has no limit. If the container never reports that an asynchronous
  * request has completed, the shedder stops counting that request after one minute. This class is thread-safe.

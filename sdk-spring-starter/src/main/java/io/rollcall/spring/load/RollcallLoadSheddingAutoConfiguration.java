@@ -53,13 +53,14 @@ public final class RollcallLoadSheddingAutoConfiguration {
 
     @Bean
     ShedderGate rollcallShedderGate(LoadShedder shedder, RollcallProperties properties, Environment environment) {
-        List<String> neverRefused = new ArrayList<>(properties.server().neverRefused());
+        List<String> loadSheddingExemptPaths =
+                new ArrayList<>(properties.server().loadSheddingExemptPaths());
         String actuator = path(environment, "management.endpoints.web.base-path", "/actuator");
         // If the Actuator base path is empty, assume that Actuator has its own port and needs no exemption.
         if (!actuator.isEmpty()) {
-            neverRefused.add(path(environment, "spring.mvc.servlet.path", "") + actuator);
+            loadSheddingExemptPaths.add(path(environment, "spring.mvc.servlet.path", "") + actuator);
         }
-        return new ShedderGate(shedder, List.copyOf(neverRefused), properties.reportLoad());
+        return new ShedderGate(shedder, List.copyOf(loadSheddingExemptPaths), properties.reportLoad());
     }
 
     private static String path(Environment environment, String property, String defaultValue) {

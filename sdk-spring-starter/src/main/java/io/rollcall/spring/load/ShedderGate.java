@@ -1,7 +1,6 @@
 package io.rollcall.spring.load;
 
 import io.rollcall.http.RollcallHeaders;
-import io.rollcall.internal.call.LoadHeaders;
 import io.rollcall.server.LoadShedder;
 import io.rollcall.server.LoadShedder.Admitted;
 import java.util.List;
@@ -13,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The admission logic that the servlet and WebFlux load shedding filters share. This record is thread-safe.
  *
- * @param neverRefused the paths that are exempt from load shedding, including their subpaths
+ * @param loadSheddingExemptPaths the paths that are exempt from load shedding, including their subpaths
  * @param reporting whether to report the load in response headers
  */
-record ShedderGate(LoadShedder shedder, List<String> neverRefused, boolean reporting) {
+record ShedderGate(LoadShedder shedder, List<String> loadSheddingExemptPaths, boolean reporting) {
     private static final Optional<Admitted> ALWAYS = Optional.of(status -> {});
 
     /** Admits or rejects a request. For a rejected request, sets the response headers and returns an empty optional. */
     Optional<Admitted> admit(
             String path, Function<String, @Nullable String> request, BiConsumer<String, String> response) {
-        if (neverRefused.stream().anyMatch(free -> path.equals(free) || path.startsWith(free + "/"))) {
+        if (loadSheddingExemptPaths.stream().anyMatch(free -> path.equals(free) || path.startsWith(free + "/"))) {
             return ALWAYS;
         }
         String report = reporting ? shedder.report() : null;
@@ -31,7 +30,7 @@ record ShedderGate(LoadShedder shedder, List<String> neverRefused, boolean repor
         }
         Optional<Admitted> admitted = shedder.admit(request);
         if (admitted.isEmpty()) {
-            LoadShedder.refuse(response);
+            LoadShedder.setRejectionHeaders(response);
         }
         return admitted;
     }

@@ -36,7 +36,7 @@ final class RollcallMetricsAutoConfiguration {
         @Bean(destroyMethod = "close")
         @ConditionalOnMissingBean
         RollcallMetrics rollcallMetrics(MeterRegistry meters) {
-            return RollcallMetrics.in(meters);
+            return RollcallMetrics.of(meters);
         }
 
         @Bean
@@ -60,7 +60,7 @@ final class RollcallMetricsAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean
         RollcallObservations rollcallObservations(ObservationRegistry registry) {
-            return RollcallObservations.in(registry);
+            return RollcallObservations.of(registry);
         }
 
         @Bean

@@ -38,8 +38,8 @@ final class CallerFilter extends OncePerRequestFilter {
             throws ServletException, IOException {
         Deadline known = (Deadline) request.getAttribute(ATTRIBUTE);
         Deadline left =
-                known != null ? known : Deadline.received(deadline == null ? null : request.getHeader(deadline));
-        if (known == null && left.isPassed()) {
+                known != null ? known : Deadline.fromHeader(deadline == null ? null : request.getHeader(deadline));
+        if (known == null && left.isExpired()) {
             response.setStatus(HttpServletResponse.SC_GATEWAY_TIMEOUT);
             return;
         }

@@ -46,19 +46,19 @@ class CallerWebFilter implements WebFilter, Ordered {
         Mono<Void> served = headers.values().isEmpty()
                 ? chain.filter(exchange)
                 : chain.filter(exchange).contextWrite(context -> context.put(PropagatedHeaders.KEY, headers));
-        Deadline left = Deadline.received(deadline == null ? null : request.getFirst(deadline));
-        Duration time = left.left();
+        Deadline left = Deadline.fromHeader(deadline == null ? null : request.getFirst(deadline));
+        Duration time = left.remaining();
         return time == null ? served : inTime(left, time, served, exchange.getResponse());
     }
 
     private static Mono<Void> inTime(Deadline deadline, Duration left, Mono<Void> served, ServerHttpResponse response) {
         // The caller's timeout ends with the response headers.
         response.beforeCommit(() -> Mono.fromRunnable(() -> deadline.responseCompleted(isServerError(response))));
-        return deadline.isPassed()
+        return deadline.isExpired()
                 ? refused(response)
                 : served.contextWrite(context -> context.put(ReactiveCaller.DEADLINE, deadline))
                         .takeUntilOther(Mono.delay(left).flatMap(now -> cancelUnlessCommitted(response)))
-                        .then(Mono.defer(() -> deadline.isPassed() ? refused(response) : Mono.empty()))
+                        .then(Mono.defer(() -> deadline.isExpired() ? refused(response) : Mono.empty()))
                         .doOnSuccess(complete -> deadline.responseCompleted(isServerError(response)))
                         .doOnError(e -> deadline.responseCompleted(true))
                         .doOnCancel(() -> deadline.responseCompleted(true));

@@ -1,10 +1,10 @@
 package io.rollcall.spring.http;
 
-import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.Rollcall;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
@@ -315,8 +315,8 @@ class GivenLibraryTest {
                                     .exchangeToMono(response ->
                                             Mono.just(response.headers().asHttpHeaders()))
                                     .block(SOON)))
-                    .allSatisfy(headers ->
-                            assertThat(headers.getFirst(RollcallHeaders.REFUSED)).isNull());
+                    .allSatisfy(headers -> assertThat(headers.getFirst(RollcallHeaders.REFUSED))
+                            .isNull());
         });
     }
 
@@ -341,7 +341,7 @@ class GivenLibraryTest {
             String instance = "http://" + users.instance(2).instance().build().authority();
 
             assertThat(client.get().uri(instance).retrieve().body(String.class)).isEqualTo("u-2");
-            assertThat(context.getBean(Rollcall.class).followed()).isEmpty();
+            assertThat(context.getBean(Rollcall.class).watchedServices()).isEmpty();
         });
     }
 }

@@ -32,9 +32,20 @@ class ApiListingTest {
     private static final Pattern PACKAGE = Pattern.compile("`(io\\.rollcall[a-z.]*)`");
     private static final Set<String> OBJECT_METHODS = Set.of("equals", "hashCode", "toString");
     private static final List<String> MODULES = List.of(
-            "loadbalancer", "loadbalancer/rules", "loadbalancer/wasm", "registries/spi", "registries/spi-test", "sdk-core",
-            "mock-registry", "mock-registry/junit", "mock-registry/contract", "tools/relay", "integrations/ai", "integrations/grpc",
-            "sdk-spring-starter", "sdk-spring-starter/test");
+            "loadbalancer",
+            "loadbalancer/rules",
+            "loadbalancer/wasm",
+            "registries/spi",
+            "registries/spi-test",
+            "sdk-core",
+            "mock-registry",
+            "mock-registry/junit",
+            "mock-registry/contract",
+            "tools/relay",
+            "integrations/ai",
+            "integrations/grpc",
+            "sdk-spring-starter",
+            "sdk-spring-starter/test");
 
     @Test
     void listingMatchesCompiledClasses() throws IOException {
@@ -54,28 +65,34 @@ class ApiListingTest {
                 .map(found -> found.group(1))
                 .collect(toSet());
         return new ClassFileImporter()
-                .withImportOption(location -> !location.contains("/internal/"))
-                .importPaths(MODULES.stream().map(module -> ROOT.resolve(module + "/target/classes")).toList())
-                .stream()
-                .filter(type -> packages.contains(type.getPackageName()) && isExported(type))
-                .sorted(Comparator.comparing(JavaClass::getName))
-                .flatMap(ApiListingTest::lines)
-                .toList();
+                        .withImportOption(location -> !location.contains("/internal/"))
+                        .importPaths(MODULES.stream()
+                                .map(module -> ROOT.resolve(module + "/target/classes"))
+                                .toList())
+                        .stream()
+                        .filter(type -> packages.contains(type.getPackageName()) && isExported(type))
+                        .sorted(Comparator.comparing(JavaClass::getName))
+                        .flatMap(ApiListingTest::lines)
+                        .toList();
     }
 
     private static Stream<String> lines(JavaClass type) {
         String supertypes = names(Stream.concat(type.getSuperclass().stream(), type.getInterfaces().stream())
                 .filter(parent -> !parent.getName().matches("java\\.lang\\.(Object|Record|Enum).*"))
                 .toList());
-        String kind = type.isInterface() ? "interface " : type.isEnum() ? "enum " : type.isRecord() ? "record " : "class ";
-        String head = (type.isInterface() || type.isEnum() || type.isRecord() ? "" : modifiers(type)) + kind + type.getName()
+        String kind =
+                type.isInterface() ? "interface " : type.isEnum() ? "enum " : type.isRecord() ? "record " : "class ";
+        String head = (type.isInterface() || type.isEnum() || type.isRecord() ? "" : modifiers(type))
+                + kind
+                + type.getName()
                 + (supertypes.isEmpty() ? "" : " : " + supertypes)
                 + (isExperimental(type) ? " @Experimental" : "");
         return Stream.concat(
                 Stream.of(head),
                 type.getMembers().stream()
                         .filter(member -> isVisible(member) && !OBJECT_METHODS.contains(member.getName()))
-                        .map(member -> "  " + signature(member) + (isMarked(member.getAnnotations()) ? " @Experimental" : ""))
+                        .map(member ->
+                                "  " + signature(member) + (isMarked(member.getAnnotations()) ? " @Experimental" : ""))
                         .sorted());
     }
 
@@ -83,7 +100,9 @@ class ApiListingTest {
         if (member instanceof JavaCodeUnit code) {
             String thrown = names(code.getExceptionTypes());
             return member.getName() + "(" + names(code.getParameterTypes()) + ")"
-                    + (code instanceof JavaMethod ? ": " + modifiers(member) + names(List.of(code.getReturnType())) : "")
+                    + (code instanceof JavaMethod
+                            ? ": " + modifiers(member) + names(List.of(code.getReturnType()))
+                            : "")
                     + (thrown.isEmpty() ? "" : " throws " + thrown);
         }
         return member.getName() + ": " + modifiers(member) + names(List.of(((JavaField) member).getType()));
@@ -102,7 +121,8 @@ class ApiListingTest {
     }
 
     private static boolean isExported(JavaClass type) {
-        return isVisible(type) && type.getEnclosingClass().map(ApiListingTest::isExported).orElse(true);
+        return isVisible(type)
+                && type.getEnclosingClass().map(ApiListingTest::isExported).orElse(true);
     }
 
     private static boolean isVisible(HasModifiers element) {
@@ -119,6 +139,7 @@ class ApiListingTest {
     }
 
     private static boolean isMarked(Collection<? extends JavaAnnotation<?>> annotations) {
-        return annotations.stream().anyMatch(one -> one.getRawType().getSimpleName().equals("Experimental"));
+        return annotations.stream()
+                .anyMatch(one -> one.getRawType().getSimpleName().equals("Experimental"));
     }
 }

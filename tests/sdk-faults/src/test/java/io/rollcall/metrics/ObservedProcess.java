@@ -41,7 +41,7 @@ final class ObservedProcess implements AutoCloseable {
                 .drainDelay(Duration.ZERO)
                 .discoveryTtl(Duration.ofSeconds(1))
                 .service("user-service", ObservedProcess::policy)
-                .listener(RollcallMetrics.in(meters))
+                .listener(RollcallMetrics.of(meters))
                 .build();
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/metrics", exchange -> HttpInstance.answer(exchange, 200, meters.scrape()));

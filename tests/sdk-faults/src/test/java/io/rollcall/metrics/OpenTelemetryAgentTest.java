@@ -64,9 +64,9 @@ class OpenTelemetryAgentTest {
         public static void main(String[] args) throws Exception {
             Rollcall rollcall = Rollcall.builder()
                     .registry(args[0])
-                    .heartbeat(Duration.ofMillis(200))
+                    .heartbeatInterval(Duration.ofMillis(200))
                     .drainDelay(Duration.ZERO)
-                    .requestTimeout(Duration.ofMinutes(1))
+                    .registryTimeout(Duration.ofMinutes(1))
                     .lookupTimeout(Duration.ofMinutes(1))
                     .build();
             rollcall.register(

@@ -69,7 +69,7 @@ class OldClientDefaultsTest {
     }
 
     private static String registry(ApplicationContext context) {
-        return context.getBean(Rollcall.class).discoversFrom().get(0);
+        return context.getBean(Rollcall.class).discoveryRegistries().get(0);
     }
 
     /** Returns an application in which only the given backends are visible. */

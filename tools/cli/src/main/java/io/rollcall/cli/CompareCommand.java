@@ -57,7 +57,7 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
         static Fleet in(RollcallBuilder connection) {
             try (Rollcall rollcall = connection.build()) {
                 return new Fleet(
-                        rollcall.discoversFrom().get(0),
+                        rollcall.discoveryRegistries().get(0),
                         rollcall.services().stream()
                                 .filter(name -> !name.equals(CONSUL_SERVICE))
                                 .flatMap(name -> rollcall.service(name).instances().stream())

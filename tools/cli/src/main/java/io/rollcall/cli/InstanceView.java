@@ -57,7 +57,8 @@ record InstanceView(
                     i.weight(),
                     more(i));
         }
-        snapshot.refused().forEach(entry -> table.row(entry.id(), "-", "ignored", "-", "-", "-", 0, entry.reason()));
+        snapshot.invalidEntries()
+                .forEach(entry -> table.row(entry.id(), "-", "ignored", "-", "-", "-", 0, entry.reason()));
         return table;
     }
 

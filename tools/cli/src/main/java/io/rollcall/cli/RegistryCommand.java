@@ -96,7 +96,7 @@ final class RegistryCommand implements Runnable {
 
     private MockRegistry start(OutputStream log) {
         MockRegistryBuilder builder =
-                server.builder().preservation(preservation).pageControls(!readOnlyPage);
+                server.builder().selfPreservation(preservation).webUiControls(!readOnlyPage);
         if (accessLog != null) {
             builder.accessLog(accessLog.equals(STANDARD_ERROR) ? System.err : log);
         }

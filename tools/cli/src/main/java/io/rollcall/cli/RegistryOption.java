@@ -36,7 +36,7 @@ final class RegistryOption {
     RollcallBuilder builder() {
         RollcallBuilder builder = Rollcall.builder().registry(url).outgoingCallsTimeout(Duration.ZERO);
         if (tokenFile != null) {
-            builder.tokenFile(tokenFile);
+            builder.registryTokenFile(tokenFile);
         }
         return trusted(builder);
     }
@@ -44,13 +44,13 @@ final class RegistryOption {
     /** Adds the CA certificate from {@code --trust} to the builder. */
     RollcallBuilder trusted(RollcallBuilder connection) {
         Path authority = trust;
-        return authority == null ? connection : connection.tls(tls -> tls.trust(authority));
+        return authority == null ? connection : connection.registryTls(tls -> tls.trust(authority));
     }
 
     /** Connects with long timeouts, because the first TLS request in a new JVM can take several seconds. */
     Rollcall connect() {
         Duration timeout = Duration.ofSeconds(20);
-        return builder().requestTimeout(timeout).lookupTimeout(timeout).build();
+        return builder().registryTimeout(timeout).lookupTimeout(timeout).build();
     }
 
     /**

@@ -1,13 +1,13 @@
 package io.rollcall.cli;
 
-import io.rollcall.event.InstrumentationListener;
 import io.rollcall.Rollcall;
-import io.rollcall.event.EntriesRefusedEvent;
+import io.rollcall.event.InstrumentationListener;
+import io.rollcall.event.InvalidEntriesEvent;
 import io.rollcall.event.RollcallListener;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.mock.instance.RejectedRequestException;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.registry.RegistryException;
@@ -22,10 +22,10 @@ final class RegistrySeed {
 
     /** @throws IllegalArgumentException if the file is unreadable, or contains an invalid service or instance */
     static List<RegistrationRequest> read(Path file) {
-        List<EntriesRefusedEvent> refused = new CopyOnWriteArrayList<>();
+        List<InvalidEntriesEvent> refused = new CopyOnWriteArrayList<>();
         RollcallListener listener = new InstrumentationListener() {
             @Override
-            public void onEntriesRefused(EntriesRefusedEvent event) {
+            public void onInvalidEntries(InvalidEntriesEvent event) {
                 refused.add(event);
             }
         };
@@ -39,13 +39,13 @@ final class RegistrySeed {
                         "services: an illegal name (expected: 1 to 128 characters of A-Za-z0-9._:@-)");
             }
             return instances;
-        } catch (IllegalArgumentException | RefusedException | RegistryException e) {
+        } catch (IllegalArgumentException | RejectedRequestException | RegistryException e) {
             throw new IllegalArgumentException("--config: " + file + ": " + e.getMessage(), e);
         }
     }
 
     private static Stream<RegistrationRequest> instances(ServiceSnapshot service) {
-        for (RefusedEntry refused : service.refused()) {
+        for (InvalidEntry refused : service.invalidEntries()) {
             throw new IllegalArgumentException(service.service() + ": " + refused.id() + ": " + refused.reason());
         }
         return service.instances().stream().map(RegistrySeed::request);

@@ -91,6 +91,6 @@ final class RelayCommand implements Runnable {
     private RollcallBuilder connectionTo(String relay) {
         RollcallBuilder connection = Rollcall.builder().registry(relay.replaceAll("/$", "") + "/relayed");
         upstream.trusted(connection);
-        return siteTokenFile == null ? connection : connection.tokenFile(siteTokenFile);
+        return siteTokenFile == null ? connection : connection.registryTokenFile(siteTokenFile);
     }
 }

@@ -67,7 +67,7 @@ final class ServerOptions {
                 .allowedHosts(allowedHosts.toArray(String[]::new))
                 .ttl(ttl)
                 .heartbeat(heartbeat)
-                .preservation(Duration.ofMinutes(5))
+                .selfPreservation(Duration.ofMinutes(5))
                 .stopTimeout(STOP_TIMEOUT);
         return tls.isEmpty() ? builder : builder.tls(tls.get(0), tls.get(1));
     }

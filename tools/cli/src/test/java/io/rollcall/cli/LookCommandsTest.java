@@ -147,7 +147,7 @@ class LookCommandsTest {
         VirtualClock clock = VirtualClock.create();
         try (MockRegistry preserving = MockRegistry.builder()
                 .clock(clock)
-                .preservation(Duration.ofMinutes(5))
+                .selfPreservation(Duration.ofMinutes(5))
                 .start()) {
             for (int i = 1; i <= 3; i++) {
                 preserving.register(RegistrationRequest.of("user-service", "10.0.0." + i, 8080)

@@ -131,7 +131,7 @@ class RegistryCommandTest {
     private static Rollcall connect(String url) {
         return Rollcall.builder()
                 .registry(url)
-                .requestTimeout(Duration.ofMinutes(1))
+                .registryTimeout(Duration.ofMinutes(1))
                 .build();
     }
 

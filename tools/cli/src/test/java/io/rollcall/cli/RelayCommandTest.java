@@ -45,7 +45,7 @@ class RelayCommandTest {
             String url = terminal.lastJson().get("registry").asString();
 
             try (Rollcall client =
-                    Rollcall.builder().registry(url).tokenFile(token).build()) {
+                    Rollcall.builder().registry(url).registryTokenFile(token).build()) {
                 client.service("users").awaitInstances(1, Duration.ofSeconds(60));
                 assertThat(client.service("users").choose().port()).isEqualTo(80);
                 client.register(

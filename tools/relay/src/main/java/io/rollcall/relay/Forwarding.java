@@ -118,7 +118,7 @@ final class Forwarding implements AutoCloseable {
     /** Updates a registration. Does nothing if the registration has ended because a newer process took over its id. */
     private static void update(ManagedRegistration registration, ServiceInstance instance) {
         ServiceInstance before = registration.instance();
-        if (!registration.state().isOver() && !before.equals(instance)) {
+        if (!registration.state().isTerminal() && !before.equals(instance)) {
             registration.update(changed -> {
                 before.metadata().keySet().forEach(changed::removeMetadata);
                 changed.host(instance.host())

@@ -17,9 +17,9 @@ public final class RelayServerOptions {
      */
     final MockRegistryBuilder registry = MockRegistry.builder()
             .refreshCallers(false)
-            .pageControls(false)
+            .webUiControls(false)
             .journalSize(0)
-            .preservation(Duration.ofMinutes(5))
+            .selfPreservation(Duration.ofMinutes(5))
             .stopTimeout(Duration.ofSeconds(10));
 
     RelayServerOptions() {}

@@ -1,8 +1,8 @@
 package io.rollcall.relay;
 
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +55,7 @@ final class SiteInstances {
                     instance.generation(),
                     instance.registeredAt(),
                     instance.metadata());
-        } catch (RefusedException e) {
+        } catch (RejectedRequestException e) {
             WARNINGS.warn(instance + " from the upstream registry is ignored: " + e.getMessage());
             return null;
         }

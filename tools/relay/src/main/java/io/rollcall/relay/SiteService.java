@@ -2,8 +2,8 @@ package io.rollcall.relay;
 
 import io.rollcall.internal.lease.ManagedRegistration;
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.mock.internal.relay.LeasedInstance;
 import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.internal.relay.LeasedInstance;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.Metadata;
 import io.rollcall.model.ServiceInstance;
@@ -140,7 +140,7 @@ final class SiteService {
                 applyOperatorStatus(site, leased, known, isLastResort ? InstanceStatus.UP : echo.status());
             }
             inSite.put(id, instance);
-            if (leased.heardHere()) {
+            if (leased.contactedDirectly()) {
                 here.put(id, SiteInstances.toSdk(instance, own));
             }
         }

@@ -35,7 +35,7 @@ class CutLineTest {
     private final MockRegistry upstream = opened(MockRegistry.builder()
             .ttl(LEASE)
             .heartbeat(HEARTBEAT)
-            .preservation(Duration.ZERO)
+            .selfPreservation(Duration.ZERO)
             .start());
     private final TcpProxy line = opened(TcpProxy.to(upstream.uri()));
     private final int[] ports = {ServerProcess.freePort(), ServerProcess.freePort()};
@@ -56,9 +56,9 @@ class CutLineTest {
         RollcallBuilder other = Rollcall.builder().registry("http://127.0.0.1:" + ports[1 - number] + "/relayed");
         return opened(Relay.to(Rollcall.builder()
                         .registry(line.uri().toString())
-                        .heartbeat(HEARTBEAT)
-                        .requestTimeout(Duration.ofMillis(500)))
-                .server(options -> options.port(ports[number]).registry.preservation(Duration.ZERO))
+                        .heartbeatInterval(HEARTBEAT)
+                        .registryTimeout(Duration.ofMillis(500)))
+                .server(options -> options.port(ports[number]).registry.selfPreservation(Duration.ZERO))
                 .lease(LEASE, HEARTBEAT)
                 .register("till")
                 .otherRelay(other)

@@ -122,7 +122,7 @@ class RelayTest {
         for (int process = 0; process < 8; process++) { // Each client orders the two relays differently.
             Rollcall client = opened(Rollcall.builder()
                     .registry(cutOff.uri().toString(), other.uri().toString())
-                    .requestTimeout(LIMIT)
+                    .registryTimeout(LIMIT)
                     .build());
             assertThat(client.service("users").choose().port()).isEqualTo(80);
         }

@@ -32,7 +32,7 @@ final class RollcallModelsAutoConfiguration {
         return rollcall -> Stream.of("openai", "openai.chat", "openai.embedding", "anthropic")
                 .flatMap(client -> service(environment.getProperty("spring.ai." + client + ".base-url")).stream())
                 .forEach(service -> rollcall.service(
-                        service, Models.policy(rollcall.policies().of(service))));
+                        service, Models.policy(rollcall.policies().forService(service))));
     }
 
     /** Returns the service name in {@code baseUrl}. A host is a service name if it has no dots and no port. */

@@ -97,7 +97,7 @@ public final class CallInterceptor implements ClientInterceptor {
 
     /** Returns the deadline of the incoming HTTP or gRPC request, or null if there is none. */
     private static io.grpc.@Nullable Deadline served() {
-        Duration left = Deadline.current().left();
+        Duration left = Deadline.current().remaining();
         return left == null
                 ? Context.current().getDeadline()
                 : io.grpc.Deadline.after(left.toNanos(), TimeUnit.NANOSECONDS);

@@ -4,7 +4,7 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.rollcall.internal.call.LoadHeaders;
+import io.rollcall.internal.header.LoadHeaders;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import java.time.Duration;
@@ -95,7 +95,7 @@ final class CallTracer extends ClientStreamTracer {
             case UNKNOWN, INTERNAL, DATA_LOSS, UNIMPLEMENTED -> Outcome.SERVER_ERROR;
             case CANCELLED -> unanswered(code);
             case OK -> Outcome.SUCCESS;
-            default -> Outcome.REJECTED; // A client error, like HTTP 4xx.
+            default -> Outcome.CLIENT_ERROR; // A client error, like HTTP 4xx.
         };
     }
 
@@ -125,7 +125,7 @@ final class CallTracer extends ClientStreamTracer {
 
     private Outcome overloaded(@Nullable Duration pause) {
         if (pause != null) {
-            selection.reportedWait(pause);
+            selection.reportRetryAfter(pause);
         }
         return Outcome.OVERLOADED;
     }

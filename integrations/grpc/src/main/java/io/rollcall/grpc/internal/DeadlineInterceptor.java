@@ -25,7 +25,7 @@ public final class DeadlineInterceptor implements ServerInterceptor {
         if (stated == null) {
             return next.startCall(call, headers);
         }
-        Deadline deadline = Deadline.in(Duration.ofNanos(Math.max(0, stated.timeRemaining(TimeUnit.NANOSECONDS))));
+        Deadline deadline = Deadline.after(Duration.ofNanos(Math.max(0, stated.timeRemaining(TimeUnit.NANOSECONDS))));
         ServerCall<Q, R> lifting = new SimpleForwardingServerCall<>(call) {
             @Override
             public void close(Status status, Metadata trailers) {

@@ -94,7 +94,7 @@ class GreeterApplicationTest {
     @Test
     void theDefaultDeadlineHoldsAlsoWhileARequestIsServedThatMayTakeLonger() {
         String left;
-        try (Deadline.Scope scope = Deadline.in(Duration.ofHours(1)).open()) {
+        try (Deadline.Scope scope = Deadline.after(Duration.ofHours(1)).open()) {
             left = GreeterServer.greet(channels.createChannel("greeter"), "deadline");
         }
 
@@ -133,7 +133,7 @@ class GreeterApplicationTest {
                 } else {
                     answer.onNext(
                             request.equals("deadline")
-                                    ? String.valueOf(Deadline.current().left())
+                                    ? String.valueOf(Deadline.current().remaining())
                                     : "hello");
                     answer.onCompleted();
                 }

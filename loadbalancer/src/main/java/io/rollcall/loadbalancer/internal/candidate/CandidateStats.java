@@ -88,7 +88,7 @@ public final class CandidateStats extends CallCounts {
         if (!ramping) {
             return 1;
         }
-        return slowStart.isEarned() ? earned.share() : slowStart.factor(now - rampStart);
+        return slowStart.isAdaptive() ? earned.share() : slowStart.factor(now - rampStart);
     }
 
     public EarnedShare earned() {

@@ -1,7 +1,7 @@
 package io.rollcall.loadbalancer.internal.health;
 
 import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
-import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
 import io.rollcall.loadbalancer.event.InstanceReturnedEvent;
 import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.model.ServiceInstance;
@@ -30,8 +30,8 @@ public final class EjectionEvents {
     }
 
     void healthChanged(ServiceInstance instance, boolean degraded, String reason) {
-        InstanceHealthEvent event = new InstanceHealthEvent(instance, degraded, reason);
-        unpublished.add(listener -> listener.onHealthChanged(event));
+        InstanceHealthChangedEvent event = new InstanceHealthChangedEvent(instance, degraded, reason);
+        unpublished.add(listener -> listener.onInstanceHealthChanged(event));
     }
 
     /** Sends all queued events to {@code listener} and clears the queue. */

@@ -31,11 +31,11 @@ public final class ReportedLoads {
     }
 
     public void tick(List<TrackedCandidate> all, LoadWeights weights, long now) {
-        if ((!applied && !weights.isOn()) || now - adjustedAt < PERIOD_NANOS) {
+        if ((!applied && !weights.isEnabled()) || now - adjustedAt < PERIOD_NANOS) {
             return;
         }
         adjustedAt = now;
-        applied = weights.isOn();
+        applied = weights.isEnabled();
         double[] capacities = new double[all.size()];
         for (int i = 0; i < capacities.length; i++) {
             capacities[i] = all.get(i).stats().reportedLoad().capacity(weights, now);

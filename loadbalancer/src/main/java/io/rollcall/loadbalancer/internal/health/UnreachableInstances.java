@@ -4,8 +4,8 @@ import io.rollcall.loadbalancer.internal.candidate.CandidateStats;
 import io.rollcall.loadbalancer.internal.candidate.CandidateStats.Ejection;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.internal.plan.PlanInputs;
-import io.rollcall.random.Randomness;
 import io.rollcall.loadbalancer.internal.retry.Backoff;
+import io.rollcall.random.Randomness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ public record UnreachableInstances(EjectionEvents events, Randomness randomness,
 
     /** Ejects {@code candidate} as unreachable. Returns false if the candidate was not ejected. */
     public boolean add(TrackedCandidate candidate, String reason, PlanInputs inputs, long now) {
-        boolean isOn = inputs.policy().outlierDetection().isOn();
+        boolean isOn = inputs.policy().outlierDetection().isEnabled();
         if (!isOn || inputs.all().size() < 2 || candidate.isUnreachable() || !inputs.has(candidate)) {
             return false;
         }

@@ -200,11 +200,11 @@ public final class Pipeline {
             narrowing.note(less.size() - MAX_NAMED
                     + " more instances have a reduced share, because they are degraded, new or overloaded");
         }
-        if (inputs.policy().loadWeights().isOn()) {
+        if (inputs.policy().loadWeights().isEnabled()) {
             narrowing.note("weights " + inputs.policy().loadWeights() + ": " + byLoad(narrowing.left()));
         }
         InstancesPerCaller instancesPerCaller = inputs.policy().instancesPerCaller();
-        if (instancesPerCaller.isOn() && !zonesMatter(narrowing.left())) {
+        if (instancesPerCaller.isEnabled() && !zonesMatter(narrowing.left())) {
             List<TrackedCandidate> subset = inputs.callers().subset(narrowing.left(), instancesPerCaller);
             narrowing.keep(
                     "subset of " + instancesPerCaller.size() + " for " + instancesPerCaller.caller(),
@@ -215,7 +215,7 @@ public final class Pipeline {
 
     boolean zonesMatter(List<TrackedCandidate> candidates) {
         Locality locality = inputs.policy().locality();
-        return locality.isOn() && !candidates.isEmpty() && candidates.size() >= locality.minInstances();
+        return locality.isEnabled() && !candidates.isEmpty() && candidates.size() >= locality.minInstances();
     }
 
     static int healthy(List<TrackedCandidate> candidates) {
@@ -310,7 +310,7 @@ public final class Pipeline {
         }
         if (started < 1) {
             reasons.add(
-                    inputs.policy().slowStart().isEarned()
+                    inputs.policy().slowStart().isAdaptive()
                             ? "in slow start, which advances while its latency is normal"
                             : "in slow start, which advances with time");
         }

@@ -158,7 +158,7 @@ public final class Plan {
      * sample of the calls is enough. After a cancellation, all calls to an instance are measured until it responds.
      */
     public boolean times(TrackedCandidate picked) {
-        return timed || (detection().isOn() && (hasSuspects || isSampled(picked.stats())));
+        return timed || (detection().isEnabled() && (hasSuspects || isSampled(picked.stats())));
     }
 
     private static boolean isSampled(CandidateStats stats) {
@@ -171,7 +171,9 @@ public final class Plan {
 
     public static boolean avoidsSlowInstances(ServicePolicy policy) {
         OutlierDetection detection = policy.outlierDetection();
-        return detection.isOn() && detection.slowness() && policy.strategy().balancesLoad();
+        return detection.isEnabled()
+                && detection.slowness()
+                && policy.strategy().balancesLoad();
     }
 
     /** Returns the key that a hashing strategy uses for {@code request}, or null. */

@@ -137,7 +137,7 @@ public final class PlanCompiler {
     }
 
     private RouteTarget divided(int number, Route route, List<Share> shares, List<Share> served) {
-        Sequence sequence = carried.keep(number, Sequence.class, () -> new Sequence((int) randomness.bits()));
+        Sequence sequence = carried.keep(number, Sequence.class, () -> new Sequence((int) randomness.nextLong()));
         RouteTarget byTurns = Split.byTurns(served, sequence);
         String attribute = route.stickyBy();
         return attribute == null ? byTurns : Split.byKey(shares, served, attribute, byTurns);

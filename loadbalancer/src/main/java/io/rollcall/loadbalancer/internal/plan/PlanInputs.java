@@ -145,6 +145,6 @@ public record PlanInputs(
 
     /** Returns whether any instance is in adaptive slow start. */
     public boolean hasNewInstances() {
-        return policy.slowStart().isEarned() && all.stream().anyMatch(TrackedCandidate::isNew);
+        return policy.slowStart().isAdaptive() && all.stream().anyMatch(TrackedCandidate::isNew);
     }
 }

@@ -56,7 +56,7 @@ public record RetryPicker(Randomness randomness) {
         if (other != null) {
             return other;
         }
-        int start = randomness.below(candidates.size());
+        int start = randomness.nextInt(candidates.size());
         for (int i = 0; i < candidates.size(); i++) {
             TrackedCandidate candidate = candidates.get((start + i) % candidates.size());
             if (!excluded.test(candidate)) {

@@ -74,16 +74,16 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
         return new Picker() {
             @Override
             public Candidate pick(RequestContext request) {
-                return randomness.bits() >>> Long.SIZE - DRAW_BITS < bound
+                return randomness.nextLong() >>> Long.SIZE - DRAW_BITS < bound
                         ? first.pick(request)
-                        : pickers[others.at(randomness.bits() >>> 32)].pick(request);
+                        : pickers[others.at(randomness.nextLong() >>> 32)].pick(request);
             }
 
             @Override
             public Candidate peek(RequestContext request) {
-                return randomness.bits() >>> Long.SIZE - DRAW_BITS < bound
+                return randomness.nextLong() >>> Long.SIZE - DRAW_BITS < bound
                         ? first.peek(request)
-                        : pickers[others.at(randomness.bits() >>> 32)].peek(request);
+                        : pickers[others.at(randomness.nextLong() >>> 32)].peek(request);
             }
 
             @Override

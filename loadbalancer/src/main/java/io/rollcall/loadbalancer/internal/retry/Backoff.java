@@ -41,11 +41,11 @@ public record Backoff(Duration first, Duration max) {
 
     /** Returns a random delay in nanoseconds between 0 and the upper bound. */
     public long fullJitterNanos(int failures, Randomness randomness) {
-        return (long) (ceilingNanos(failures) * randomness.unit());
+        return (long) (ceilingNanos(failures) * randomness.nextDouble());
     }
 
     /** Returns a random delay in nanoseconds between 50% and 100% of the upper bound. */
     public long equalJitterNanos(int failures, Randomness randomness) {
-        return (long) (ceilingNanos(failures) * (0.5 + randomness.unit() / 2));
+        return (long) (ceilingNanos(failures) * (0.5 + randomness.nextDouble() / 2));
     }
 }

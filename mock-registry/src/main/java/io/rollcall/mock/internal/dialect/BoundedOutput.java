@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.dialect;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
@@ -35,7 +35,7 @@ public final class BoundedOutput extends ByteArrayOutputStream {
     private void grow(int more) {
         long size = (long) count + more;
         if (size > maximum) {
-            throw RefusedException.full(
+            throw RejectedRequestException.full(
                     "response", "larger than clients accept", maximum + " bytes", "Ask for one service at a time.");
         }
         if (size > buf.length) {

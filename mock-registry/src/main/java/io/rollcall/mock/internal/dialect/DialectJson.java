@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.dialect;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.check.ClientText;
 import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
@@ -35,13 +35,13 @@ public final class DialectJson {
     /**
      * Parses a request body as a JSON object.
      *
-     * @throws RefusedException if the body is not a JSON object
+     * @throws RejectedRequestException if the body is not a JSON object
      */
     public static ObjectNode object(byte[] body) {
         if (parse(body).orElse(null) instanceof ObjectNode object) {
             return object;
         }
-        throw RefusedException.invalid(
+        throw RejectedRequestException.invalid(
                 "body", "malformed", "one JSON object in UTF-8, at most " + MAX_DEPTH + " levels deep");
     }
 
@@ -63,12 +63,12 @@ public final class DialectJson {
     /**
      * Returns a numeric field truncated to an integer, or {@code otherwise} if the field is not a number.
      *
-     * @throws RefusedException if the value exceeds 32 bits or is an array or object
+     * @throws RejectedRequestException if the value exceeds 32 bits or is an array or object
      */
     public static int integer(JsonNode object, String field, int otherwise) {
         JsonNode value = object.path(field);
         if (value.isContainer() || Math.abs(value.asDouble(0)) > Integer.MAX_VALUE) {
-            throw RefusedException.invalid(field, value, "a 32-bit number");
+            throw RejectedRequestException.invalid(field, value, "a 32-bit number");
         }
         return (int) value.asDouble(otherwise);
     }

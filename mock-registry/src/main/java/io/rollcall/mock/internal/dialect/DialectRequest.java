@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.dialect;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.check.ClientText;
 import java.util.Deque;
 import java.util.Map;
@@ -53,12 +53,12 @@ public record DialectRequest(
     /**
      * Returns a required query parameter.
      *
-     * @throws RefusedException if the parameter is absent or empty
+     * @throws RejectedRequestException if the parameter is absent or empty
      */
     public String required(String name) {
         String value = query(name);
         if (value == null || value.isEmpty()) {
-            throw RefusedException.invalid(name, value, "a parameter that is not empty");
+            throw RejectedRequestException.invalid(name, value, "a parameter that is not empty");
         }
         return value;
     }

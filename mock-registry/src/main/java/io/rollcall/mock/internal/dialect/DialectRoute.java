@@ -18,7 +18,7 @@ public record DialectRoute(String method, String path, Operation operation, Read
         /**
          * Returns the action that the request asks for.
          *
-         * @throws io.rollcall.mock.instance.RefusedException if the request contains an invalid value
+         * @throws io.rollcall.mock.instance.RejectedRequestException if the request contains an invalid value
          */
         Action read(DialectRequest request);
     }

@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.http;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
 import io.undertow.server.HttpServerExchange;
 import java.lang.System.Logger;
@@ -24,7 +24,7 @@ public record ErrorHandler(Responder responder) {
             } else {
                 responder.problem(exchange, expected.problem());
             }
-        } catch (RefusedException refused) {
+        } catch (RejectedRequestException refused) {
             responder.problem(exchange, ProblemDetail.of(refused));
         } catch (Throwable failure) {
             failed(exchange, failure);

@@ -1,9 +1,9 @@
 package io.rollcall.mock.internal.http;
 
 import io.rollcall.mock.instance.InstanceValidator;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.check.ClientText;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
 import io.rollcall.mock.internal.store.InstanceStore;
@@ -79,7 +79,7 @@ public final class JsonReader {
     public List<HeartbeatGroups.Member> heartbeats(byte[] body) {
         JsonNode listed = object(body).path("heartbeats");
         if (!listed.isArray()) {
-            throw RefusedException.invalid("heartbeats", listed.isMissingNode() ? null : listed, "an array");
+            throw RejectedRequestException.invalid("heartbeats", listed.isMissingNode() ? null : listed, "an array");
         }
         List<HeartbeatGroups.Member> members = new ArrayList<>();
         for (JsonNode json : listed) {
@@ -100,7 +100,7 @@ public final class JsonReader {
         return Arrays.stream(RegisteredStatus.values())
                 .filter(status -> status.name().equals(name))
                 .findAny()
-                .orElseThrow(() -> RefusedException.invalid("status", name, "STARTING, UP, DRAINING or DOWN"));
+                .orElseThrow(() -> RejectedRequestException.invalid("status", name, "STARTING, UP, DRAINING or DOWN"));
     }
 
     private JsonNode object(byte[] body) {
@@ -139,7 +139,7 @@ public final class JsonReader {
     private static String required(JsonNode json, String field) {
         String text = text(json, field);
         if (text == null) {
-            throw RefusedException.invalid(field, null, "a string");
+            throw RejectedRequestException.invalid(field, null, "a string");
         }
         return text;
     }
@@ -151,7 +151,7 @@ public final class JsonReader {
             return null;
         }
         if (!type.test(value)) {
-            throw RefusedException.invalid(field, value, rule);
+            throw RejectedRequestException.invalid(field, value, rule);
         }
         return value;
     }
@@ -169,7 +169,7 @@ public final class JsonReader {
     private static int port(JsonNode json) {
         JsonNode port = json.get("port");
         if (port == null || !port.isIntegralNumber() || !port.canConvertToLong()) {
-            throw RefusedException.invalid("port", port, "1 to 65535");
+            throw RejectedRequestException.invalid("port", port, "1 to 65535");
         }
         return InstanceValidator.port(port.longValue());
     }
@@ -193,7 +193,7 @@ public final class JsonReader {
             JsonNode value = entry.getValue();
             String key = InstanceValidator.metadataKey(entry.getKey());
             if (!value.isString() && !value.isBoolean()) {
-                throw RefusedException.invalid("metadata." + key, value, "a string, a number or a boolean");
+                throw RejectedRequestException.invalid("metadata." + key, value, "a string, a number or a boolean");
             }
             builder.metadata(key, value.asString());
         }

@@ -1,8 +1,8 @@
 package io.rollcall.mock.internal.http;
 
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredService;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.store.Departure;
 import io.rollcall.mock.internal.store.LeaseConfig;
 import io.rollcall.mock.internal.store.LeaseInfo;
@@ -189,7 +189,7 @@ public record JsonWriter(String incarnation) {
         });
     }
 
-    private static void holder(JsonGenerator json, RefusedException.@Nullable Holder holder) {
+    private static void holder(JsonGenerator json, RejectedRequestException.@Nullable Holder holder) {
         if (holder != null) {
             json.writeObjectPropertyStart("registered");
             json.writeNumberProperty("generation", holder.generation());

@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.http;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.check.ClientText;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ public record ProblemDetail(
         @Nullable String field,
         @Nullable String rule,
         String action,
-        RefusedException.@Nullable Holder holder) {
+        RejectedRequestException.@Nullable Holder holder) {
     private static final int MAX_DISPLAY_LENGTH = 100;
 
     /** The error types of the contract. The problem's type URN ends with the constant's name in kebab case. */
@@ -83,7 +83,7 @@ public record ProblemDetail(
         return new ProblemDetail(kind, detail, null, null, action);
     }
 
-    static ProblemDetail of(RefusedException refused) {
+    static ProblemDetail of(RejectedRequestException refused) {
         Kind kind = switch (refused.reason()) {
             case INVALID -> Kind.INVALID_VALUE;
             case OLDER_GENERATION -> Kind.OLDER_GENERATION;

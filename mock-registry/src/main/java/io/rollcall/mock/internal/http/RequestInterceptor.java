@@ -1,13 +1,13 @@
 package io.rollcall.mock.internal.http;
 
 import io.rollcall.mock.fault.FaultEffect;
-import io.rollcall.mock.internal.relay.InstanceSource;
 import io.rollcall.mock.instance.InstanceValidator;
 import io.rollcall.mock.internal.dialect.StoreAccess;
 import io.rollcall.mock.internal.fault.FaultPlan;
 import io.rollcall.mock.internal.fault.InjectedFault;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
 import io.rollcall.mock.internal.journal.RequestJournal;
+import io.rollcall.mock.internal.relay.InstanceSource;
 import io.rollcall.mock.internal.store.InstanceStore;
 import io.rollcall.mock.internal.store.Origin;
 import io.rollcall.mock.request.Operation;

@@ -2,7 +2,7 @@ package io.rollcall.mock.internal.routes;
 
 import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.instance.InstanceValidator;
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.http.Compression;
 import io.rollcall.mock.internal.http.JsonWriter;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
@@ -104,7 +104,7 @@ record EventRoutes(
         Collection<String> named = exchange.getQueryParameters().getOrDefault("service", new ArrayDeque<>());
         List<String> services = named.stream().distinct().toList();
         if (services.isEmpty() || services.size() > RequestLimits.MAX_SERVICES) {
-            throw RefusedException.invalid(
+            throw RejectedRequestException.invalid(
                     "service",
                     services.size() + " parameters",
                     "1 to " + RequestLimits.MAX_SERVICES + " service parameters");
@@ -132,7 +132,7 @@ record EventRoutes(
         try {
             return InstanceValidator.notNegative("Last-Event-ID", Long.parseLong(header));
         } catch (NumberFormatException notARevision) {
-            throw RefusedException.invalid("Last-Event-ID", header, "a revision");
+            throw RejectedRequestException.invalid("Last-Event-ID", header, "a revision");
         }
     }
 }

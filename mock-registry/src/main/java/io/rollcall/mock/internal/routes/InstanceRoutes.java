@@ -1,9 +1,9 @@
 package io.rollcall.mock.internal.routes;
 
 import io.rollcall.mock.instance.InstanceValidator;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.dialect.StoreAccess;
 import io.rollcall.mock.internal.http.HeartbeatGroups;
 import io.rollcall.mock.internal.http.JsonBody;
@@ -131,7 +131,7 @@ record InstanceRoutes(
         try {
             return InstanceValidator.notNegative("generation", Long.parseLong(value));
         } catch (NumberFormatException notANumber) {
-            throw RefusedException.invalid("generation", value, "a whole number, at least 0");
+            throw RejectedRequestException.invalid("generation", value, "a whole number, at least 0");
         }
     }
 }

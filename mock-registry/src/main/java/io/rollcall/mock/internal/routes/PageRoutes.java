@@ -3,7 +3,7 @@ package io.rollcall.mock.internal.routes;
 import io.rollcall.mock.fault.Fault;
 import io.rollcall.mock.fault.FaultBuilder;
 import io.rollcall.mock.fault.FaultEffect;
-import io.rollcall.mock.fault.FaultOrder;
+import io.rollcall.mock.fault.FaultSchedule;
 import io.rollcall.mock.internal.fault.FaultPlan;
 import io.rollcall.mock.internal.http.JsonBody;
 import io.rollcall.mock.internal.http.JsonWriter;
@@ -190,7 +190,7 @@ final class PageRoutes {
             FaultBuilder requests = operation == null ? faults.on() : faults.on(operation);
             FaultBuilder affected = service == null || service.isBlank() ? requests : requests.service(service.strip());
             Duration delay = Duration.ofMillis(delayMillis);
-            FaultOrder ordered = (effect == FaultEffect.Kind.RESPOND
+            FaultSchedule ordered = (effect == FaultEffect.Kind.RESPOND
                             ? affected.respond(status)
                             : affected.effect(effect))
                     .after(delay);

@@ -1,8 +1,8 @@
 package io.rollcall.mock.internal.routes;
 
 import io.rollcall.mock.clock.RegistryClock;
-import io.rollcall.mock.internal.relay.InstanceSource;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.internal.relay.InstanceSource;
 import io.rollcall.mock.internal.store.LeaseConfig;
 import java.io.OutputStream;
 import java.net.InetAddress;

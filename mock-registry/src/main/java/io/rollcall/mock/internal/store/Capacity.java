@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.store;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +32,12 @@ final class Capacity {
      * Reserves capacity for an instance. If the instance replaces another instance, only the difference in size is
      * reserved. The caller must hold the service entry's lock.
      *
-     * @throws RefusedException if a limit would be exceeded, in which case nothing is reserved
+     * @throws RejectedRequestException if a limit would be exceeded, in which case nothing is reserved
      */
     void take(ServiceEntry entry, InstanceSize size, @Nullable Lease existing) {
         InstanceSize before = existing == null ? new InstanceSize(0, 0) : existing.size();
         if (entry.jsonBytes() + size.json() - before.json() > limits.serviceBytes()) {
-            throw RefusedException.full(
+            throw RejectedRequestException.full(
                     "serviceName",
                     "the list of " + entry.name() + " is full",
                     limits.serviceBytes() + " bytes of instances",
@@ -46,7 +46,7 @@ final class Capacity {
         long memory = size.memory() - before.memory();
         if (bytes.addAndGet(memory) > limits.bytes() && memory > 0) {
             bytes.addAndGet(-memory);
-            throw RefusedException.full(
+            throw RejectedRequestException.full(
                     "instances",
                     "all of " + limits.bytes() + " bytes are used",
                     limits.bytes() + " bytes",
@@ -54,7 +54,7 @@ final class Capacity {
         }
         if (existing == null && instances.incrementAndGet() > limits.instances()) {
             returnInstances(1, memory);
-            throw RefusedException.full(
+            throw RejectedRequestException.full(
                     "instances",
                     limits.instances() + " are registered",
                     Integer.toString(limits.instances()),

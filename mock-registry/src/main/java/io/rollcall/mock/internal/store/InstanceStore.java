@@ -1,11 +1,11 @@
 package io.rollcall.mock.internal.store;
 
 import io.rollcall.mock.clock.RegistryClock;
-import io.rollcall.mock.internal.relay.LeasedInstance;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.instance.RejectedRequestException;
+import io.rollcall.mock.internal.relay.LeasedInstance;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,7 +55,7 @@ public final class InstanceStore extends InstanceQueries {
      * and creates no new revision.
      *
      * @return the registered instance
-     * @throws RefusedException if a newer generation is registered or the store is full
+     * @throws RejectedRequestException if a newer generation is registered or the store is full
      */
     public RegisteredInstance register(RegistrationRequest request) {
         return register(request, Origin.CLIENT);
@@ -73,7 +73,7 @@ public final class InstanceStore extends InstanceQueries {
      * instance has a higher generation.
      *
      * @param instances the instances to hold, or null if they are not known yet
-     * @throws RefusedException if the store is full, in which case some of the instances may have been added
+     * @throws RejectedRequestException if the store is full, in which case some of the instances may have been added
      */
     public void hold(String service, @Nullable Collection<RegisteredInstance> instances) {
         if (instances == null) {
@@ -229,12 +229,12 @@ public final class InstanceStore extends InstanceQueries {
      * Atomically updates an instance and renews its lease.
      *
      * @param change a function that returns the updated instance, which must have the same service and ID
-     * @throws RefusedException if the updated instance exceeds a capacity limit
+     * @throws RejectedRequestException if the updated instance exceeds a capacity limit
      */
     public UpdateResult update(String service, String id, UnaryOperator<RegisteredInstance> change) {
         return changing(service, id, (entry, lease) -> {
             RegisteredInstance changed = change.apply(lease.instance());
-            registerIn(entry, RegistrationRequest.again(changed), InstanceSize.of(changed), Origin.CLIENT);
+            registerIn(entry, RegistrationRequest.from(changed), InstanceSize.of(changed), Origin.CLIENT);
             return UpdateResult.DONE;
         });
     }
@@ -322,10 +322,10 @@ public final class InstanceStore extends InstanceQueries {
         if (existing != null
                 && requested.generation() < existing.instance().generation()
                 && !existing.isOverdue(time, time.now())) {
-            throw RefusedException.olderGeneration(requested.generation(), existing.holder(time));
+            throw RejectedRequestException.olderGeneration(requested.generation(), existing.holder(time));
         }
         RegisteredInstance instance =
-                request.timed() ? requested : requested.withTimestamp(timestamp(requested, existing));
+                request.hasTimestamp() ? requested : requested.withTimestamp(timestamp(requested, existing));
         if (existing != null
                 && !existing.isHeld()
                 && origin != Origin.HELD

@@ -1,7 +1,7 @@
 package io.rollcall.mock.internal.store;
 
-import io.rollcall.mock.instance.RefusedException.Holder;
 import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.instance.RejectedRequestException.Holder;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;

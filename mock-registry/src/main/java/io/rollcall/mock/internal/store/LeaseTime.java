@@ -62,7 +62,7 @@ final class LeaseTime {
      * Returns the departure reason for an expired lease: ENDED if a test has advanced the clock, and EXPIRED if not.
      */
     Departure.Reason expired() {
-        return clock.isMoved() ? Departure.Reason.ENDED : Departure.Reason.EXPIRED;
+        return clock.isAdvanced() ? Departure.Reason.ENDED : Departure.Reason.EXPIRED;
     }
 
     /** Returns the sweep interval, in nanoseconds. */

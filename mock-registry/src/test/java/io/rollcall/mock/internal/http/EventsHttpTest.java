@@ -17,7 +17,7 @@ class EventsHttpTest {
     private final VirtualClock clock = VirtualClock.create();
     private final MockRegistry registry = MockRegistry.builder()
             .clock(clock)
-            .preservation(Duration.ZERO)
+            .selfPreservation(Duration.ZERO)
             .maxSubscribers(2)
             .start();
     private final Api api = Api.of(registry);

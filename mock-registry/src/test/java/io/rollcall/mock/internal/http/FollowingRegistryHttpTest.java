@@ -3,8 +3,8 @@ package io.rollcall.mock.internal.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.mock.internal.relay.InstanceSource;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.internal.relay.InstanceSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,7 +41,7 @@ class InstanceLimitsTest {
         } else {
             assertThatThrownBy(use)
                     .as(why)
-                    .isInstanceOfAny(RefusedException.class, ProblemException.class)
+                    .isInstanceOfAny(RejectedRequestException.class, ProblemException.class)
                     .hasMessageContaining("(expected: ");
             assertThat(contract.faultsBySchema("Registration", json).isEmpty())
                     .as("the schema accepts it: %s", why)

@@ -16,7 +16,7 @@ class ProbesAndMetricsHttpTest {
     private final VirtualClock clock = VirtualClock.create();
     private final MockRegistry registry = MockRegistry.builder()
             .clock(clock)
-            .preservation(Duration.ZERO)
+            .selfPreservation(Duration.ZERO)
             .stopTimeout(Duration.ofMinutes(1))
             .start();
     private final Api api = Api.of(registry);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QueryHttpTest {
     private final VirtualClock clock = VirtualClock.create();
     private final MockRegistry registry =
-            MockRegistry.builder().clock(clock).preservation(Duration.ZERO).start();
+            MockRegistry.builder().clock(clock).selfPreservation(Duration.ZERO).start();
     private final Api api = Api.of(registry);
 
     @BeforeEach

@@ -3,10 +3,10 @@ package io.rollcall.mock.internal.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.mock.internal.relay.LeasedInstance;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.instance.RejectedRequestException;
+import io.rollcall.mock.internal.relay.LeasedInstance;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -103,7 +103,7 @@ class HeldInstancesTest {
         store.hold("users", List.of(held("a", 3)));
 
         assertThat(generations()).containsExactly(3L);
-        assertThatThrownBy(() -> store.register(request("a", 2))).isInstanceOf(RefusedException.class);
+        assertThatThrownBy(() -> store.register(request("a", 2))).isInstanceOf(RejectedRequestException.class);
     }
 
     @Test
@@ -120,17 +120,17 @@ class HeldInstancesTest {
     @Test
     void tracksDirectHeartbeatsForOneTtl() {
         store.register(request("a", 1), Origin.RELAY);
-        assertThat(store.leased("users")).noneMatch(LeasedInstance::heardHere);
+        assertThat(store.leased("users")).noneMatch(LeasedInstance::contactedDirectly);
         fixture.changes.clear();
 
         fixture.beat("users", "a");
-        assertThat(store.leased("users")).allMatch(LeasedInstance::heardHere);
+        assertThat(store.leased("users")).allMatch(LeasedInstance::contactedDirectly);
         assertThat(fixture.changes).containsExactly("users");
 
         for (int i = 0; i < 3; i++) {
             fixture.pass(TTL.dividedBy(3));
             store.heartbeat("users", "a", null, 1, Origin.RELAY);
         }
-        assertThat(store.leased("users")).hasSize(1).noneMatch(LeasedInstance::heardHere);
+        assertThat(store.leased("users")).hasSize(1).noneMatch(LeasedInstance::contactedDirectly);
     }
 }

@@ -3,10 +3,10 @@ package io.rollcall.mock.internal.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.instance.RejectedRequestException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -79,8 +79,9 @@ class InstanceStoreTest {
         assertThatThrownBy(() -> store.register(
                         StoreFixture.instance("orders", "o-1").generation(1).build()))
                 .isInstanceOfSatisfying(
-                        RefusedException.class,
-                        refused -> assertThat(refused.reason()).isEqualTo(RefusedException.Reason.OLDER_GENERATION));
+                        RejectedRequestException.class,
+                        refused -> assertThat(refused.reason())
+                                .isEqualTo(RejectedRequestException.Reason.OLDER_GENERATION));
         assertThat(store.revision("orders")).isEqualTo(1);
     }
 
@@ -127,7 +128,7 @@ class InstanceStoreTest {
         small.register("users", "u-1");
 
         assertThatThrownBy(() -> small.register("carts", "c-1"))
-                .isInstanceOf(RefusedException.class)
+                .isInstanceOf(RejectedRequestException.class)
                 .hasMessage("instances: 2 are registered (expected: at most 2)");
         small.register("users", "u-1");
         small.pass(Duration.ofSeconds(31));
@@ -141,17 +142,17 @@ class InstanceStoreTest {
     void enforcesMemoryLimit() {
         StoreFixture small = new StoreFixture(new StoreLimits(1_000, 100_000, 1_000_000));
         int taken = 0;
-        RefusedException refused = null;
+        RejectedRequestException refused = null;
         while (refused == null) {
             try {
                 small.store.register(large("orders", taken));
                 taken++;
-            } catch (RefusedException full) {
+            } catch (RejectedRequestException full) {
                 refused = full;
             }
         }
 
-        assertThat(refused.reason()).isEqualTo(RefusedException.Reason.FULL);
+        assertThat(refused.reason()).isEqualTo(RejectedRequestException.Reason.FULL);
         assertThat(refused).hasMessageContaining("at most 100000 bytes");
         assertThat(taken).isBetween(3, 12);
         assertThat(small.store.bytes()).isBetween(80_000L, 100_000L);
@@ -171,7 +172,7 @@ class InstanceStoreTest {
         }
 
         assertThatThrownBy(() -> small.store.register(large("orders", 4)))
-                .isInstanceOf(RefusedException.class)
+                .isInstanceOf(RejectedRequestException.class)
                 .hasMessage("serviceName: the list of orders is full (expected: at most 50000 bytes of instances)");
         small.store.register(large("users", 4));
         small.remove("orders", "i-0");
@@ -233,7 +234,7 @@ class InstanceStoreTest {
         full.register("orders", "o-1");
         for (int i = 0; i < 100; i++) {
             String service = "service-" + i;
-            assertThatThrownBy(() -> full.register(service, "x")).isInstanceOf(RefusedException.class);
+            assertThatThrownBy(() -> full.register(service, "x")).isInstanceOf(RejectedRequestException.class);
         }
         assertThat(full.store.rememberedServices()).isEqualTo(1);
         assertThat(full.store.revision()).isEqualTo(1);

@@ -132,7 +132,7 @@ public final class Credentials {
     }
 
     /** Returns Basic credentials from the user info of {@code url}, or {@link #none()} if the URL has no user info. */
-    public static Credentials in(URI url) {
+    public static Credentials fromUserInfo(URI url) {
         String authority = Objects.requireNonNullElse(url.getRawAuthority(), "");
         int end = authority.lastIndexOf('@');
         if (end < 0) {
@@ -170,7 +170,7 @@ public final class Credentials {
      * the request in their error responses. Use this method for messages that are not created by
      * {@link io.rollcall.registry.support.RegistryFailures}.
      */
-    public String hiddenIn(String text) {
+    public String redact(String text) {
         return tokens.hiddenIn(password.hiddenIn(text));
     }
 

@@ -1,10 +1,10 @@
 package io.rollcall.registry.security;
 
-import java.util.Objects;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *         .trust(Path.of("ca.pem"))
  *         .identity(Path.of("client.pem"), Path.of("client-key.pem"))
  *         .build();
- * Rollcall rollcall = Rollcall.builder().registry("https://registry:8848").tls(tls).build();
+ * Rollcall rollcall = Rollcall.builder().registry("https://registry:8848").registryTls(tls).build();
  * }</pre>
  *
  * <p>This class is immutable and thread-safe.

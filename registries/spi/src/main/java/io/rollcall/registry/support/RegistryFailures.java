@@ -171,7 +171,7 @@ public final class RegistryFailures {
     /** Returns an exception with a cause and the custom advice {@code next}, which must be a full sentence. */
     public RegistryException failed(
             Kind kind, String operation, String reason, String next, @Nullable Throwable cause) {
-        return advised(kind, operation, reason, credentials.hiddenIn(next), cause);
+        return advised(kind, operation, reason, credentials.redact(next), cause);
     }
 
     /**
@@ -180,7 +180,7 @@ public final class RegistryFailures {
      */
     private RegistryException advised(
             Kind kind, String operation, String reason, String own, @Nullable Throwable cause) {
-        String said = endpoint + ": " + operation + " failed: " + credentials.hiddenIn(reason) + ". Next: " + own;
+        String said = endpoint + ": " + operation + " failed: " + credentials.redact(reason) + ". Next: " + own;
         boolean isFromRegistry = kind == Kind.NOT_FOUND || kind == Kind.CONFLICT;
         return new RegistryException(
                 kind, isFromRegistry ? said : said + proxyNote.get(), repeatsSecret(cause) ? null : cause);
@@ -189,6 +189,6 @@ public final class RegistryFailures {
     private boolean repeatsSecret(@Nullable Throwable cause) {
         String message = cause == null ? null : cause.toString();
         return cause != null
-                && (!credentials.hiddenIn(String.valueOf(message)).equals(message) || repeatsSecret(cause.getCause()));
+                && (!credentials.redact(String.valueOf(message)).equals(message) || repeatsSecret(cause.getCause()));
     }
 }

@@ -98,7 +98,7 @@ public final class TimedViews {
     public synchronized ServiceView view(
             String service,
             long revision,
-            RefusedEntries.Entries<ServiceInstance> read,
+            InvalidEntries.Entries<ServiceInstance> read,
             Set<String> suspects,
             @Nullable ServiceView known) {
         ServiceView before = known == null ? departures.latest(service) : known;
@@ -115,7 +115,7 @@ public final class TimedViews {
                 .revision(revision)
                 .instances(instances)
                 .suspects(suspects)
-                .refused(read.refused())
+                .invalidEntries(read.refused())
                 .build();
         return departures.complete(view, before);
     }

@@ -6,12 +6,11 @@
  *   <li>{@link io.rollcall.registry.support.Login} provides the user name and password as separate values.
  *   <li>{@link io.rollcall.registry.support.RegistryFailures} creates exceptions with a reason and advice.
  *   <li>{@link io.rollcall.registry.text.InstanceText} converts instances to and from strings.
- *   <li>{@link io.rollcall.registry.support.RefusedEntries} drops invalid entries from responses.
+ *   <li>{@link io.rollcall.registry.support.InvalidEntries} drops invalid entries from responses.
  *   <li>{@link io.rollcall.registry.support.TimedViews} builds views for registries without revision numbers.
  *   <li>{@link io.rollcall.registry.support.PollingWatches} implements watches for registries that do not push changes.
  * </ul>
  */
-@Experimental
 @Experimental
 @NullMarked
 package io.rollcall.registry.support;

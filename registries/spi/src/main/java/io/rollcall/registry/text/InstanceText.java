@@ -24,7 +24,7 @@ public final class InstanceText {
      * Parses an instance of {@code service}. Unknown fields are ignored.
      *
      * @throws IllegalArgumentException if {@code text} is not a valid instance of the service. The message starts with
-     *     the name of the invalid field, as {@link io.rollcall.registry.support.RefusedEntries} requires
+     *     the name of the invalid field, as {@link io.rollcall.registry.support.InvalidEntries} requires
      */
     public static ServiceInstance read(String service, String text) {
         try {

@@ -52,7 +52,7 @@ class CredentialsTest {
         assertThat(basic.renewedAfter(first)).isTrue();
         assertThat(basic.authorization())
                 .isEqualTo(Credentials.basic("ben", "next-secret").authorization());
-        assertThat(basic.hiddenIn("first-secret, next-secret")).isEqualTo("…, …");
+        assertThat(basic.redact("first-secret, next-secret")).isEqualTo("…, …");
     }
 
     @ParameterizedTest
@@ -62,13 +62,13 @@ class CredentialsTest {
         "http://ann:pass@host_with_underscore/, Basic YW5uOnBhc3M="
     })
     void userInfoOfAUrlIsBasic(URI url, String expected) {
-        assertThat(Credentials.in(url).authorization()).isEqualTo(expected);
+        assertThat(Credentials.fromUserInfo(url).authorization()).isEqualTo(expected);
     }
 
     @Test
     void urlsWithoutUserInfoHaveNone() {
-        assertThat(Credentials.in(URI.create("http://host/a@b"))).isSameAs(Credentials.none());
-        assertThat(Credentials.in(URI.create("static:list"))).isSameAs(Credentials.none());
+        assertThat(Credentials.fromUserInfo(URI.create("http://host/a@b"))).isSameAs(Credentials.none());
+        assertThat(Credentials.fromUserInfo(URI.create("static:list"))).isSameAs(Credentials.none());
     }
 
     @Test

@@ -89,7 +89,7 @@ class TimedViewsTest {
                         .build())
                 .toList();
         return views.view(
-                "orders", views.revision(), new RefusedEntries.Entries<>(instances, List.of()), Set.of(), known);
+                "orders", views.revision(), new InvalidEntries.Entries<>(instances, List.of()), Set.of(), known);
     }
 
     private void fail(RegistryException.Kind kind) {

@@ -1,8 +1,8 @@
 package io.rollcall.internal.call.delegated;
 
-import io.rollcall.http.RollcallHeaders;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.call.CallAttempt;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.internal.call.AttemptResult;
 import io.rollcall.internal.call.CallState;
 import io.rollcall.internal.call.OutcomeReporter;
@@ -42,7 +42,7 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
      */
     private static final int MAX_BROKEN = 3;
 
-    private static final Result CLOSED = new Result(0, null, false, AttemptFailure.CALLER, null);
+    private static final Result CLOSED = new Result(0, null, false, AttemptFailure.CANCELLED, null);
 
     private final CallState call;
     private final OutcomeReporter report;
@@ -144,7 +144,7 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
         thrown = cause;
         if (settle(new Result(0, null, false, failure, cause))) {
             end(failure, cause);
-        } else if (!closed && hasResponse() && failure != AttemptFailure.CALLER) {
+        } else if (!closed && hasResponse() && failure != AttemptFailure.CANCELLED) {
             selection().complete(ConnectionFailures.outcome(failure));
         }
         close();
@@ -193,7 +193,7 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
      * already has a result.
      */
     void failedAfterSending(Throwable cause) {
-        if (!settle(new Result(0, null, false, AttemptFailure.BROKEN, cause))) {
+        if (!settle(new Result(0, null, false, AttemptFailure.CONNECTION_LOST, cause))) {
             return;
         }
         // After a TLS failure or a connect timeout, count the failure against the instance without a probe. The probe
@@ -212,11 +212,11 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
     }
 
     private void end(AttemptFailure failure, Throwable cause) {
-        if (failure == AttemptFailure.TIMED_OUT
+        if (failure == AttemptFailure.TIMEOUT
                 && call.hadTooLittleTime()
                 && call.bounds().isMissed()) {
             report.ended(Outcome.CANCELLED, cause);
-        } else if (failure == AttemptFailure.BROKEN && report.health().broke() < MAX_BROKEN) {
+        } else if (failure == AttemptFailure.CONNECTION_LOST && report.health().broke() < MAX_BROKEN) {
             report.connectionLost(probe(), cause);
         } else if (isUnconnected()) {
             report.unconnected(probe(), cause);
@@ -304,7 +304,7 @@ final class DelegatedAttempt implements CallAttempt, AttemptResult {
     @Override
     public AttemptFailure kindOfFailure() {
         AttemptFailure failure = result().failure();
-        return failure == null ? AttemptFailure.CALLER : failure;
+        return failure == null ? AttemptFailure.CANCELLED : failure;
     }
 
     @Override

@@ -29,13 +29,13 @@ public final class ConnectionFailures {
     private static final Map<String, AttemptFailure> BY_NAME = Map.ofEntries(
             entry("org.apache.hc.client5.http.ConnectTimeoutException", AttemptFailure.NOT_SENT),
             entry("org.apache.hc.core5.http.RequestNotExecutedException", AttemptFailure.NOT_SENT),
-            entry("org.apache.hc.core5.http.ProtocolException", AttemptFailure.INVALID),
-            entry("io.netty.handler.timeout.ReadTimeoutException", AttemptFailure.TIMED_OUT),
-            entry("io.netty.handler.timeout.WriteTimeoutException", AttemptFailure.TIMED_OUT),
-            entry("org.springframework.cloud.gateway.support.TimeoutException", AttemptFailure.TIMED_OUT),
+            entry("org.apache.hc.core5.http.ProtocolException", AttemptFailure.PROTOCOL_ERROR),
+            entry("io.netty.handler.timeout.ReadTimeoutException", AttemptFailure.TIMEOUT),
+            entry("io.netty.handler.timeout.WriteTimeoutException", AttemptFailure.TIMEOUT),
+            entry("org.springframework.cloud.gateway.support.TimeoutException", AttemptFailure.TIMEOUT),
             // The client's connection pool had no free connection.
-            entry("reactor.pool.PoolAcquireTimeoutException", AttemptFailure.CALLER),
-            entry("reactor.netty.internal.shaded.reactor.pool.PoolAcquireTimeoutException", AttemptFailure.CALLER));
+            entry("reactor.pool.PoolAcquireTimeoutException", AttemptFailure.CANCELLED),
+            entry("reactor.netty.internal.shaded.reactor.pool.PoolAcquireTimeoutException", AttemptFailure.CANCELLED));
 
     /**
      * Maps exception messages of Reactor Netty and the JDK's client to failures. These failures have no exception type
@@ -49,35 +49,35 @@ public final class ConnectionFailures {
             // HttpURLConnection, which is Feign's default client, does not support this method.
             "Invalid HTTP method: PATCH", AttemptFailure.CALLER,
             // The client of JDK 17 received REFUSED_STREAM.
-            "Received RST_STREAM: Stream not processed", AttemptFailure.REFUSED,
+            "Received RST_STREAM: Stream not processed", AttemptFailure.REJECTED,
             // Newer JDKs: REFUSED_STREAM, or a GOAWAY whose last stream precedes this one (RFC 9113, section 8.7).
-            "request not processed by peer", AttemptFailure.REFUSED);
+            "request not processed by peer", AttemptFailure.REJECTED);
 
     private ConnectionFailures() {}
 
     /**
-     * Classifies {@code thrown}. Returns {@link AttemptFailure#CALLER} if the exception is not a network failure. If
+     * Classifies {@code thrown}. Returns {@link AttemptFailure#CANCELLED} if the exception is not a network failure. If
      * the current thread is interrupted, the result is always {@code CALLER}. An interrupt closes the socket, so the
      * exception may look like a network failure.
      */
     public static AttemptFailure of(Throwable thrown) {
         if (Thread.currentThread().isInterrupted()) {
-            return AttemptFailure.CALLER;
+            return AttemptFailure.CANCELLED;
         }
         return ConnectErrors.causes(thrown)
                 .flatMap(e -> Stream.ofNullable(byType(e)))
                 .findFirst()
                 .orElseGet(() -> ConnectErrors.causes(thrown).anyMatch(IOException.class::isInstance)
-                        ? AttemptFailure.BROKEN
-                        : AttemptFailure.CALLER);
+                        ? AttemptFailure.CONNECTION_LOST
+                        : AttemptFailure.CANCELLED);
     }
 
     /** Returns the outcome to record for the instance after {@code failure}. */
     public static Outcome outcome(AttemptFailure failure) {
         return switch (failure) {
-            case NOT_SENT, REFUSED, BROKEN, INVALID -> Outcome.CONNECTION_ERROR;
-            case TIMED_OUT -> Outcome.TIMEOUT;
-            case CALLER -> Outcome.CANCELLED;
+            case NOT_SENT, REJECTED, CONNECTION_LOST, PROTOCOL_ERROR -> Outcome.CONNECTION_ERROR;
+            case TIMEOUT -> Outcome.TIMEOUT;
+            case CANCELLED -> Outcome.CANCELLED;
         };
     }
 
@@ -85,10 +85,10 @@ public final class ConnectionFailures {
     public static Reason reason(AttemptFailure failure) {
         return switch (failure) {
             case NOT_SENT -> Reason.CONNECT_FAILED;
-            case REFUSED -> Reason.REJECTED;
-            case BROKEN, CALLER -> Reason.CONNECTION_LOST;
-            case TIMED_OUT -> Reason.TIMEOUT;
-            case INVALID -> Reason.PROTOCOL_ERROR;
+            case REJECTED -> Reason.REJECTED;
+            case CONNECTION_LOST, CANCELLED -> Reason.CONNECTION_LOST;
+            case TIMEOUT -> Reason.TIMEOUT;
+            case PROTOCOL_ERROR -> Reason.PROTOCOL_ERROR;
         };
     }
 
@@ -103,7 +103,7 @@ public final class ConnectionFailures {
             return known;
         }
         if (e instanceof SocketTimeoutException || e instanceof HttpTimeoutException || e instanceof TimeoutException) {
-            return AttemptFailure.TIMED_OUT;
+            return AttemptFailure.TIMEOUT;
         }
         if (e instanceof InterruptedException
                 || e instanceof InterruptedIOException
@@ -112,9 +112,9 @@ public final class ConnectionFailures {
                 || e instanceof HttpRetryException
                 || e instanceof FileNotFoundException // A file to upload is missing.
                 || e instanceof FileSystemException) {
-            return AttemptFailure.CALLER;
+            return AttemptFailure.CANCELLED;
         }
-        return e instanceof ProtocolException ? AttemptFailure.INVALID : null;
+        return e instanceof ProtocolException ? AttemptFailure.PROTOCOL_ERROR : null;
     }
 
     private static @Nullable AttemptFailure byName(Throwable e) {

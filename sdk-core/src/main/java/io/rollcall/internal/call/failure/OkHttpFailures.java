@@ -30,9 +30,9 @@ public final class OkHttpFailures {
 
     /** Maps OkHttp's exception messages to failures. These failures cannot be recognized by their exception type. */
     static final Map<String, AttemptFailure> BY_MESSAGE = Map.of(
-            REFUSED_STREAM, AttemptFailure.REFUSED,
-            CALL_TIMEOUT, AttemptFailure.TIMED_OUT,
-            CANCELED, AttemptFailure.CALLER);
+            REFUSED_STREAM, AttemptFailure.REJECTED,
+            CALL_TIMEOUT, AttemptFailure.TIMEOUT,
+            CANCELED, AttemptFailure.CANCELLED);
 
     private OkHttpFailures() {}
 

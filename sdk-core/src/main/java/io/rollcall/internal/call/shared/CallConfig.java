@@ -48,7 +48,7 @@ public record CallConfig(
         return new CallConfig(
                 threads,
                 KEEP_ALIVE,
-                PortInUrl.SOCKET,
+                PortInUrl.DIRECT,
                 AllowedNetworks.DEFAULT,
                 ServiceTls.NONE,
                 null,

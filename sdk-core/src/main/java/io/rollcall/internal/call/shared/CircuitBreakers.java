@@ -1,12 +1,11 @@
 package io.rollcall.internal.call.shared;
 
-import io.rollcall.event.InstrumentationListener;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
-import io.rollcall.event.RollcallListener;
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.ServiceChangedEvent;
-import io.rollcall.event.ServiceForgottenEvent;
+import io.rollcall.event.ServiceEvictedEvent;
 import io.rollcall.model.ServiceInstance;
 import java.util.HashMap;
 import java.util.Map;
@@ -91,7 +90,7 @@ public final class CircuitBreakers implements InstrumentationListener, AutoClose
     }
 
     @Override
-    public synchronized void onServiceForgotten(ServiceForgottenEvent event) {
+    public synchronized void onServiceEvicted(ServiceEvictedEvent event) {
         retain(event.service(), Set.of());
     }
 

@@ -1,7 +1,7 @@
 package io.rollcall.internal.okhttp.attempt;
 
-import io.rollcall.http.RollcallHeaders;
 import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.call.CallState;
 import io.rollcall.internal.call.RetryDecision;
@@ -127,7 +127,9 @@ public final class BalancedCall {
         if (response != null) {
             // The application may pass the headers on to its own caller, after it has done work of its own.
             Response unmarked = last.isMarkedAsRefused()
-                    ? response.newBuilder().removeHeader(RollcallHeaders.REFUSED).build()
+                    ? response.newBuilder()
+                            .removeHeader(RollcallHeaders.REFUSED)
+                            .build()
                     : response;
             return inTime(HiddenRetryAfter.replaced(state.shorterRetryAfter(last), unmarked));
         }

@@ -1,8 +1,7 @@
 package io.rollcall.internal.okhttp.attempt;
 
-import io.rollcall.http.RollcallHeaders;
 import io.rollcall.call.ObservedCall;
-import io.rollcall.internal.call.LoadHeaders;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.internal.call.CallState;
 import io.rollcall.internal.call.shared.Bulkheads;
 import io.rollcall.internal.call.shared.CallEnvironment;
@@ -79,7 +78,9 @@ public record HttpCall(
         Request.Builder builder = request.newBuilder()
                 .url(instance.secure() ? url.newBuilder().scheme("https").build() : url)
                 .tag(ServiceInstance.class, instance);
-        return state.policy().loadWeights().isOn() ? builder.header(RollcallHeaders.LOAD_METRICS_FORMAT, "TEXT") : builder;
+        return state.policy().loadWeights().isEnabled()
+                ? builder.header(RollcallHeaders.LOAD_METRICS_FORMAT, "TEXT")
+                : builder;
     }
 
     /**

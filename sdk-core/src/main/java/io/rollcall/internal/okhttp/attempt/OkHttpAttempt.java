@@ -1,8 +1,8 @@
 package io.rollcall.internal.okhttp.attempt;
 
-import io.rollcall.http.RollcallHeaders;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.internal.call.AttemptResult;
 import io.rollcall.internal.call.OutcomeReporter;
 import io.rollcall.internal.call.RetryAfterHeader;
@@ -165,19 +165,19 @@ final class OkHttpAttempt implements AttemptResult, WaitingRequest {
     public AttemptFailure kindOfFailure() {
         IOException e = failure();
         if (isCallersOwn(e)) {
-            return AttemptFailure.CALLER;
+            return AttemptFailure.CANCELLED;
         }
         if (!isSent()) {
             return AttemptFailure.NOT_SENT;
         }
         if (OkHttpFailures.isRefusedStream(e)) {
-            return AttemptFailure.REFUSED;
+            return AttemptFailure.REJECTED;
         }
         if (OkHttpFailures.isTimeout(e)) {
-            return AttemptFailure.TIMED_OUT;
+            return AttemptFailure.TIMEOUT;
         }
         boolean broken = !(e instanceof InterruptedIOException || e instanceof ProtocolException);
-        return broken ? AttemptFailure.BROKEN : AttemptFailure.INVALID;
+        return broken ? AttemptFailure.CONNECTION_LOST : AttemptFailure.PROTOCOL_ERROR;
     }
 
     private boolean isCallersOwn(IOException e) {

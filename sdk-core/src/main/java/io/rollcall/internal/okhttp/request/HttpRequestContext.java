@@ -1,8 +1,8 @@
 package io.rollcall.internal.okhttp.request;
 
-import io.rollcall.http.RollcallHeaders;
 import io.rollcall.call.CallRequest;
-import io.rollcall.internal.call.Idempotency;
+import io.rollcall.http.RollcallHeaders;
+import io.rollcall.internal.header.Idempotency;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;

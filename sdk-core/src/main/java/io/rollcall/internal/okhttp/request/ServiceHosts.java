@@ -60,7 +60,7 @@ public final class ServiceHosts {
     }
 
     private boolean namesSocket(HttpUrl url) {
-        return portInUrl == PortInUrl.SOCKET && url.port() != HttpUrl.defaultPort(url.scheme());
+        return portInUrl == PortInUrl.DIRECT && url.port() != HttpUrl.defaultPort(url.scheme());
     }
 
     private @Nullable String serviceOf(String host) {

@@ -1,11 +1,11 @@
 package io.rollcall.internal.registry.guard;
 
 import io.rollcall.internal.address.AllowedNetworks;
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.ServiceView;
-import io.rollcall.registry.support.RefusedEntries;
-import io.rollcall.registry.support.RefusedEntries.Entries;
+import io.rollcall.registry.support.InvalidEntries;
+import io.rollcall.registry.support.InvalidEntries.Entries;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
 import java.util.function.UnaryOperator;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 public final class AllowedInstances implements UnaryOperator<ServiceView> {
     private final AllowedNetworks networks;
-    private final RefusedEntries refusedEntries;
+    private final InvalidEntries refusedEntries;
 
     /**
      * Creates a filter.
@@ -26,7 +26,7 @@ public final class AllowedInstances implements UnaryOperator<ServiceView> {
      */
     public AllowedInstances(AllowedNetworks networks, String registry, ObjIntConsumer<String> reporter) {
         this.networks = networks;
-        this.refusedEntries = new RefusedEntries(registry, reporter);
+        this.refusedEntries = new InvalidEntries(registry, reporter);
     }
 
     @Override
@@ -37,12 +37,12 @@ public final class AllowedInstances implements UnaryOperator<ServiceView> {
     private ServiceView checked(ServiceView view) {
         Entries<ServiceInstance> entries =
                 refusedEntries.read(view.service(), view.instances(), networks::check, ServiceInstance::id);
-        List<RefusedEntry> refused = entries.refused();
+        List<InvalidEntry> refused = entries.refused();
         return refused.isEmpty()
                 ? view
                 : view.toBuilder()
                         .instances(entries.legal())
-                        .refused(Stream.concat(view.refused().stream(), refused.stream())
+                        .invalidEntries(Stream.concat(view.invalidEntries().stream(), refused.stream())
                                 .toList())
                         .build();
     }

@@ -2,11 +2,11 @@ package io.rollcall.internal.registry.guard;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import io.rollcall.random.Randomness;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.internal.json.UnreadableException;
-import io.rollcall.loadbalancer.internal.retry.Backoff;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

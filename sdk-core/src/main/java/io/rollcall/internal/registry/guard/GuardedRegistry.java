@@ -1,10 +1,9 @@
 package io.rollcall.internal.registry.guard;
 
-import io.rollcall.event.InstrumentationListener;
 import io.github.resilience4j.retry.Retry;
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RegistryCallEvent;
 import io.rollcall.event.RegistryCallEvent.Operation;
-import io.rollcall.event.RollcallListener;
 import io.rollcall.internal.Pause;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.model.ServiceInstance;
@@ -77,7 +76,7 @@ public final class GuardedRegistry implements RegistryBackend {
         }
         List<GuardedEndpoint> order = new ArrayList<>();
         for (RegistryBackend backend : backends) {
-            order.add(randomness.below(order.size() + 1), new GuardedEndpoint(backend, time, randomness));
+            order.add(randomness.nextInt(order.size() + 1), new GuardedEndpoint(backend, time, randomness));
         }
         this.endpoints = List.copyOf(order);
         this.time = time;

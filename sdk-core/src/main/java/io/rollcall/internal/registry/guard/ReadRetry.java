@@ -39,7 +39,7 @@ public final class ReadRetry implements AutoCloseable {
     private static RetryConfig defaults(Randomness randomness) {
         return RetryConfig.custom()
                 .maxAttempts(DEFAULT_ATTEMPTS)
-                .intervalFunction(attempt -> MIN_DELAY_MILLIS + (long) (randomness.unit() * DELAY_SPREAD_MILLIS))
+                .intervalFunction(attempt -> MIN_DELAY_MILLIS + (long) (randomness.nextDouble() * DELAY_SPREAD_MILLIS))
                 .build();
     }
 

@@ -1,12 +1,12 @@
 package io.rollcall.internal.registry.http;
 
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Departure;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.json.InstanceJson;
 import io.rollcall.registry.internal.json.UnreadableException;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,7 +34,7 @@ final class ListChanges {
     private final List<ServiceInstance> instances;
     private final Set<String> suspects;
     private final Map<String, Departure> departures;
-    private final List<RefusedEntry> refused;
+    private final List<InvalidEntry> refused;
 
     ListChanges(ServiceView before) {
         this.before = before;
@@ -42,11 +42,11 @@ final class ListChanges {
         this.instances.sort(BY_ID); // Sort defensively. A conforming registry has already sorted the list.
         this.suspects = new HashSet<>(before.suspects());
         this.departures = new HashMap<>(before.departures().size() < MAX_DEPARTURES ? before.departures() : Map.of());
-        this.refused = new ArrayList<>(before.refused());
+        this.refused = new ArrayList<>(before.invalidEntries());
     }
 
     /** Returns the view that results from applying the changes in {@code json}. */
-    ServiceView apply(JsonNode json, RefusedEntries refusedEntries) throws UnreadableException {
+    ServiceView apply(JsonNode json, InvalidEntries refusedEntries) throws UnreadableException {
         JsonNode changed = json.path("changed");
         JsonNode removed = json.path("removed");
         if (!changed.isArray() || !removed.isArray() || !json.path("revision").canConvertToLong()) {
@@ -77,7 +77,7 @@ final class ListChanges {
                 .instances(instances)
                 .suspects(suspects)
                 .departures(departures)
-                .refused(refused)
+                .invalidEntries(refused)
                 .build();
     }
 

@@ -6,7 +6,7 @@ import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.json.InstanceJson;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.internal.json.UnreadableException;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -37,11 +37,11 @@ final class ListReader {
      */
     private static final int MAX_REMEMBERED_LISTS = SnapshotStreams.SERVICES_PER_STREAM;
 
-    private final RefusedEntries refusedEntries;
+    private final InvalidEntries refusedEntries;
     /** The last list of each service, with all later changes applied. */
     private final Map<String, ServiceView> known = new HashMap<>();
 
-    ListReader(RefusedEntries refusedEntries) {
+    ListReader(InvalidEntries refusedEntries) {
         this.refusedEntries = refusedEntries;
     }
 
@@ -55,7 +55,7 @@ final class ListReader {
             throw new UnreadableException("the list has no serviceName, no revision or no array \"instances\"");
         }
         String incarnation = list.path("incarnation").stringValue(null);
-        RefusedEntries.Entries<ServiceInstance> read =
+        InvalidEntries.Entries<ServiceInstance> read =
                 refusedEntries.read(service, entries, entry -> InstanceJson.read(service, entry), ListChanges::id);
         Map<String, ServiceInstance> instances = instances(read.legal(), known.get(service));
         ServiceView view = ServiceView.builder(service)
@@ -65,7 +65,7 @@ final class ListReader {
                 .departures(departures(list.path("departures")))
                 .suspects(suspects(entries, instances.keySet()))
                 .validator(validator == null ? validator(incarnation, revision.longValue()) : validator)
-                .refused(read.refused())
+                .invalidEntries(read.refused())
                 .build();
         if (known.size() < MAX_REMEMBERED_LISTS || known.containsKey(service)) {
             known.put(service, view);

@@ -6,7 +6,7 @@ import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.json.InstanceJson;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.internal.json.UnreadableException;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
  * and counted, and each kind of error is logged once. This class is thread-safe.
  */
 public final class WireFormat {
-    private final RefusedEntries refusedEntries;
+    private final InvalidEntries refusedEntries;
 
     /**
      * Creates a format for one endpoint.
@@ -34,7 +34,7 @@ public final class WireFormat {
      * @param reporter receives the service name and the number of entries whenever entries are dropped
      */
     public WireFormat(String endpoint, ObjIntConsumer<String> reporter) {
-        this.refusedEntries = new RefusedEntries(endpoint, reporter);
+        this.refusedEntries = new InvalidEntries(endpoint, reporter);
     }
 
     byte[] registration(ServiceInstance instance) {

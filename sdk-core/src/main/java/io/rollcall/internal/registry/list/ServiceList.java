@@ -1,11 +1,11 @@
 package io.rollcall.internal.registry.list;
 
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Departure;
 import io.rollcall.registry.ServiceView;
-import io.rollcall.registry.support.RefusedEntries;
-import io.rollcall.registry.support.RefusedEntries.Entries;
+import io.rollcall.registry.support.InvalidEntries;
+import io.rollcall.registry.support.InvalidEntries.Entries;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +29,7 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
      *
      * @param written an object that maps each service name to its instances
      */
-    ServiceList next(JsonNode written, RefusedEntries refused) {
+    ServiceList next(JsonNode written, InvalidEntries refused) {
         List<String> names = refused.legalNames(written.propertyNames());
         Map<String, ServiceView> next = new HashMap<>();
         for (String service : names) {
@@ -41,7 +41,7 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
         return new ServiceList(revision + 1, names, next);
     }
 
-    private ServiceView next(String service, JsonNode written, RefusedEntries refused) {
+    private ServiceView next(String service, JsonNode written, InvalidEntries refused) {
         Set<String> ids = new HashSet<>();
         // A single entry does not have to be wrapped in an array.
         Iterable<JsonNode> entries = written.isArray() ? written : List.of(written);
@@ -60,8 +60,8 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
         return after(view(service), read.legal(), read.refused());
     }
 
-    private ServiceView after(ServiceView before, List<ServiceInstance> instances, List<RefusedEntry> refused) {
-        if (before.instances().equals(instances) && before.refused().equals(refused)) {
+    private ServiceView after(ServiceView before, List<ServiceInstance> instances, List<InvalidEntry> refused) {
+        if (before.instances().equals(instances) && before.invalidEntries().equals(refused)) {
             return before;
         }
         // A person maintains this list, so report each missing instance as deregistered. Rollcall then does not treat
@@ -73,7 +73,7 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
                 .revision(revision + 1)
                 .instances(instances)
                 .departures(departures)
-                .refused(refused)
+                .invalidEntries(refused)
                 .build();
     }
 

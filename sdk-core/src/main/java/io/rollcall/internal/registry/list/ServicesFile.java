@@ -6,7 +6,7 @@ import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.internal.json.UnreadableException;
 import io.rollcall.registry.internal.json.Untrusted;
 import io.rollcall.registry.internal.json.Yaml;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import io.rollcall.time.TimeSource;
 import java.io.File;
 import java.io.IOException;
@@ -36,7 +36,7 @@ final class ServicesFile implements Supplier<ServiceList> {
     private static final byte[] UNREADABLE = {0};
 
     private final Path file;
-    private final RefusedEntries refused;
+    private final InvalidEntries refused;
     private final TimeSource time;
     private ServiceList list = ServiceList.NOTHING;
     private byte[] seen = UNREADABLE;
@@ -45,7 +45,7 @@ final class ServicesFile implements Supplier<ServiceList> {
 
     private ServicesFile(Path file, BackendContext context) {
         this.file = file;
-        this.refused = new RefusedEntries(file.toString(), context.refusedEntries());
+        this.refused = new InvalidEntries(file.toString(), context.refusedEntries());
         this.time = context.clock();
     }
 

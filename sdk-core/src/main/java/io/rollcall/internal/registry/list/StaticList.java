@@ -2,7 +2,7 @@ package io.rollcall.internal.registry.list;
 
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.internal.json.Json;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import java.net.URI;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -39,7 +39,7 @@ final class StaticList {
         // Throw at startup if an entry is invalid. Unlike a file, a URL cannot be corrected while the process runs.
         written.properties()
                 .forEach(service -> service.getValue().forEach(entry -> InstanceParser.read(service.getKey(), entry)));
-        ServiceList list = ServiceList.NOTHING.next(written, new RefusedEntries("static:", context.refusedEntries()));
+        ServiceList list = ServiceList.NOTHING.next(written, new InvalidEntries("static:", context.refusedEntries()));
         return () -> list;
     }
 }

@@ -1,6 +1,5 @@
 package io.rollcall.internal.call.delegated;
 
-import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.call.Deadline;
 import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;
@@ -36,8 +36,8 @@ class DelegatedCallTest extends DelegatedCalls {
         retry(retry -> retry.attempts(2));
         DelegatedCall call = call();
 
-        DelegatedAttempt last = next(call, fail(call.first(), AttemptFailure.TIMED_OUT));
-        fail(last, AttemptFailure.TIMED_OUT);
+        DelegatedAttempt last = next(call, fail(call.first(), AttemptFailure.TIMEOUT));
+        fail(last, AttemptFailure.TIMEOUT);
 
         assertThat(failure(call, last))
                 .isInstanceOf(SocketTimeoutException.class)
@@ -49,7 +49,7 @@ class DelegatedCallTest extends DelegatedCalls {
     @Test
     void sendsDeadlineAndDoesNotBlameInstanceIfItWasTooShort() throws IOException {
         DelegatedCall call;
-        try (Deadline.Scope served = Deadline.in(Duration.ofMillis(80), time).open()) {
+        try (Deadline.Scope served = Deadline.after(Duration.ofMillis(80), time).open()) {
             call = call();
         }
         time.advance(Duration.ofMillis(30));
@@ -59,7 +59,7 @@ class DelegatedCallTest extends DelegatedCalls {
         assertThat(attempt.timeout()).isEqualTo(Duration.ofMillis(50));
         time.advance(Duration.ofMillis(50));
 
-        Throwable failure = failure(call, fail(attempt, AttemptFailure.TIMED_OUT));
+        Throwable failure = failure(call, fail(attempt, AttemptFailure.TIMEOUT));
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
         assertThat(failure).hasMessageContaining("the deadline of the incoming request has expired");
     }
@@ -69,7 +69,7 @@ class DelegatedCallTest extends DelegatedCalls {
         DelegatedCall call = call();
         DelegatedAttempt attempt = call.first();
 
-        attempt.failed(AttemptFailure.CALLER, REFUSED);
+        attempt.failed(AttemptFailure.CANCELLED, REFUSED);
 
         assertThat(failure(call, attempt)).isSameAs(REFUSED);
     }
@@ -136,7 +136,7 @@ class DelegatedCallTest extends DelegatedCalls {
     void onlyTheFirstResultCounts() throws IOException {
         DelegatedAttempt attempt = call().first();
         attempt.replied();
-        attempt.failed(AttemptFailure.CALLER, REFUSED);
+        attempt.failed(AttemptFailure.CANCELLED, REFUSED);
         attempt.failed(AttemptFailure.NOT_SENT, REFUSED);
         attempt.replied();
         attempt.close();
@@ -148,7 +148,7 @@ class DelegatedCallTest extends DelegatedCalls {
     void brokenConnectionCountsIfTheInstanceCannotBeConnectedTo() throws IOException {
         DelegatedCall call = call();
 
-        fail(call.first(), AttemptFailure.BROKEN);
+        fail(call.first(), AttemptFailure.CONNECTION_LOST);
 
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.UNREACHABLE);
     }
@@ -158,7 +158,7 @@ class DelegatedCallTest extends DelegatedCalls {
         try (ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             balancer.update(List.of(instance("u-1", socket.getLocalPort())));
             for (int i = 0; i < 3; i++) {
-                fail(call().first(), AttemptFailure.BROKEN);
+                fail(call().first(), AttemptFailure.CONNECTION_LOST);
             }
         }
 
@@ -231,7 +231,7 @@ class DelegatedCallTest extends DelegatedCalls {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = Mode.EXCLUDE, names = "CALLER")
+    @EnumSource(mode = Mode.EXCLUDE, names = "CANCELLED")
     void allFailuresOfTheInstanceCountAgainstIt(AttemptFailure failure) throws IOException {
         fail(call().first(), failure);
 

@@ -54,7 +54,7 @@ abstract class DelegatedCalls {
     }
 
     static DelegatedAttempt fail(DelegatedAttempt attempt, AttemptFailure failure) {
-        attempt.failed(failure, failure == AttemptFailure.TIMED_OUT ? new SocketTimeoutException("late") : REFUSED);
+        attempt.failed(failure, failure == AttemptFailure.TIMEOUT ? new SocketTimeoutException("late") : REFUSED);
         return attempt;
     }
 
@@ -104,7 +104,7 @@ abstract class DelegatedCalls {
 
     int inFlight() {
         return balancer.explain(RequestContext.empty()).candidates().stream()
-                .mapToInt(candidate -> Integer.parseInt(candidate.figures().replaceAll(".*?(\\d+) in flight.*", "$1")))
+                .mapToInt(candidate -> Integer.parseInt(candidate.stats().replaceAll(".*?(\\d+) in flight.*", "$1")))
                 .sum();
     }
 

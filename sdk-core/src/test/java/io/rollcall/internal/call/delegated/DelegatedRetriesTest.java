@@ -1,6 +1,5 @@
 package io.rollcall.internal.call.delegated;
 
-import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.internal.call.RetryDecision;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
@@ -63,10 +63,10 @@ class DelegatedRetriesTest extends DelegatedCalls {
 
         for (int i = 0; i < 3; i++) {
             DelegatedCall granted = call();
-            next(granted, fail(granted.first(), AttemptFailure.TIMED_OUT));
+            next(granted, fail(granted.first(), AttemptFailure.TIMEOUT));
         }
         DelegatedCall refused = call();
-        assertThat(failure(refused, fail(refused.first(), AttemptFailure.TIMED_OUT)))
+        assertThat(failure(refused, fail(refused.first(), AttemptFailure.TIMEOUT)))
                 .hasMessageContaining("the retry budget of the service is exhausted.");
     }
 
@@ -84,7 +84,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
         for (int i = 0; i < calls.size(); i++) {
             if (first.get(i).instance().id().equals("u-1")) {
                 lost++;
-                next(calls.get(i), fail(first.get(i), AttemptFailure.BROKEN));
+                next(calls.get(i), fail(first.get(i), AttemptFailure.CONNECTION_LOST));
             }
         }
         assertThat(lost).isGreaterThan(20);
@@ -143,7 +143,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BROKEN", "TIMED_OUT"})
+    @EnumSource(names = {"CONNECTION_LOST", "TIMEOUT"})
     void retriesPossiblyProcessedRequestOnlyIfIdempotent(AttemptFailure failure) throws IOException {
         assertThat(isRetried(failure)).isTrue();
         idempotent = false;
@@ -156,9 +156,9 @@ class DelegatedRetriesTest extends DelegatedCalls {
     @Test
     void retriesUnprocessedRequestIfReplayable() throws IOException {
         idempotent = false;
-        assertThat(isRetried(AttemptFailure.REFUSED)).isTrue();
+        assertThat(isRetried(AttemptFailure.REJECTED)).isTrue();
         replayable = false;
-        assertThat(isRetried(AttemptFailure.REFUSED)).isFalse();
+        assertThat(isRetried(AttemptFailure.REJECTED)).isFalse();
         assertThat(isRetried(AttemptFailure.NOT_SENT)).isTrue();
     }
 
@@ -166,7 +166,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
     void timeoutsAreNotRetriedIfThePolicySaysSo() throws IOException {
         retry(retry -> retry.onTimeout(false));
 
-        assertThat(isRetried(AttemptFailure.TIMED_OUT)).isFalse();
+        assertThat(isRetried(AttemptFailure.TIMEOUT)).isFalse();
     }
 
     @Test

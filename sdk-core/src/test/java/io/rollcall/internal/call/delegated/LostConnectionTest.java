@@ -87,7 +87,7 @@ class LostConnectionTest extends DelegatedCalls {
     }
 
     private static DelegatedAttempt lose(DelegatedAttempt attempt) {
-        attempt.failed(AttemptFailure.BROKEN, new SocketException("Connection reset"));
+        attempt.failed(AttemptFailure.CONNECTION_LOST, new SocketException("Connection reset"));
         return attempt;
     }
 }

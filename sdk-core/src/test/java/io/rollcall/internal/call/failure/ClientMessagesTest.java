@@ -44,7 +44,7 @@ class ClientMessagesTest {
         IOException e = catchIOException(okHttpCall(new SocketEffect.CloseStream(REFUSED_STREAM))::execute);
 
         assertThat(OkHttpFailures.isRefusedStream(e)).isTrue();
-        assertThat(ConnectionFailures.of(e)).isEqualTo(AttemptFailure.REFUSED);
+        assertThat(ConnectionFailures.of(e)).isEqualTo(AttemptFailure.REJECTED);
     }
 
     @Test
@@ -69,7 +69,7 @@ class ClientMessagesTest {
         IOException e = catchIOException(call::execute);
 
         assertThat(OkHttpFailures.isCallTimeout(e)).isTrue();
-        assertThat(ConnectionFailures.of(e)).isEqualTo(AttemptFailure.TIMED_OUT);
+        assertThat(ConnectionFailures.of(e)).isEqualTo(AttemptFailure.TIMEOUT);
     }
 
     @Test
@@ -80,7 +80,7 @@ class ClientMessagesTest {
         IOException e = catchIOException(call::execute);
 
         assertThat(e).hasMessage(OkHttpFailures.canceled().getMessage());
-        assertThat(ConnectionFailures.of(e)).isEqualTo(AttemptFailure.CALLER);
+        assertThat(ConnectionFailures.of(e)).isEqualTo(AttemptFailure.CANCELLED);
     }
 
     @Test
@@ -96,7 +96,7 @@ class ClientMessagesTest {
 
         IOException e = catchIOException(() -> client.send(request, BodyHandlers.discarding()));
 
-        assertThat(ConnectionFailures.of(e)).as("%s", e).isEqualTo(AttemptFailure.REFUSED);
+        assertThat(ConnectionFailures.of(e)).as("%s", e).isEqualTo(AttemptFailure.REJECTED);
     }
 
     private Call okHttpCall(SocketEffect effect) throws IOException {

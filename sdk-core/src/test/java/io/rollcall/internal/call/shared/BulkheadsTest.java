@@ -37,7 +37,8 @@ class BulkheadsTest {
 
     @Test
     void rejectsCallWhenQueueIsFull() {
-        Bulkhead small = DEFAULTS.toBuilder().maxConcurrentCalls(1).maxQueuedCalls(1).build();
+        Bulkhead small =
+                DEFAULTS.toBuilder().maxConcurrentCalls(1).maxQueuedCalls(1).build();
 
         assertThat(Stream.generate(() -> bulkheads.enter("users", small).isRejected())
                         .limit(3))
@@ -115,7 +116,8 @@ class BulkheadsTest {
 
     @Test
     void onlyNestedBlockingCallsToSameServiceShareAPermit() {
-        Bulkhead one = DEFAULTS.toBuilder().maxConcurrentCalls(1).maxQueuedCalls(0).build();
+        Bulkhead one =
+                DEFAULTS.toBuilder().maxConcurrentCalls(1).maxQueuedCalls(0).build();
         Stream.of("a", "b", "c").forEach(service -> bulkheads.enter(service, one));
 
         try (Bulkheads.Scope outer = bulkheads.share("a", one);

@@ -132,7 +132,7 @@ class BalancedCallTest {
 
         assertThatThrownBy(() -> get("/")).hasMessageContaining("the retry budget of the service is exhausted");
         assertThat(balancer.explain(RequestContext.empty()).candidates())
-                .allSatisfy(c -> assertThat(c.figures()).contains("0 in flight"));
+                .allSatisfy(c -> assertThat(c.stats()).contains("0 in flight"));
     }
 
     @Test
@@ -196,7 +196,7 @@ class BalancedCallTest {
 
         assertThat(get("/") + get("/")).contains("1 in flight");
         assertThat(balancer.explain(RequestContext.empty()).candidates())
-                .allSatisfy(c -> assertThat(c.figures()).doesNotContain("1 in flight"));
+                .allSatisfy(c -> assertThat(c.stats()).doesNotContain("1 in flight"));
     }
 
     @Test

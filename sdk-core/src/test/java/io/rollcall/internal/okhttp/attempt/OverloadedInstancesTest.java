@@ -1,8 +1,8 @@
 package io.rollcall.internal.okhttp.attempt;
 
-import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.internal.okhttp.CallRuntime;
 import io.rollcall.internal.okhttp.TestedService;
 import io.rollcall.model.Outcome;

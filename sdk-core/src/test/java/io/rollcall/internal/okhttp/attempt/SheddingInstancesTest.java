@@ -83,7 +83,7 @@ class SheddingInstancesTest {
         Semaphore free = new Semaphore(places);
         return exchange -> {
             if (!free.tryAcquire()) {
-                LoadShedder.refuse(exchange.getResponseHeaders()::set);
+                LoadShedder.setRejectionHeaders(exchange.getResponseHeaders()::set);
                 HttpInstance.answer(exchange, 503, "full");
                 return;
             }

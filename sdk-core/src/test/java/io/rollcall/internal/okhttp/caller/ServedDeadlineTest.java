@@ -94,7 +94,7 @@ class ServedDeadlineTest {
     }
 
     private Deadline in(long millis) {
-        return Deadline.in(Duration.ofMillis(millis), time);
+        return Deadline.after(Duration.ofMillis(millis), time);
     }
 
     private static void echo(HttpExchange exchange) throws IOException {

@@ -44,7 +44,7 @@ class NamesInUrlsTest {
     private final List<HttpInstance> running = new ArrayList<>();
     private final AtomicInteger lookups = new AtomicInteger();
     private Collection<String> registered = List.of();
-    private BalancedClients clients = clients(PortInUrl.SOCKET);
+    private BalancedClients clients = clients(PortInUrl.DIRECT);
 
     @AfterEach
     void end() {

@@ -264,7 +264,7 @@ class RedirectTest {
 
     private static int inFlight(LoadBalancer balancer) {
         return balancer.explain(io.rollcall.model.RequestContext.empty()).candidates().stream()
-                .mapToInt(c -> Integer.parseInt(c.figures().replaceAll(".*?(\\d+) in flight.*", "$1")))
+                .mapToInt(c -> Integer.parseInt(c.stats().replaceAll(".*?(\\d+) in flight.*", "$1")))
                 .sum();
     }
 

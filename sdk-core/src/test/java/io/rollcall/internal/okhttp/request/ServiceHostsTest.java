@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServiceHostsTest {
     private final ServiceHosts hosts = new ServiceHosts(
             ServiceNames.declared(List.of("billing.v2", "User-Service", "::1")),
-            PortInUrl.SOCKET,
+            PortInUrl.DIRECT,
             TimeSource.system(),
             Runnable::run);
 

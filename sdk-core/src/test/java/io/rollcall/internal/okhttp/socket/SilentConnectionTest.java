@@ -84,7 +84,7 @@ class SilentConnectionTest {
         offer(secure, policy -> policy.attemptTimeout(TICK));
         assertThat(call("/").join()).isEqualTo("200");
 
-        way.strand();
+        way.stallOpenConnections();
         assertThat(late("/")).contains("timeout of PT0.3S has expired");
 
         assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
@@ -98,7 +98,7 @@ class SilentConnectionTest {
         offer(false, policy -> policy.timeout(TICK));
         assertThat(call("/").join()).isEqualTo("200");
 
-        way.strand();
+        way.stallOpenConnections();
         assertThat(late("/")).contains("timeout of PT0.3S has expired");
 
         assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
@@ -111,7 +111,7 @@ class SilentConnectionTest {
         users.offer(instance("direct", server.getPort()).build());
         assertThat(call("/").join()).isEqualTo("200");
 
-        way.strand();
+        way.stallOpenConnections();
         for (int i = 0; i < 4; i++) {
             time.advance(TICK);
             assertThat(late("/")).isEqualTo("200");

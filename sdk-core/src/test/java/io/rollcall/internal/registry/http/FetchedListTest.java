@@ -57,7 +57,7 @@ class FetchedListTest {
         backend = new HttpRegistry(
                 RegistryEndpoint.of(URI.create(SERVER.baseUrl())),
                 BackendContext.of(TimeSource.system(), Duration.ofSeconds(60))
-                        .withRefusedEntries((service, count) -> reported.add(service + " " + count)),
+                        .withInvalidEntries((service, count) -> reported.add(service + " " + count)),
                 SnapshotStreams.MAX_SILENCE);
     }
 

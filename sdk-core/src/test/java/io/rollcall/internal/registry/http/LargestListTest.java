@@ -3,8 +3,8 @@ package io.rollcall.internal.registry.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.time.TimeSource;
@@ -43,7 +43,7 @@ class LargestListTest {
             }
             try {
                 registry.register(large.build());
-            } catch (RefusedException full) {
+            } catch (RejectedRequestException full) {
                 return accepted;
             }
         }

@@ -3,12 +3,12 @@ package io.rollcall.internal.registry.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Departure;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.json.UnreadableException;
-import io.rollcall.registry.support.RefusedEntries;
+import io.rollcall.registry.support.InvalidEntries;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class ListChangesTest {
-    private final ListReader lists = new ListReader(new RefusedEntries("test", (service, count) -> {}));
+    private final ListReader lists = new ListReader(new InvalidEntries("test", (service, count) -> {}));
 
     private static String instance(String id, int port) {
         return "{'instanceId':'%s','ip':'10.0.0.1','port':%d,'status':'UP'}".formatted(id, port);
@@ -85,12 +85,12 @@ class ListChangesTest {
         list(5, instance("a", 1), instance("b", 0));
         ServiceView suspect = change(5, "{'instanceId':'a','ip':'10.0.0.1','port':1,'status':'UP','suspect':true}", "");
         assertThat(suspect.suspects()).containsExactly("a");
-        assertThat(suspect.refused()).extracting(RefusedEntry::id).containsExactly("b");
+        assertThat(suspect.invalidEntries()).extracting(InvalidEntry::id).containsExactly("b");
 
         ServiceView healed = change(6, instance("a", 1) + "," + instance("b", 2), "");
 
         assertThat(healed.suspects()).isEmpty();
-        assertThat(healed.refused()).isEmpty();
+        assertThat(healed.invalidEntries()).isEmpty();
         assertThat(ids(healed)).containsExactly("a", "b");
         assertThat(ids(change(7, instance("a", 0), ""))).containsExactly("b");
     }

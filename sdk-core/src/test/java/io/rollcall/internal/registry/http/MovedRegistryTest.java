@@ -58,12 +58,12 @@ class MovedRegistryTest {
         Duration beat = Duration.ofMillis(50);
         before = MockRegistry.builder()
                 .refreshCallers(false)
-                .streamBeat(beat)
+                .streamKeepAlive(beat)
                 .allowedHosts("moving.example")
                 .start();
         after = MockRegistry.builder()
                 .refreshCallers(false)
-                .streamBeat(beat)
+                .streamKeepAlive(beat)
                 .allowedHosts("moving.example")
                 .host(AFTER)
                 .port(before.port())

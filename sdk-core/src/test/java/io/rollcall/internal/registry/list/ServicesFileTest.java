@@ -4,7 +4,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.Departure;
@@ -125,8 +125,8 @@ class ServicesFileTest {
                 """);
 
         assertThat(addresses(users())).containsExactly("10.0.0.1:8080", "10.0.0.2:8080");
-        assertThat(users().refused())
-                .extracting(RefusedEntry::reason)
+        assertThat(users().invalidEntries())
+                .extracting(InvalidEntry::reason)
                 .satisfiesExactly(
                         first -> assertThat(first).startsWith("address: \"10.0.0.3\" (expected: host:port"),
                         second -> assertThat(second).startsWith("prot: unknown"),

@@ -1,9 +1,9 @@
 package io.rollcall.spring.cloud.loadbalancer;
 
 import io.rollcall.http.RollcallHeaders;
-import io.rollcall.internal.call.LoadHeaders;
 import io.rollcall.internal.call.failure.ConnectErrors;
 import io.rollcall.internal.call.failure.ConnectionFailures;
+import io.rollcall.internal.header.LoadHeaders;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import io.rollcall.spring.internal.call.BalancedByRollcall;

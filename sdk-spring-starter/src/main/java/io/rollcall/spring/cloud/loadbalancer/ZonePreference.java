@@ -72,7 +72,7 @@ class ZonePreference implements RollcallBuilderCustomizer {
     }
 
     private ServicePolicy preferring(String zone, ServicePolicy policy) {
-        if (!policy.preferred().isEmpty() || policy.locality().isOn()) {
+        if (!policy.preferred().isEmpty() || policy.locality().isEnabled()) {
             return policy;
         }
         applied = true;

@@ -12,7 +12,7 @@ public final class EurekaNames {
 
     /** Returns whether the primary registry is Eureka. */
     public static boolean areUsed(Rollcall rollcall) {
-        return rollcall.discoversFrom().stream().limit(1).anyMatch(primary -> primary.matches("(?i)eurekas?:.*"));
+        return rollcall.discoveryRegistries().stream().limit(1).anyMatch(primary -> primary.matches("(?i)eurekas?:.*"));
     }
 
     /**
@@ -23,7 +23,7 @@ public final class EurekaNames {
         if (!areUsed(rollcall)) {
             return id;
         }
-        return rollcall.followed().stream()
+        return rollcall.watchedServices().stream()
                 .filter(name ->
                         !name.equals(id) && name.toUpperCase(Locale.ROOT).equals(id))
                 .findFirst()

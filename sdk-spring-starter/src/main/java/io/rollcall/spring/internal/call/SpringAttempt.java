@@ -132,7 +132,7 @@ public final class SpringAttempt implements AutoCloseable {
         if (body != Body.UNKNOWN
                 && ConnectionFailures.of(cause) == AttemptFailure.NOT_SENT
                 && !ConnectErrors.isAboutOther(cause, instance())) {
-            attempt.failed(body == Body.WRITTEN ? AttemptFailure.BROKEN : AttemptFailure.NOT_SENT, cause);
+            attempt.failed(body == Body.WRITTEN ? AttemptFailure.CONNECTION_LOST : AttemptFailure.NOT_SENT, cause);
         }
         if (complete.compareAndSet(false, true)) {
             listener.failed(cause);

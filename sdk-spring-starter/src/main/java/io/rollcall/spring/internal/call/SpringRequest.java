@@ -1,9 +1,9 @@
 package io.rollcall.spring.internal.call;
 
-import io.rollcall.http.RollcallHeaders;
 import io.rollcall.DiscoveredService;
 import io.rollcall.call.CallRequest;
-import io.rollcall.internal.call.Idempotency;
+import io.rollcall.http.RollcallHeaders;
+import io.rollcall.internal.header.Idempotency;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.net.URLDecoder;

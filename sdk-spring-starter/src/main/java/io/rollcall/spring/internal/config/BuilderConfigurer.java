@@ -27,11 +27,11 @@ public final class BuilderConfigurer {
     }
 
     private static void registration(RollcallProperties from, RollcallBuilder to) {
-        PropertyApplier.apply("rollcall.heartbeat", from.heartbeat(), to::heartbeat);
+        PropertyApplier.apply("rollcall.heartbeat", from.heartbeat(), to::heartbeatInterval);
         PropertyApplier.apply("rollcall.drain-delay", from.drainDelay(), to::drainDelay);
         PropertyApplier.apply("rollcall.outgoing-calls-timeout", from.outgoingCallsTimeout(), to::outgoingCallsTimeout);
         PropertyApplier.apply("rollcall.fail-fast", from.failFast(), to::failFast);
-        PropertyApplier.apply("rollcall.request-timeout", from.requestTimeout(), to::requestTimeout);
+        PropertyApplier.apply("rollcall.request-timeout", from.requestTimeout(), to::registryTimeout);
         PropertyApplier.apply("rollcall.network-interface", from.networkInterface(), to::networkInterface);
         PropertyApplier.apply(
                 "rollcall.preferred-networks",

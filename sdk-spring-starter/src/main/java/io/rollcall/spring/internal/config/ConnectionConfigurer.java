@@ -24,8 +24,8 @@ public final class ConnectionConfigurer {
     /** Applies the values of a connection details bean. */
     public static void apply(RollcallConnectionDetails from, RollcallBuilder to) {
         from.registry().forEach(url -> PropertyApplier.apply(DETAILS, url, to::registry));
-        PropertyApplier.apply(DETAILS, from.token(), to::token);
-        PropertyApplier.apply(DETAILS, from.sslBundle(), bundle -> to.tls(SslBundleTls.of(bundle)));
+        PropertyApplier.apply(DETAILS, from.token(), to::registryToken);
+        PropertyApplier.apply(DETAILS, from.sslBundle(), bundle -> to.registryTls(SslBundleTls.of(bundle)));
     }
 
     /**
@@ -41,7 +41,7 @@ public final class ConnectionConfigurer {
         }
         urls("rollcall.also-register-in", from.alsoRegisterIn(), to::alsoRegisterIn);
         urls("rollcall.also-discover-from", from.alsoDiscoverFrom(), to::alsoDiscoverFrom);
-        urls("rollcall.fallback", from.fallback(), to::fallback);
+        urls("rollcall.fallback", from.fallback(), to::fallbackRegistry);
         credentials(from, source, to);
         tls(from.tls(), bundles, to);
     }
@@ -57,8 +57,8 @@ public final class ConnectionConfigurer {
     }
 
     private static void credentials(RollcallProperties from, PropertyResolver source, RollcallBuilder to) {
-        PropertyApplier.apply(TOKEN, from.token(), token -> to.token(present(source, TOKEN, token)));
-        PropertyApplier.apply("rollcall.token-file", from.tokenFile(), to::tokenFile);
+        PropertyApplier.apply(TOKEN, from.token(), token -> to.registryToken(present(source, TOKEN, token)));
+        PropertyApplier.apply("rollcall.token-file", from.tokenFile(), to::registryTokenFile);
         String user = from.username();
         String password = from.password();
         if ((user == null) != (password == null)) {
@@ -68,8 +68,9 @@ public final class ConnectionConfigurer {
                     "Set both properties, or remove both.");
         }
         if (user != null && password != null) {
-            PropertyApplier.apply("rollcall.username", user, valid -> to.basic(valid, password));
-            to.basic(present(source, "rollcall.username", user), present(source, "rollcall.password", password));
+            PropertyApplier.apply("rollcall.username", user, valid -> to.registryBasicAuth(valid, password));
+            to.registryBasicAuth(
+                    present(source, "rollcall.username", user), present(source, "rollcall.password", password));
         }
     }
 
@@ -91,7 +92,7 @@ public final class ConnectionConfigurer {
 
     private static void tls(RollcallProperties.Tls from, @Nullable SslBundles bundles, RollcallBuilder to) {
         PropertyApplier.apply(
-                "rollcall.tls.bundle", from.bundle(), name -> to.tls(SslBundleTls.following(name, bundles)));
+                "rollcall.tls.bundle", from.bundle(), name -> to.registryTls(SslBundleTls.following(name, bundles)));
         Path certificate = from.certificate();
         Path privateKey = from.privateKey();
         if ((certificate == null) != (privateKey == null)) {
@@ -113,7 +114,7 @@ public final class ConnectionConfigurer {
                 PropertyApplier.apply(
                         "rollcall.tls.certificate", certificate, chain -> tls.identity(chain, privateKey));
             }
-            PropertyApplier.apply("rollcall.tls", tls, files -> to.tls(files.build()));
+            PropertyApplier.apply("rollcall.tls", tls, files -> to.registryTls(files.build()));
         }
     }
 

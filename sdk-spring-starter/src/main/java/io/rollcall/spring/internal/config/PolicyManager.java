@@ -57,7 +57,7 @@ public final class PolicyManager implements AutoCloseable {
 
     private @Nullable RuleDocument read(ConfiguredPolicies from) {
         return file(from)
-                .map(file -> file.read(from.caller(), from.policies()::of))
+                .map(file -> file.read(from.caller(), from.policies()::forService))
                 .orElse(null);
     }
 
@@ -113,12 +113,12 @@ public final class PolicyManager implements AutoCloseable {
                 && (rules == null
                         || rules.policies().keySet().stream()
                                 .allMatch(service -> before.policies()
-                                        .of(service)
-                                        .equals(now.policies().of(service))));
+                                        .forService(service)
+                                        .equals(now.policies().forService(service))));
     }
 
     private synchronized ServicePolicy base(String service) {
-        return stated.policies().of(service);
+        return stated.policies().forService(service);
     }
 
     /** Returns the policies from the properties, before the rule file and the customizers are applied. */
@@ -145,7 +145,7 @@ public final class PolicyManager implements AutoCloseable {
                     .caller(stated.caller())
                     .base(this::base)
                     .onRules(this::accepted)
-                    .onRefused(this::refused)
+                    .onInvalidRules(this::refused)
                     .build()
                     .start();
         } catch (RuleException e) {

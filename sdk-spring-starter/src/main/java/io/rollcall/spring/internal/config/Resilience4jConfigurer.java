@@ -33,8 +33,8 @@ public final class Resilience4jConfigurer {
                         "true (expected: false without a CircuitBreakerRegistry or RetryRegistry bean)",
                         ADD_STARTER);
             }
-            Optional.ofNullable(breakers).ifPresent(to::circuitBreakerRegistry);
-            Optional.ofNullable(retries).ifPresent(to::retryRegistry);
+            Optional.ofNullable(breakers).ifPresent(to::publishCircuitBreakersTo);
+            Optional.ofNullable(retries).ifPresent(to::publishRetriesTo);
         }
         from.circuitBreakerConfigs().forEach((service, name) -> {
             String property = PREFIX + "circuit-breaker-configs." + service;

@@ -41,7 +41,7 @@ public final class OldClientDefaults {
         builder.registry(registry.text());
         String token = value("rollcall.token");
         if (token != null) {
-            builder.token(token);
+            builder.registryToken(token);
         }
         if (!hasImportedAddress()) {
             LOG.warn(

@@ -77,7 +77,7 @@ class EurekaServiceIdsTest {
                     assertThat(context.getBean(BalancedServices.class).find("USER-SERVICE"))
                             .hasValueSatisfying(
                                     found -> assertThat(found.service()).isSameAs(rollcall.service("user-service")));
-                    assertThat(rollcall.followed()).containsExactly("user-service");
+                    assertThat(rollcall.watchedServices()).containsExactly("user-service");
                 });
     }
 }

@@ -356,7 +356,7 @@ class RollcallLoadBalancerTest {
 
     private static int inFlight(Rollcall rollcall) {
         return rollcall.service("user-service").explain(RequestContext.empty()).candidates().stream()
-                .mapToInt(c -> Integer.parseInt(c.figures().replaceAll(".*?(\\d+) in flight.*", "$1")))
+                .mapToInt(c -> Integer.parseInt(c.stats().replaceAll(".*?(\\d+) in flight.*", "$1")))
                 .sum();
     }
 

@@ -35,7 +35,7 @@ class AttemptInterrupterTest {
     private final Rollcall rollcall = Rollcall.builder()
             .registry("static:interrupted=127.0.0.1:1;deaf=127.0.0.1:1")
             .defaultPolicy(
-                    policy -> policy.attemptTimeout(Duration.ofMillis(20)).retry(RetryPolicy.off()))
+                    policy -> policy.attemptTimeout(Duration.ofMillis(20)).retry(RetryPolicy.disabled()))
             .build();
 
     private String service = "interrupted";

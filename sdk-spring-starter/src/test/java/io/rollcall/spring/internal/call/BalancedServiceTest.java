@@ -23,10 +23,10 @@ class BalancedServiceTest {
         try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
                 Rollcall rollcall = Rollcall.builder()
                         .registry("http://127.0.0.1:" + silent.getLocalPort())
-                        .requestTimeout(Duration.ofMinutes(5))
+                        .registryTimeout(Duration.ofMinutes(5))
                         .service("bounded", policy -> policy.timeout(LIMIT))
                         .build()) {
-            Context served = Context.of(ReactiveCaller.DEADLINE, Deadline.in(LIMIT));
+            Context served = Context.of(ReactiveCaller.DEADLINE, Deadline.after(LIMIT));
 
             assertThatThrownBy(() ->
                             BalancedService.ready(rollcall.service("bounded")).block())

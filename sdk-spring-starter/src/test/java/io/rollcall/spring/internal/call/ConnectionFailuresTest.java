@@ -29,14 +29,14 @@ class ConnectionFailuresTest {
     @Test
     void treatsConnectionClosedLaterAsPossiblySent() {
         assertThat(ConnectionFailures.of(ofWebClient(new AbortedException(new ClosedChannelException()))))
-                .isEqualTo(AttemptFailure.BROKEN);
+                .isEqualTo(AttemptFailure.CONNECTION_LOST);
     }
 
     /** Reactor Netty fails the incoming request body with this exception when the gateway's client disconnects. */
     @Test
     void doesNotBlameInstanceIfGatewayClientDisconnects() {
         assertThat(ConnectionFailures.of(new AbortedException("Connection has been closed")))
-                .isEqualTo(AttemptFailure.CALLER);
+                .isEqualTo(AttemptFailure.CANCELLED);
     }
 
     /** Feign's default client throws this exception before it connects. */

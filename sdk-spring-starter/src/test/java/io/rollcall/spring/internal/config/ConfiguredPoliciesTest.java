@@ -106,7 +106,7 @@ class ConfiguredPoliciesTest {
                 EVERYTHING.replace("to: any", "to: {any: true}").replace("staging}, any]", "staging}, {any: true}]")));
 
         assertThat(policies.services()).isEqualTo(document.policies());
-        ServicePolicy users = policies.of("user-service");
+        ServicePolicy users = policies.forService("user-service");
         assertThat(users.routes()).hasSize(3);
         assertThat(users.outlierDetection().maxEjected()).isEqualTo(0.3);
         assertThat(users.timeout()).isEqualTo(Duration.ofSeconds(3));
@@ -158,12 +158,12 @@ class ConfiguredPoliciesTest {
         ServicePolicy policy = policies(yaml("""
                 services:
                   users: {retry: off, outlier-detection: off, slow-start: off, hedging: {enabled: false}}
-                """)).of("users");
+                """)).forService("users");
 
-        assertThat(policy.retry()).isSameAs(RetryPolicy.off());
-        assertThat(policy.outlierDetection()).isSameAs(OutlierDetection.off());
-        assertThat(policy.slowStart()).isSameAs(SlowStart.off());
-        assertThat(policy.hedging()).isSameAs(Hedging.off());
+        assertThat(policy.retry()).isSameAs(RetryPolicy.disabled());
+        assertThat(policy.outlierDetection()).isSameAs(OutlierDetection.disabled());
+        assertThat(policy.slowStart()).isSameAs(SlowStart.disabled());
+        assertThat(policy.hedging()).isSameAs(Hedging.disabled());
     }
 
     @Test
@@ -178,12 +178,12 @@ class ConfiguredPoliciesTest {
                   orders: {require: {env: test}}
                 """));
 
-        assertThat(policies.of("users").strategy().name()).isEqualTo("random");
-        assertThat(policies.of("users").required()).hasToString("[env prod]");
-        assertThat(policies.of("users").retry().attempts()).isEqualTo(5);
-        assertThat(policies.of("users").retry().budget()).isEqualTo(0.3);
-        assertThat(policies.of("orders").required()).hasToString("[env test]");
-        assertThat(policies.of("any-other").retry().attempts()).isEqualTo(5);
+        assertThat(policies.forService("users").strategy().name()).isEqualTo("random");
+        assertThat(policies.forService("users").required()).hasToString("[env prod]");
+        assertThat(policies.forService("users").retry().attempts()).isEqualTo(5);
+        assertThat(policies.forService("users").retry().budget()).isEqualTo(0.3);
+        assertThat(policies.forService("orders").required()).hasToString("[env test]");
+        assertThat(policies.forService("any-other").retry().attempts()).isEqualTo(5);
     }
 
     @Test
@@ -192,7 +192,7 @@ class ConfiguredPoliciesTest {
                 instance: {zone: eu-1a, id: me}
                 services:
                   users: {locality: {min-instances: 2}, instances-per-caller: {size: 3}}
-                """)).of("users");
+                """)).forService("users");
 
         assertThat(policy.locality().zone()).isEqualTo("eu-1a");
         assertThat(policy.instancesPerCaller().toString()).contains("me");
@@ -203,10 +203,12 @@ class ConfiguredPoliciesTest {
         String rules = "defaults: {locality: auto}\nservices: {far: {locality: off}}\n";
         ServicePolicies policies = policies(yaml("instance: {zone: eu-1a}\n" + rules));
 
-        assertThat(policies.of("users").locality()).isEqualTo(Locality.auto("eu-1a"));
-        assertThat(policies.of("far").locality()).isEqualTo(Locality.off());
-        assertThat(policies(yaml("instance: {zone: ''}\n" + rules)).of("users").locality())
-                .isEqualTo(Locality.off());
+        assertThat(policies.forService("users").locality()).isEqualTo(Locality.auto("eu-1a"));
+        assertThat(policies.forService("far").locality()).isEqualTo(Locality.disabled());
+        assertThat(policies(yaml("instance: {zone: ''}\n" + rules))
+                        .forService("users")
+                        .locality())
+                .isEqualTo(Locality.disabled());
     }
 
     @Test

@@ -23,8 +23,14 @@ final class NameNothingInternal extends ArchCondition<JavaClass> {
                 .forEach(type -> check(exported.getName(), type, events));
         exported.getTypeParameters().forEach(type -> check(exported.getName(), type, events));
         exported.getMembers().stream()
-                .filter(member -> isVisible(member) && !member.isAnnotatedWith("io.rollcall.model.Experimental"))
+                .filter(member -> isVisible(member) && !isExperimental(member))
                 .forEach(member -> types(member).forEach(type -> check(member.getFullName(), type, events)));
+    }
+
+    /** A hook for another module of Rollcall may name an internal type. */
+    private static boolean isExperimental(JavaMember member) {
+        return member.getAnnotations().stream()
+                .anyMatch(one -> one.getRawType().getSimpleName().equals("Experimental"));
     }
 
     private static boolean isVisible(JavaMember member) {

@@ -143,7 +143,7 @@ class PageBrowserTest {
         try (MockRegistry hasty = MockRegistry.builder()
                 .ttl(SHORT_TTL)
                 .heartbeat(Duration.ofMillis(500))
-                .sweep(Duration.ofMillis(100))
+                .sweepInterval(Duration.ofMillis(100))
                 .start()) {
             open(hasty);
             hasty.register(instance("orders", "o-1").build());
@@ -163,8 +163,8 @@ class PageBrowserTest {
         try (MockRegistry hasty = MockRegistry.builder()
                 .ttl(SHORT_TTL)
                 .heartbeat(Duration.ofMillis(500))
-                .sweep(Duration.ofMillis(100))
-                .preservation(Duration.ofMinutes(5))
+                .sweepInterval(Duration.ofMillis(100))
+                .selfPreservation(Duration.ofMinutes(5))
                 .start()) {
             open(hasty);
             for (int i = 1; i <= 4; i++) {
@@ -411,7 +411,7 @@ class PageBrowserTest {
 
     @Test
     void isReadOnlyWithoutControls() {
-        try (MockRegistry quiet = MockRegistry.builder().pageControls(false).start()) {
+        try (MockRegistry quiet = MockRegistry.builder().webUiControls(false).start()) {
             quiet.register(instance("orders", "o-1").build());
             open(quiet);
             eventually(() -> assertThat(browser.texts("tbody tr")).hasSize(1));

@@ -166,7 +166,7 @@ class RollcallEndpointTest {
         assertThat(status("/actuator/rollcall/other/user-service")).isEqualTo(404);
         assertThat(status("/actuator/rollcall/explain/user-service?attribute=nonsense"))
                 .isEqualTo(400);
-        assertThat(app.getBean(Rollcall.class).followed()).isEmpty();
+        assertThat(app.getBean(Rollcall.class).watchedServices()).isEmpty();
     }
 
     @Test

@@ -1,13 +1,12 @@
 package io.rollcall.spring.load;
 
-import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.rollcall.Rollcall;
 import io.rollcall.call.Deadline;
-import io.rollcall.internal.call.LoadHeaders;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.registration.Registration;
 import io.rollcall.server.LoadShedder;
@@ -60,7 +59,7 @@ class LoadSheddingTest {
             assertThat(refused.headers().firstValue("Retry-After")).contains("1");
             assertThat(refused.headers().firstValue(RollcallHeaders.REFUSED)).isPresent();
             assertThat(app.getBean(MeterRegistry.class)
-                            .get("rollcall.server.refused")
+                            .get("rollcall.server.rejected")
                             .tag("priority", "normal")
                             .functionCounter()
                             .count())

@@ -1,8 +1,8 @@
 package io.rollcall.spring.load;
 
-import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.time.TimeSource;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;

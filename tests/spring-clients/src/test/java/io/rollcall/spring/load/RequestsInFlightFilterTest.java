@@ -1,9 +1,9 @@
 package io.rollcall.spring.load;
 
-import io.rollcall.http.RollcallHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.SmallApplication;
 import io.rollcall.spring.TestApplication;

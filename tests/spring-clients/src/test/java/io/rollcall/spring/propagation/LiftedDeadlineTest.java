@@ -41,10 +41,10 @@ class LiftedDeadlineTest {
             served.set(Deadline.current());
             in.startAsync();
         });
-        assertThat(deadline().left()).isNotNull();
+        assertThat(deadline().remaining()).isNotNull();
         Objects.requireNonNull(request.getAsyncContext()).complete();
 
-        assertThat(deadline().left()).isNull();
+        assertThat(deadline().remaining()).isNull();
     }
 
     @Test
@@ -53,11 +53,11 @@ class LiftedDeadlineTest {
 
         filter.doFilter(request, response, (in, out) -> {
             served.set(Deadline.current());
-            await().atMost(SOON).until(deadline()::isPassed);
+            await().atMost(SOON).until(deadline()::isExpired);
             response.setStatus(500);
         });
 
-        assertThat(served.get() == null || deadline().isPassed()).isTrue(); // A busy machine may reject the request.
+        assertThat(served.get() == null || deadline().isExpired()).isTrue(); // A busy machine may reject the request.
     }
 
     @ParameterizedTest
@@ -67,9 +67,9 @@ class LiftedDeadlineTest {
 
         filter.doFilter(request, response, (in, out) -> {
             response.setStatus(status);
-            assertThat(Deadline.current().left()).isNotNull();
+            assertThat(Deadline.current().remaining()).isNotNull();
             out.flushBuffer();
-            assertThat(Deadline.current().left() == null).isEqualTo(lifted);
+            assertThat(Deadline.current().remaining() == null).isEqualTo(lifted);
         });
 
         assertThat(response.isCommitted()).isTrue();
@@ -81,8 +81,8 @@ class LiftedDeadlineTest {
                 MockServerWebExchange.from(MockServerHttpRequest.get("/").header(Deadline.HEADER, "600000"));
         Flux<DataBuffer> rows = Flux.range(0, 2)
                 .concatMap(
-                        row -> Mono.deferContextual(context ->
-                                Mono.just(ReactiveCaller.deadline(context).left() == null ? "unlimited;" : "limited;")),
+                        row -> Mono.deferContextual(context -> Mono.just(
+                                ReactiveCaller.deadline(context).remaining() == null ? "unlimited;" : "limited;")),
                         0)
                 .map(text -> exchange.getResponse().bufferFactory().wrap(text.getBytes(UTF_8)));
 
@@ -97,7 +97,7 @@ class LiftedDeadlineTest {
     void reactiveResponseLiftsDeadline() {
         serveReactively("600000", Mono.empty());
 
-        assertThat(deadline().left()).isNull();
+        assertThat(deadline().remaining()).isNull();
     }
 
     @Test
@@ -105,7 +105,7 @@ class LiftedDeadlineTest {
         MockServerWebExchange exchange = serveReactively("500", Mono.never());
 
         assertThat(exchange.getResponse().getStatusCode()).isEqualTo(HttpStatus.GATEWAY_TIMEOUT);
-        assertThat(served.get() == null || deadline().isPassed()).isTrue();
+        assertThat(served.get() == null || deadline().isExpired()).isTrue();
     }
 
     private MockServerWebExchange serveReactively(String millis, Mono<Void> work) {

@@ -1,8 +1,7 @@
 package io.rollcall.benchmarks.measure;
 
-import io.rollcall.event.InstrumentationListener;
 import io.rollcall.Rollcall;
-import io.rollcall.event.RollcallListener;
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.loadbalancer.event.PlanCompiledEvent;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.time.TimeSource;

@@ -1,10 +1,9 @@
 package io.rollcall.benchmarks.overload;
 
-import io.rollcall.http.RollcallHeaders;
 import io.rollcall.benchmarks.machine.Samples;
 import io.rollcall.benchmarks.machine.ServerProcess;
 import io.rollcall.benchmarks.machine.Spent;
-import io.rollcall.internal.call.LoadHeaders;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.server.LoadShedder;
 import io.rollcall.time.TimeSource;
 import io.undertow.server.HttpServerExchange;
@@ -113,7 +112,8 @@ final class Instance {
     private boolean isAdmitted(HttpServerExchange exchange) {
         Optional<LoadShedder.Admitted> admitted = shedder.admit(exchange.getRequestHeaders()::getFirst);
         if (admitted.isEmpty()) {
-            LoadShedder.refuse((name, value) -> exchange.getResponseHeaders().put(new HttpString(name), value));
+            LoadShedder.setRejectionHeaders(
+                    (name, value) -> exchange.getResponseHeaders().put(new HttpString(name), value));
             exchange.setStatusCode(503).endExchange();
             return false;
         }

@@ -1,7 +1,6 @@
 package io.rollcall.benchmarks.overload;
 
 import io.rollcall.http.RollcallHeaders;
-import io.rollcall.internal.call.LoadHeaders;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

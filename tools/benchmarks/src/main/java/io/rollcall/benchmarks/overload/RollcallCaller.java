@@ -1,8 +1,7 @@
 package io.rollcall.benchmarks.overload;
 
-import io.rollcall.event.InstrumentationListener;
 import io.rollcall.Rollcall;
-import io.rollcall.event.RollcallListener;
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.loadbalancer.policy.Locality;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
@@ -101,7 +100,7 @@ final class RollcallCaller implements Caller {
     /** Returns the number of instances that currently get no calls. */
     long leftOut() {
         return rollcall.service(SERVICE).explain().stages().stream()
-                .mapToLong(stage -> stage.leftOut().size())
+                .mapToLong(stage -> stage.exclusions().size())
                 .sum();
     }
 

@@ -52,7 +52,7 @@ public class Picks {
             Selection selection = balancer.select(RequestContext.empty());
             boolean refusing = refusals && selection.instance().id().endsWith("0");
             if (load) {
-                selection.reportedLoad(i % REFUSING);
+                selection.reportLoad(i % REFUSING);
             }
             selection.complete(refusing && i % 3 == 0 ? Outcome.OVERLOADED : Outcome.SUCCESS);
         }

@@ -61,7 +61,7 @@ public class RequestPicks {
             case "canary" ->
                 policy.route(Route.when(RequestMatch.attribute("x-canary").is("true"))
                         .to(Subset.version("2.x")));
-            case "zone" -> policy.locality(Locality.in("zone-1"));
+            case "zone" -> policy.locality(Locality.ofZone("zone-1"));
             case "lane" -> policy.laneHeader("x-lane");
             default -> {}
         }

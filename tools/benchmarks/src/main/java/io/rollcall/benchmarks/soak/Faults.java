@@ -137,7 +137,7 @@ final class Faults {
     }
 
     private Named callerLink() {
-        int caller = random.below(callers.size());
+        int caller = random.nextInt(callers.size());
         return new Named("caller " + caller, callers.get(caller).link());
     }
 
@@ -219,7 +219,7 @@ final class Faults {
     }
 
     private Fault moduleSwapped() {
-        String other = SwappedModule.OTHERS.get(random.below(SwappedModule.OTHERS.size()));
+        String other = SwappedModule.OTHERS.get(random.nextInt(SwappedModule.OTHERS.size()));
         return new Fault(
                 "module swapped:",
                 other.substring(other.lastIndexOf('/') + 1),
@@ -249,6 +249,6 @@ final class Faults {
     }
 
     private String someHost() {
-        return freeHosts.remove(random.below(freeHosts.size()));
+        return freeHosts.remove(random.nextInt(freeHosts.size()));
     }
 }

@@ -63,8 +63,8 @@ final class Host implements AutoCloseable {
         this.link = TcpProxy.to(registry);
         this.rollcall = Rollcall.builder()
                 .registry(link.uri().toString())
-                .heartbeat(SoakConfig.HEARTBEAT)
-                .requestTimeout(SoakConfig.REQUEST_TIMEOUT)
+                .heartbeatInterval(SoakConfig.HEARTBEAT)
+                .registryTimeout(SoakConfig.REQUEST_TIMEOUT)
                 .drainDelay(SoakConfig.DRAIN_DELAY)
                 .build();
         this.registrations = SoakConfig.SERVICES.stream()
@@ -105,7 +105,7 @@ final class Host implements AutoCloseable {
 
     /** Makes the existing connections from callers half-open. New connections still work. */
     void strandsCallers() {
-        front.strand();
+        front.stallOpenConnections();
     }
 
     /** Returns the proxy between this host and the registry. */

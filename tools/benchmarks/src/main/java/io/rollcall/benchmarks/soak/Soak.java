@@ -120,7 +120,7 @@ final class Soak {
                 .refreshCallers(false)
                 .ttl(SoakConfig.TTL)
                 .heartbeat(SoakConfig.HEARTBEAT)
-                .sweep(SoakConfig.SWEEP)
+                .sweepInterval(SoakConfig.SWEEP)
                 .start();
     }
 
@@ -167,7 +167,7 @@ final class Soak {
         Set<Integer> kinds = new TreeSet<>();
         kinds.add(round % all);
         while (kinds.size() < FAULTS_PER_ROUND) {
-            kinds.add(random.below(all));
+            kinds.add(random.nextInt(all));
         }
         return kinds;
     }

@@ -79,7 +79,7 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
         this.link = TcpProxy.to(registry);
         this.rollcall = Rollcall.builder()
                 .registry(link.uri().toString())
-                .requestTimeout(SoakConfig.REQUEST_TIMEOUT)
+                .registryTimeout(SoakConfig.REQUEST_TIMEOUT)
                 .discoveryTtl(SoakConfig.DISCOVERY_TTL)
                 .retainLostInstances(SoakConfig.LOST_RETAINED)
                 .defaultPolicy(policy -> policy.strategy(strategy)
@@ -102,21 +102,21 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
 
     ScheduledFuture<?> start(ScheduledExecutorService threads) {
         long period = SoakConfig.CALL_PERIOD.toNanos();
-        return threads.scheduleAtFixedRate(this::call, random.below((int) period), period, TimeUnit.NANOSECONDS);
+        return threads.scheduleAtFixedRate(this::call, random.nextInt((int) period), period, TimeUnit.NANOSECONDS);
     }
 
     private void call() {
-        String service = SoakConfig.SERVICES.get(random.below(SoakConfig.SERVICES.size()));
+        String service = SoakConfig.SERVICES.get(random.nextInt(SoakConfig.SERVICES.size()));
         Request request =
                 new Request.Builder().url("http://" + service + "/" + name).build();
         List<ServiceInstance> known = rollcall.service(service).instances();
         knownBefore = known;
         attempts.clear();
-        if (random.below(SoakConfig.BROKEN_BODIES) == 0) {
+        if (random.nextInt(SoakConfig.BROKEN_BODIES) == 0) {
             callWithBrokenBody(request);
             return;
         }
-        if (random.below(SoakConfig.ORDERS) == 0) {
+        if (random.nextInt(SoakConfig.ORDERS) == 0) {
             order(service, known, request);
             return;
         }
@@ -239,7 +239,7 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
     public void onCallAttempt(CallAttemptEvent attempt) {
         attempts.add(attempt.instance().id() + " " + attempt.outcome());
         Long since = removedSince.get(place(attempt.instance()));
-        long began = time.nanoTime() - attempt.took().toNanos();
+        long began = time.nanoTime() - attempt.duration().toNanos();
         if (since != null && began - since > SoakConfig.PROPAGATION.toNanos() && !isListed(attempt.instance())) {
             violations.add(name + ": a call went to " + attempt.instance().id() + " at "
                     + attempt.instance().authority() + " " + TimeUnit.NANOSECONDS.toMillis(began - since)

@@ -21,7 +21,7 @@ final class Timetable {
     }
 
     private static Duration part(Duration whole, Randomness random) {
-        return Duration.ofNanos((long) (whole.toNanos() * random.unit()));
+        return Duration.ofNanos((long) (whole.toNanos() * random.nextDouble()));
     }
 
     /** Runs the schedule and returns when all faults have stopped. */

@@ -94,7 +94,7 @@ final class GatewayCaller {
     private static Rollcall connect(String registry) {
         return Rollcall.builder()
                 .registry(registry)
-                .requestTimeout(Duration.ofSeconds(10))
+                .registryTimeout(Duration.ofSeconds(10))
                 .build();
     }
 

@@ -72,7 +72,7 @@ public final class DemoCommand implements Callable<Integer> {
                     .refreshCallers(false)
                     .ttl(TTL)
                     .heartbeat(HEARTBEAT)
-                    .sweep(SWEEP)
+                    .sweepInterval(SWEEP)
                     .start()) {
                 return run(own.uri().toString(), policy, termination);
             }

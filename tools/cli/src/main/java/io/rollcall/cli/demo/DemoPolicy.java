@@ -26,7 +26,7 @@ record DemoPolicy(ServicePolicy policy, boolean prodOnly) {
         ServicePolicy policy = ServicePolicy.builder()
                 .strategy(Strategies.weightedRandom())
                 .require(env("prod"))
-                .slowStart(SlowStart.off()) // The demo is shorter than the slow start window.
+                .slowStart(SlowStart.disabled()) // The demo is shorter than the slow start window.
                 .route(Route.split().add(90, version("1.x")).add(10, version("2.x")))
                 .build();
         return new DemoPolicy(policy, true);
@@ -39,7 +39,7 @@ record DemoPolicy(ServicePolicy policy, boolean prodOnly) {
      * @throws IllegalArgumentException if the file has no policy for user-service
      */
     static DemoPolicy from(Path document) {
-        RuleDocument rules = RuleDocument.load(document, CallerIdentity.in(ZONE));
+        RuleDocument rules = RuleDocument.load(document, CallerIdentity.ofZone(ZONE));
         ServicePolicy policy = rules.policies().get(DemoMember.SERVICE);
         if (policy == null) {
             throw new IllegalArgumentException("--rules: " + document + " has rules for "

@@ -1,9 +1,9 @@
 package io.rollcall.mock.internal.dialect.consul;
 
 import io.rollcall.mock.instance.InstanceValidator;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.instance.RejectedRequestException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +26,7 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
         JsonNode json = Definitions.service(body);
         String name = json.path("Name").asString("");
         if (name.isEmpty()) {
-            throw RefusedException.invalid("Name", null, "the service's name");
+            throw RejectedRequestException.invalid("Name", null, "the service's name");
         }
         String id = json.path("ID").asString("");
         String serviceId = id.isEmpty() ? name : id;
@@ -77,10 +77,10 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
 
     private static void addMeta(RegistrationRequest.Builder builder, String key, String value) {
         if (!META_KEY.matcher(key).matches()) {
-            throw RefusedException.invalid("Meta", key, "keys of 1 to 128 characters of A-Z a-z 0-9 _ -");
+            throw RejectedRequestException.invalid("Meta", key, "keys of 1 to 128 characters of A-Z a-z 0-9 _ -");
         }
         if (value.length() > MAX_META) {
-            throw RefusedException.invalid("Meta", value, "values of at most " + MAX_META + " characters");
+            throw RejectedRequestException.invalid("Meta", value, "values of at most " + MAX_META + " characters");
         }
         ConsulInstance.KEPT.addMetadata(builder, key, value);
     }
@@ -93,7 +93,7 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
         long passing = weights.path("Passing").asLong(0);
         long warning = weights.path("Warning").asLong(0);
         if (passing < 1 || passing > 65_535 || warning < 0 || warning > 65_535) {
-            throw RefusedException.invalid("Weights", weights, "1 to 65535");
+            throw RejectedRequestException.invalid("Weights", weights, "1 to 65535");
         }
         ConsulInstance.KEPT.keep(builder, ConsulInstance.WEIGHTS, passing + "/" + warning, "1/1");
         if (passing != 1 && !meta.has("weight")) {

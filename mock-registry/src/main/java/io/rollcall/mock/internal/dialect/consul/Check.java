@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.dialect.consul;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.dialect.DialectJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -34,10 +34,10 @@ record Check(String id, String name, String status, String notes, String output,
     private static final Map<String, String> TYPES =
             Map.of("ScriptArgs", "script", "Args", "script", "AliasService", "alias");
 
-    /** @throws RefusedException if the string is not a Consul check status */
+    /** @throws RejectedRequestException if the string is not a Consul check status */
     static String status(String status) {
         if (!STATUSES.contains(status)) {
-            throw RefusedException.invalid("Status", status, "passing, warning or critical");
+            throw RejectedRequestException.invalid("Status", status, "passing, warning or critical");
         }
         return status;
     }
@@ -51,7 +51,7 @@ record Check(String id, String name, String status, String notes, String output,
         long ttl = milliseconds(definition, "TTL");
         long removal = milliseconds(definition, "DeregisterCriticalServiceAfter");
         if (type.equals(TTL) ? ttl == 0 : milliseconds(definition, "Interval") == 0 && !type.equals("alias")) {
-            throw RefusedException.invalid("Check", definition, "a TTL, or an address with an Interval");
+            throw RejectedRequestException.invalid("Check", definition, "a TTL, or an address with an Interval");
         }
         return new Check(
                 text(definition, "CheckID", id),
@@ -142,7 +142,7 @@ record Check(String id, String name, String status, String notes, String output,
                     DialectJson.text(json, "type", ""),
                     json.path("ttl").asLong(0),
                     json.path("removal").asLong(0));
-        } catch (RefusedException notFromHere) {
+        } catch (RejectedRequestException notFromHere) {
             return null;
         }
     }

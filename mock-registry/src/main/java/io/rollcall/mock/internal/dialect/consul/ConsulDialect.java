@@ -7,9 +7,9 @@ import static io.rollcall.mock.request.Operation.REGISTER;
 import static io.rollcall.mock.request.Operation.SERVICES;
 
 import io.rollcall.mock.instance.InstanceValidator;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredService;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.dialect.Action;
 import io.rollcall.mock.internal.dialect.Dialect;
 import io.rollcall.mock.internal.dialect.DialectJson;
@@ -184,7 +184,7 @@ public final class ConsulDialect implements Dialect {
         String wanted = request.required("enable").toLowerCase(Locale.ROOT);
         boolean enable = TRUE.contains(wanted);
         if (!enable && !FALSE.contains(wanted)) {
-            throw RefusedException.invalid("enable", wanted, "true or false");
+            throw RejectedRequestException.invalid("enable", wanted, "true or false");
         }
         String reason = request.query("reason", "");
         return of(

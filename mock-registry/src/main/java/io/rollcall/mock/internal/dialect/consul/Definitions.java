@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.dialect.consul;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.dialect.DialectJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -54,12 +54,12 @@ final class Definitions {
         return DialectJson.object(json.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** @throws RefusedException if the body is not a valid service registration */
+    /** @throws RejectedRequestException if the body is not a valid service registration */
     static JsonNode service(JsonNode body) {
         return read(SERVICE, "body", body);
     }
 
-    /** @throws RefusedException if the body is not a valid check update */
+    /** @throws RejectedRequestException if the body is not a valid check update */
     static JsonNode update(JsonNode body) {
         return read(UPDATE, "body", body);
     }
@@ -78,7 +78,7 @@ final class Definitions {
 
     private static JsonNode checked(boolean isLegal, String field, JsonNode value, String rule) {
         if (!isLegal) {
-            throw RefusedException.invalid(field, value, rule);
+            throw RejectedRequestException.invalid(field, value, rule);
         }
         return value;
     }
@@ -111,6 +111,6 @@ final class Definitions {
         return example.propertyNames().stream()
                 .filter(plain::equalsIgnoreCase)
                 .findAny()
-                .orElseThrow(() -> RefusedException.invalid(key, value, "a field that Consul has"));
+                .orElseThrow(() -> RejectedRequestException.invalid(key, value, "a field that Consul has"));
     }
 }

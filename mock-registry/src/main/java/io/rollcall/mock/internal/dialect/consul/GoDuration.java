@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.dialect.consul;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -15,7 +15,7 @@ final class GoDuration {
 
     private GoDuration() {}
 
-    /** @throws RefusedException if the string is not a valid duration */
+    /** @throws RejectedRequestException if the string is not a valid duration */
     static Duration of(String field, String text) {
         Matcher parts = PART.matcher(text);
         double seconds = 0;
@@ -26,7 +26,7 @@ final class GoDuration {
             end = parts.end();
         }
         if (end == 0 || end < text.length()) {
-            throw RefusedException.invalid(field, text, "a duration such as 10s, 1m30s or 500ms");
+            throw RejectedRequestException.invalid(field, text, "a duration such as 10s, 1m30s or 500ms");
         }
         return Duration.ofMillis(Math.round(seconds * 1_000));
     }

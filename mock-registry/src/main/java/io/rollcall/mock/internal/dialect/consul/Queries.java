@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.dialect.consul;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.dialect.Action;
 import io.rollcall.mock.internal.dialect.DialectRequest;
 import io.rollcall.mock.internal.dialect.DialectRoute;
@@ -43,7 +43,7 @@ final class Queries {
         Duration longest = wait.isEmpty() ? DEFAULT_WAIT : GoDuration.of("wait", wait);
         String index = request.query("index", "0");
         if (!index.matches("[0-9]{1,18}")) {
-            throw RefusedException.invalid("index", index, "a whole number, at least 0");
+            throw RejectedRequestException.invalid("index", index, "a whole number, at least 0");
         }
         long known = Long.parseLong(index);
         Duration atMost = longest.isZero() ? DEFAULT_WAIT : longest.compareTo(MAX_WAIT) < 0 ? longest : MAX_WAIT;

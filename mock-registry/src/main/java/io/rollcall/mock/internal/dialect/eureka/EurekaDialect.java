@@ -7,8 +7,8 @@ import static io.rollcall.mock.request.Operation.REGISTER;
 
 import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.instance.InstanceValidator;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.dialect.Action;
 import io.rollcall.mock.internal.dialect.Dialect;
 import io.rollcall.mock.internal.dialect.DialectFields;
@@ -141,7 +141,7 @@ public final class EurekaDialect implements Dialect {
         String value = request.query("value", "");
         EurekaStatus status = EurekaStatus.of(value);
         if (status == EurekaStatus.UNKNOWN && !value.equals(status.name())) {
-            throw RefusedException.invalid("value", value, "a Eureka status");
+            throw RejectedRequestException.invalid("value", value, "a Eureka status");
         }
         return changeStatus(request, status, status);
     }

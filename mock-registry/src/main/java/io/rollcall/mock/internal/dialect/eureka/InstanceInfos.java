@@ -1,10 +1,10 @@
 package io.rollcall.mock.internal.dialect.eureka;
 
 import io.rollcall.mock.instance.InstanceValidator;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.dialect.DialectFields;
 import io.rollcall.mock.internal.dialect.DialectJson;
 import io.rollcall.mock.internal.store.LeaseConfig;
@@ -58,12 +58,12 @@ record InstanceInfos(LeaseConfig leases) {
         if (!DATA_CENTER_CLASS.matcher(dataCenter.path("@class").asString("")).matches()
                 || !DATA_CENTERS.contains(dataCenter.path("name").asString(""))
                 || !Set.of("@class", "name", "metadata").containsAll(dataCenter.propertyNames())) {
-            throw RefusedException.invalid(
+            throw RejectedRequestException.invalid(
                     DATA_CENTER, dataCenter, "an object with a @class and a name that Eureka knows");
         }
         JsonNode metadata = info.path("metadata");
         if (!metadata.isObject() && !metadata.isMissingNode() && !metadata.isNull()) {
-            throw RefusedException.invalid("metadata", metadata, "an object");
+            throw RejectedRequestException.invalid("metadata", metadata, "an object");
         }
         DialectJson.integer(info, "countryId", 1);
     }
@@ -74,10 +74,10 @@ record InstanceInfos(LeaseConfig leases) {
         String address = required(info, ADDRESS);
         String named = required(info, "app");
         if (!named.equalsIgnoreCase(app)) {
-            throw RefusedException.invalid("app", named, "the application of the path, " + app);
+            throw RejectedRequestException.invalid("app", named, "the application of the path, " + app);
         }
         if (!info.path(DATA_CENTER).isObject()) {
-            throw RefusedException.invalid(DATA_CENTER, null, "an object with a name");
+            throw RejectedRequestException.invalid(DATA_CENTER, null, "an object with a name");
         }
         String vip = DialectJson.text(info, VIP, "");
         // Eureka converts application names to upper case. The VIP address usually contains the same name in its
@@ -89,7 +89,7 @@ record InstanceInfos(LeaseConfig leases) {
     private static String required(JsonNode info, String field) {
         String value = DialectJson.text(info, field, "");
         if (value.isEmpty()) {
-            throw RefusedException.invalid(field, null, "a non-empty string");
+            throw RejectedRequestException.invalid(field, null, "a non-empty string");
         }
         return value;
     }
@@ -263,7 +263,7 @@ record InstanceInfos(LeaseConfig leases) {
         try {
             return DialectJson.object(
                     KEPT.get(instance, DATA_CENTER, OWN_DATA_CENTER).getBytes(StandardCharsets.UTF_8));
-        } catch (RefusedException notFromHere) {
+        } catch (RejectedRequestException notFromHere) {
             return DialectJson.object().put("name", "MyOwn");
         }
     }

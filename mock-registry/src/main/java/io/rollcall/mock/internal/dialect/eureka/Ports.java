@@ -1,7 +1,7 @@
 package io.rollcall.mock.internal.dialect.eureka;
 
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.dialect.DialectJson;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -25,7 +25,7 @@ record Ports(Port plain, Port secure) {
                 return new Port(otherwise, enabled);
             }
             if (!port.isObject() || !Set.of("$", "@enabled").containsAll(port.propertyNames())) {
-                throw RefusedException.invalid(field, port, "an object with $ and @enabled");
+                throw RejectedRequestException.invalid(field, port, "an object with $ and @enabled");
             }
             return new Port(
                     port.has("$") ? DialectJson.integer(port, "$", 0) : otherwise,
@@ -42,7 +42,7 @@ record Ports(Port plain, Port secure) {
         }
     }
 
-    /** @throws RefusedException if a real Eureka server could not parse the ports */
+    /** @throws RejectedRequestException if a real Eureka server could not parse the ports */
     static Ports read(JsonNode info) {
         return new Ports(Port.read(info, "port", DEFAULT_PLAIN), Port.read(info, "securePort", DEFAULT_SECURE));
     }

@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.dialect.eureka;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.check.ClientText;
 import io.rollcall.mock.internal.dialect.DialectJson;
 import java.io.BufferedOutputStream;
@@ -53,7 +53,7 @@ final class XmlText {
     /**
      * Parses an XML document and returns the content of its root element.
      *
-     * @throws RefusedException if the document is malformed
+     * @throws RejectedRequestException if the document is malformed
      */
     static ObjectNode object(byte[] body) {
         try {
@@ -75,8 +75,8 @@ final class XmlText {
         }
     }
 
-    private static RefusedException refused() {
-        return RefusedException.invalid(
+    private static RejectedRequestException refused() {
+        return RejectedRequestException.invalid(
                 "body", "malformed", "one XML element without a DTD, at most " + MAX_DEPTH + " levels deep");
     }
 

@@ -1,10 +1,10 @@
 package io.rollcall.mock.internal.dialect.nacos;
 
 import io.rollcall.mock.instance.InstanceValidator;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.dialect.DialectJson;
 import io.rollcall.mock.internal.store.LeaseTerms;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +73,7 @@ final class NacosInstances {
         for (String entry : text.split(",", -1)) {
             int equals = entry.indexOf('=');
             if (equals < 1) {
-                throw RefusedException.invalid("metadata", text, "a JSON object, or key=value,key=value");
+                throw RejectedRequestException.invalid("metadata", text, "a JSON object, or key=value,key=value");
             }
             metadata.put(entry.substring(0, equals), entry.substring(equals + 1));
         }
@@ -82,7 +82,7 @@ final class NacosInstances {
 
     private static void addWeight(RegistrationRequest.Builder builder, String text, JsonNode metadata) {
         if (!text.matches("[0-9]{1,5}(\\.[0-9]{1,17})?") || Double.parseDouble(text) > MAX_WEIGHT) {
-            throw RefusedException.invalid("weight", text, "0 to " + MAX_WEIGHT);
+            throw RejectedRequestException.invalid("weight", text, "0 to " + MAX_WEIGHT);
         }
         long weight = rollcallWeight(text);
         if (weight != WEIGHT || metadata.has("weight")) {

@@ -1,9 +1,9 @@
 package io.rollcall.mock.internal.dialect.nacos;
 
 import io.rollcall.mock.instance.InstanceValidator;
-import io.rollcall.mock.instance.RefusedException;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.dialect.DialectFields;
 import java.util.regex.Pattern;
 
@@ -37,7 +37,7 @@ record NacosServiceKey(String service, String group, String namespace) {
 
     private static String checked(String field, String name) {
         if (!NAME.matcher(name).matches()) {
-            throw RefusedException.invalid(field, name, "at most 64 characters of 0-9 A-Z a-z _ -");
+            throw RejectedRequestException.invalid(field, name, "at most 64 characters of 0-9 A-Z a-z _ -");
         }
         return name;
     }

@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.dialect.nacos;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.dialect.DialectJson;
 import io.rollcall.mock.internal.dialect.DialectRequest;
 import java.net.URLDecoder;
@@ -48,7 +48,7 @@ record Parameters(DialectRequest request, Map<String, String> form) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException broken) {
-            throw RefusedException.invalid("body", text, "a form in URL encoding");
+            throw RejectedRequestException.invalid("body", text, "a form in URL encoding");
         }
     }
 
@@ -58,11 +58,11 @@ record Parameters(DialectRequest request, Map<String, String> form) {
         return value.isEmpty() ? otherwise : value;
     }
 
-    /** @throws RefusedException if the parameter is absent or empty */
+    /** @throws RejectedRequestException if the parameter is absent or empty */
     String required(String name) {
         String value = get(name, "");
         if (value.isEmpty()) {
-            throw RefusedException.invalid(name, null, "a parameter that is not empty");
+            throw RejectedRequestException.invalid(name, null, "a parameter that is not empty");
         }
         return value;
     }

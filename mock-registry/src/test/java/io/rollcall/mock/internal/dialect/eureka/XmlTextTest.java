@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.mock.instance.RefusedException;
+import io.rollcall.mock.instance.RejectedRequestException;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class XmlTextTest {
         System.setErr(new PrintStream(printed, true, UTF_8));
         try {
             byte[] cutOff = {'<', 'a', '>', (byte) 0xc3, '<', '/', 'a', '>'};
-            assertThatThrownBy(() -> XmlText.object(cutOff)).isInstanceOf(RefusedException.class);
+            assertThatThrownBy(() -> XmlText.object(cutOff)).isInstanceOf(RejectedRequestException.class);
         } finally {
             System.setErr(errors);
         }

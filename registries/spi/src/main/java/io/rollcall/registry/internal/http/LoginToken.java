@@ -105,7 +105,7 @@ public final class LoginToken {
             boolean isFirst = known == null || known.isCompletedExceptionally();
             long wait = isFirst
                     ? 0
-                    : (long) (spread.toNanos() * Randomness.perThread().unit());
+                    : (long) (spread.toNanos() * Randomness.perThread().nextDouble());
             known = CompletableFuture.runAsync(
                     () -> request.accept(login),
                     CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, LoginToken::start));

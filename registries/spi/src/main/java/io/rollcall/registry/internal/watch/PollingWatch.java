@@ -56,7 +56,7 @@ public final class PollingWatch implements Watch {
 
     private void poll() {
         run(poll);
-        scheduleNextPoll((long) (period.toNanos() * (0.9 + 0.2 * randomness.unit())));
+        scheduleNextPoll((long) (period.toNanos() * (0.9 + 0.2 * randomness.nextDouble())));
     }
 
     /** Schedules the next poll, and reports keep-alives until then. */

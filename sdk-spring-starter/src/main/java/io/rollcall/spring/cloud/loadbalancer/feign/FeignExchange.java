@@ -1,8 +1,8 @@
 package io.rollcall.spring.cloud.loadbalancer.feign;
 
-import io.rollcall.http.RollcallHeaders;
 import feign.Request;
 import feign.Response;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.spring.internal.call.BalancedService;
 import io.rollcall.spring.internal.call.BalancedStream;
 import io.rollcall.spring.internal.call.RequestParts;

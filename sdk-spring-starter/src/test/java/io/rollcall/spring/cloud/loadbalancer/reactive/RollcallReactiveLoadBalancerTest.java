@@ -403,7 +403,7 @@ class RollcallReactiveLoadBalancerTest {
 
     private static int inFlight(AssertableApplicationContext context, String service) {
         return context.getBean(Rollcall.class).service(service).explain().candidates().stream()
-                .mapToInt(c -> Integer.parseInt(c.figures().replaceAll(".*?(\\d+) in flight.*", "$1")))
+                .mapToInt(c -> Integer.parseInt(c.stats().replaceAll(".*?(\\d+) in flight.*", "$1")))
                 .sum();
     }
 

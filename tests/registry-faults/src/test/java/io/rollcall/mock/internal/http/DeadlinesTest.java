@@ -137,7 +137,7 @@ class DeadlinesTest {
     @Test
     @Tag("F39")
     void limitsConnectionsPerAddress() throws IOException {
-        restart(MockRegistry.builder().maxConnectionsPerAddress(3).streamBeat(Duration.ofMillis(100)));
+        restart(MockRegistry.builder().maxConnectionsPerAddress(3).streamKeepAlive(Duration.ofMillis(100)));
         List<EventStream> streams = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             streams.add(EventStream.open(registry.uri(), "service=orders"));

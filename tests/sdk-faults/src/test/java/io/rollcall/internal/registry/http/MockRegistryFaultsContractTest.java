@@ -16,7 +16,7 @@ class MockRegistryFaultsContractTest extends RegistryFaultsContract {
         return new Server(MockRegistry.builder()
                 .ttl(Duration.ofMillis(1_500))
                 .heartbeat(Duration.ofMillis(500))
-                .sweep(Duration.ofMillis(100))
+                .sweepInterval(Duration.ofMillis(100))
                 .start());
     }
 

@@ -228,8 +228,9 @@ class SnapshotStreamsTest {
 
     @Test
     void quietWatchStaysConnectedUntilItIsClosed() {
-        try (MockRegistry registry =
-                        MockRegistry.builder().streamBeat(Duration.ofSeconds(3)).start();
+        try (MockRegistry registry = MockRegistry.builder()
+                        .streamKeepAlive(Duration.ofSeconds(3))
+                        .start();
                 HttpRegistry backend = connect(registry.uri().toString(), PATIENT)) {
             Watch watch = backend.watch(Set.of("orders"), listener);
             listener.awaitView(view -> true);
@@ -246,7 +247,7 @@ class SnapshotStreamsTest {
     @Test
     void keepAlivesKeepStreamOpen() {
         try (MockRegistry registry = MockRegistry.builder()
-                        .streamBeat(Duration.ofMillis(200))
+                        .streamKeepAlive(Duration.ofMillis(200))
                         .start();
                 HttpRegistry backend = connect(registry.uri().toString(), Duration.ofSeconds(1));
                 Watch watch = backend.watch(Set.of("orders"), listener)) {

@@ -65,8 +65,9 @@ class EurekaToConsulTest {
 
         deployAll(() -> Rollcall.builder().registry(consul).alsoRegisterIn(eureka));
         assertThat(fleet)
-                .noneSatisfy(one ->
-                        assertThat(one.rollcall.discoversFrom()).asString().contains("eureka"));
+                .noneSatisfy(one -> assertThat(one.rollcall.discoveryRegistries())
+                        .asString()
+                        .contains("eureka"));
 
         deployAll(() -> Rollcall.builder().registry(consul));
         wayToEureka.refuse();

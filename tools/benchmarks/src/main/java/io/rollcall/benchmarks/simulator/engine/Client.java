@@ -50,7 +50,7 @@ final class Client {
 
     void finished(Selection call, Outcome outcome) {
         if (cluster.reportsLoad()) {
-            call.reportedLoad(cluster.serverOf(call.instance()).load());
+            call.reportLoad(cluster.serverOf(call.instance()).load());
         }
         call.complete(outcome);
     }

@@ -72,8 +72,8 @@ final class Play {
     private void addCaller(String strategy, int caller) {
         ServicePolicy.Builder policy = ServicePolicy.builder();
         switch (strategy) {
-            case Cluster.ORACLE -> policy.strategy(fleet.oracle()).outlierDetection(OutlierDetection.off());
-            case FaultMatrix.WITHOUT_SCORES -> policy.outlierDetection(OutlierDetection.off());
+            case Cluster.ORACLE -> policy.strategy(fleet.oracle()).outlierDetection(OutlierDetection.disabled());
+            case FaultMatrix.WITHOUT_SCORES -> policy.outlierDetection(OutlierDetection.disabled());
             default -> policy.strategy(Objects.requireNonNullElse(situation.strategy, strategy));
         }
         if (situation.policy != null) {

@@ -1,9 +1,9 @@
 package io.rollcall.benchmarks.simulator.random;
 
+import io.rollcall.loadbalancer.internal.retry.Backoff;
 import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.model.Outcome;
 import io.rollcall.random.Randomness;
-import io.rollcall.loadbalancer.internal.retry.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -33,10 +33,10 @@ final class ColdNewcomer {
         List<Figure> figures = new ArrayList<>();
         for (int servers : new int[] {FEW, SERVERS}) {
             String beside = "p99 ratio, " + servers + " + 1";
-            double earned = worst(strategy, SlowStart.earned(), seed, servers);
+            double earned = worst(strategy, SlowStart.adaptive(), seed, servers);
             Gate hardlyMore = Gate.atMost(strategy.equals(UNEVEN) ? 1.1 : 1.05);
             figures.add(Figure.of(beside, earned).must(servers == SERVERS, hardlyMore));
-            figures.add(Figure.of(beside + ", no slow start", worst(strategy, SlowStart.off(), seed, servers)));
+            figures.add(Figure.of(beside + ", no slow start", worst(strategy, SlowStart.disabled(), seed, servers)));
             figures.add(Figure.of("share after 5 min, " + servers + " + 1", lastShare(strategy, seed, servers))
                     .must(Gate.atLeast(0.5)));
         }
@@ -65,7 +65,7 @@ final class ColdNewcomer {
 
     /** Returns the new server's share of the calls at the end of the run. A result of 1 means an equal share. */
     private static double lastShare(String strategy, long seed, int servers) {
-        Cluster cluster = cluster(strategy, SlowStart.earned(), seed, servers);
+        Cluster cluster = cluster(strategy, SlowStart.adaptive(), seed, servers);
         Duration from = JOINS.plus(MINUTE.multipliedBy(MINUTES));
         long calls = run(cluster, servers, from).calls();
         double own = cluster.servers().get(servers).received().between(from, from.plus(MINUTE));

@@ -32,7 +32,7 @@ final class EqualZones {
         List<Figure> figures = new ArrayList<>();
         for (int servers : new int[] {3, 9, 30}) {
             Cluster cluster = new Cluster(seed);
-            Recording without = run(new Cluster(seed), strategy, servers, zone -> Locality.off());
+            Recording without = run(new Cluster(seed), strategy, servers, zone -> Locality.disabled());
             Recording with = run(cluster, strategy, servers, Locality::auto);
             double beside = with.percentileMillis(0.99) / without.percentileMillis(0.99);
             figures.add(Figure.of("p99 vs. no zones, " + servers + " servers", beside)

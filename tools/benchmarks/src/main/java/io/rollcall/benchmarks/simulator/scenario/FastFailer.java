@@ -24,8 +24,8 @@ final class FastFailer {
 
     static Report play(String strategy, long seed) {
         List<Figure> figures = new ArrayList<>();
-        figures.add(
-                Figure.of("error share, strategy alone", errors(strategy, OutlierDetection.off(), new Cluster(seed))));
+        figures.add(Figure.of(
+                "error share, strategy alone", errors(strategy, OutlierDetection.disabled(), new Cluster(seed))));
         Cluster cluster = new Cluster(seed);
         figures.add(Figure.of("error share", errors(strategy, OutlierDetection.defaults(), cluster))
                 .must(Gate.atMost(FAIR / 4)));

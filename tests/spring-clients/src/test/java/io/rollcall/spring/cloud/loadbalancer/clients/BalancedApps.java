@@ -1,6 +1,5 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
-import io.rollcall.event.InstrumentationListener;
 import com.sun.net.httpserver.HttpExchange;
 import io.micrometer.common.KeyValue;
 import io.micrometer.observation.Observation;
@@ -8,7 +7,7 @@ import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.transport.SenderContext;
 import io.rollcall.Rollcall;
 import io.rollcall.event.CallAttemptEvent;
-import io.rollcall.event.RollcallListener;
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.metrics.RollcallObservations;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;

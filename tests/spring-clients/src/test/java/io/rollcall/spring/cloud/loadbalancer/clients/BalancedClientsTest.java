@@ -1,6 +1,5 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
-import io.rollcall.http.RollcallHeaders;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.call.Deadline;
 import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.RequestMatch;
 import io.rollcall.loadbalancer.route.Route;
@@ -567,7 +567,7 @@ class BalancedClientsTest {
 
     private int inFlight(ClientKind kind, Fleet users) {
         return apps.rollcall(kind).service(users.service()).explain().candidates().stream()
-                .mapToInt(c -> Integer.parseInt(c.figures().replaceAll(".*?(\\d+) in flight.*", "$1")))
+                .mapToInt(c -> Integer.parseInt(c.stats().replaceAll(".*?(\\d+) in flight.*", "$1")))
                 .sum();
     }
 

@@ -80,7 +80,7 @@ class CallContractTest {
     void stopsAtTimeoutEvenWithoutRetries(ContractClient client) throws Exception {
         boolean stops = isYes(client.documented("timeouts", "Stops at the timeout"));
         users.add("1.0.0", exchange -> respondAfter(stops ? SOON : TIMEOUT.multipliedBy(2), exchange));
-        configure(client, 1, policy -> policy.timeout(TIMEOUT).retry(RetryPolicy.off()));
+        configure(client, 1, policy -> policy.timeout(TIMEOUT).retry(RetryPolicy.disabled()));
 
         if (stops) {
             assertFails(client, "Timeout", Reason.TIMEOUT, true);

@@ -1,6 +1,7 @@
 package io.rollcall.event;
 
 import io.rollcall.model.Experimental;
+
 /**
  * Signals that Rollcall has started to watch a service, because the service was called, looked up or prefetched.
  *
@@ -8,4 +9,4 @@ import io.rollcall.model.Experimental;
  * @since 0.1
  */
 @Experimental
-public record ServiceFollowedEvent(String service) {}
+public record ServiceWatchedEvent(String service) {}

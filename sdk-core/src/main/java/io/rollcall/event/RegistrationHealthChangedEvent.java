@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason the names and failure reasons of the checks that are not up, or null if all checks are up
  * @since 0.1
  */
-public record HealthChangedEvent(
+public record RegistrationHealthChangedEvent(
         Registration registration,
         boolean healthy,
         @Nullable String reason) {}

@@ -1,19 +1,19 @@
-package io.rollcall.internal.call;
+package io.rollcall.internal.header;
 
 import io.rollcall.http.RollcallHeaders;
-import java.util.regex.Pattern;
-import java.util.OptionalInt;
 import io.rollcall.internal.load.LoadMetrics;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.LoadReport;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A parser for the load that an instance reports in its response headers. The parser reads the number of
- * {@linkplain RollcallHeaders#REQUESTS_IN_FLIGHT requests in flight} and ORCA (Open Request Cost Aggregation) metrics. ORCA metrics may
- * be in the TEXT, JSON or BIN format. For example:
+ * {@linkplain RollcallHeaders#REQUESTS_IN_FLIGHT requests in flight} and ORCA (Open Request Cost Aggregation) metrics.
+ * ORCA metrics may be in the TEXT, JSON or BIN format. For example:
  *
  * <pre>{@code
  * endpoint-load-metrics: TEXT application_utilization=0.62, rps_fractional=140, named_metrics.queue=3
@@ -44,7 +44,7 @@ public final class LoadHeaders {
      * @param headers returns the value of a response header, or null if it is absent
      */
     public static void report(Function<String, @Nullable String> headers, Selection selection) {
-        inFlight(headers.apply(RollcallHeaders.REQUESTS_IN_FLIGHT)).ifPresent(selection::reportedLoad);
+        inFlight(headers.apply(RollcallHeaders.REQUESTS_IN_FLIGHT)).ifPresent(selection::reportLoad);
         String stated = headers.apply(RollcallHeaders.LOAD_METRICS);
         String message = headers.apply(MESSAGE);
         if (stated != null) {
@@ -65,7 +65,7 @@ public final class LoadHeaders {
 
     private static void report(Map<String, Double> metrics, Selection selection) {
         if (!metrics.isEmpty()) {
-            selection.reportedLoad(new LoadReport(metrics));
+            selection.reportLoad(new LoadReport(metrics));
         }
     }
 }

@@ -8,4 +8,4 @@ package io.rollcall.model;
  * @param reason a printable reason in the form {@code name: value (expected: rule)}
  * @since 0.1
  */
-public record RefusedEntry(String id, String reason) {}
+public record InvalidEntry(String id, String reason) {}

@@ -2,7 +2,7 @@ package io.rollcall.registry.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,20 +10,20 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class RefusedEntriesTest {
+class InvalidEntriesTest {
     private final Map<String, Integer> reported = new HashMap<>();
-    private final RefusedEntries entries = new RefusedEntries("test", reported::put);
+    private final InvalidEntries entries = new InvalidEntries("test", reported::put);
 
     @Test
     @Tag("F37")
     void parserFailureDropsOnlyOneEntry() {
-        RefusedEntries.Entries<Integer> read =
-                entries.read("orders", List.of("1", "x", "3"), RefusedEntriesTest::parsed, Function.identity());
+        InvalidEntries.Entries<Integer> read =
+                entries.read("orders", List.of("1", "x", "3"), InvalidEntriesTest::parsed, Function.identity());
 
         assertThat(read.legal()).containsExactly(1, 3);
         assertThat(read.refused())
                 .containsExactly(
-                        new RefusedEntry("x", "entry: cannot be read: java.lang.IllegalStateException: on purpose"));
+                        new InvalidEntry("x", "entry: cannot be read: java.lang.IllegalStateException: on purpose"));
         assertThat(reported).containsExactly(Map.entry("orders", 1));
     }
 

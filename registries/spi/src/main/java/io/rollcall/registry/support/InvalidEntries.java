@@ -1,6 +1,6 @@
 package io.rollcall.registry.support;
 
-import io.rollcall.model.RefusedEntry;
+import io.rollcall.model.InvalidEntry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.internal.json.Untrusted;
 import java.util.ArrayList;
@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  *
  * @since 0.1
  */
-public final class RefusedEntries {
-    private static final Logger LOG = LoggerFactory.getLogger(RefusedEntries.class);
+public final class InvalidEntries {
+    private static final Logger LOG = LoggerFactory.getLogger(InvalidEntries.class);
     private static final int MAX_LOGGED = 32;
     /** The maximum number of invalid entries recorded per list. A response can contain millions of invalid entries. */
     private static final int MAX_LISTED = 32;
@@ -37,7 +37,7 @@ public final class RefusedEntries {
      *     the number of dropped entries. The service name is empty for the list of services. See
      *     {@link io.rollcall.registry.BackendContext#refusedEntries()}
      */
-    public RefusedEntries(String endpoint, ObjIntConsumer<String> reporter) {
+    public InvalidEntries(String endpoint, ObjIntConsumer<String> reporter) {
         this.endpoint = endpoint;
         this.reporter = reporter;
     }
@@ -49,7 +49,7 @@ public final class RefusedEntries {
      * @param refused the first 32 invalid entries
      * @since 0.1
      */
-    public record Entries<T>(List<T> legal, List<RefusedEntry> refused) {}
+    public record Entries<T>(List<T> legal, List<InvalidEntry> refused) {}
 
     /**
      * Parses the entries of {@code service}. An invalid entry does not affect the other entries.
@@ -64,7 +64,7 @@ public final class RefusedEntries {
             Function<? super E, ? extends T> read,
             Function<? super E, String> id) {
         List<T> legal = new ArrayList<>();
-        List<RefusedEntry> refused = new ArrayList<>();
+        List<InvalidEntry> refused = new ArrayList<>();
         int dropped = 0;
         for (E entry : entries) {
             try {
@@ -76,7 +76,7 @@ public final class RefusedEntries {
                                 : "entry: cannot be read: " + e);
                 logOnce(service, reason, e);
                 if (dropped++ < MAX_LISTED) {
-                    refused.add(new RefusedEntry(Untrusted.line(id.apply(entry)), reason));
+                    refused.add(new InvalidEntry(Untrusted.line(id.apply(entry)), reason));
                 }
             }
         }

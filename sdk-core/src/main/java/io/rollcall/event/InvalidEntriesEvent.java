@@ -11,4 +11,4 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 @Experimental
-public record EntriesRefusedEvent(@Nullable String service, int count) {}
+public record InvalidEntriesEvent(@Nullable String service, int count) {}

@@ -1,4 +1,4 @@
-package io.rollcall.internal.call;
+package io.rollcall.internal.header;
 
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.rollcall.internal.call;
+package io.rollcall.internal.header;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,7 @@
 package io.rollcall.event;
 
 import io.rollcall.model.Experimental;
+
 /**
  * Signals that Rollcall has evicted a service from its cache and no longer watches it.
  *
@@ -8,4 +9,4 @@ import io.rollcall.model.Experimental;
  * @since 0.1
  */
 @Experimental
-public record ServiceForgottenEvent(String service) {}
+public record ServiceEvictedEvent(String service) {}

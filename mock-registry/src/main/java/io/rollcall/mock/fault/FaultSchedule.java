@@ -9,23 +9,23 @@ import java.util.Optional;
  *
  * @since 0.1
  */
-public final class FaultOrder {
+public final class FaultSchedule {
     private final Faults faults;
     private final FaultSpec spec;
 
-    FaultOrder(Faults faults, FaultSpec spec) {
+    FaultSchedule(Faults faults, FaultSpec spec) {
         this.faults = faults;
         this.spec = spec;
     }
 
     /** Delays the effect by a fixed duration. The delay uses real time, even if the registry has a virtual clock. */
-    public FaultOrder after(Duration delay) {
+    public FaultSchedule after(Duration delay) {
         return after(delay, delay);
     }
 
     /** Delays the effect by a random duration, uniformly distributed between the given bounds. */
-    public FaultOrder after(Duration shortest, Duration longest) {
-        return new FaultOrder(faults, with(shortest, longest, spec.times(), spec.lasting()));
+    public FaultSchedule after(Duration shortest, Duration longest) {
+        return new FaultSchedule(faults, with(shortest, longest, spec.times(), spec.lasting()));
     }
 
     /** Injects the fault into the next matching request. */

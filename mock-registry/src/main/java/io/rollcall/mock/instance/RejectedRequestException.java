@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.1
  */
-public final class RefusedException extends RuntimeException {
+public final class RejectedRequestException extends RuntimeException {
     private static final int MAX_DISPLAY_LENGTH = 64;
 
     private final Reason reason;
@@ -18,7 +18,7 @@ public final class RefusedException extends RuntimeException {
     private final String action;
     private final transient @Nullable Holder holder;
 
-    private RefusedException(
+    private RejectedRequestException(
             Reason reason, String field, String value, String rule, String action, @Nullable Holder holder) {
         super(field + ": " + value + " (expected: " + rule + ")");
         this.reason = reason;
@@ -55,8 +55,8 @@ public final class RefusedException extends RuntimeException {
      * @param value the invalid value, which is truncated and sanitized for the message
      * @param rule a description of the valid values
      */
-    public static RefusedException invalid(String field, @Nullable Object value, String rule) {
-        return new RefusedException(
+    public static RejectedRequestException invalid(String field, @Nullable Object value, String rule) {
+        return new RejectedRequestException(
                 Reason.INVALID, field, shown(value), rule, "Correct " + field + " and send the request again.", null);
     }
 
@@ -66,8 +66,8 @@ public final class RefusedException extends RuntimeException {
      * @param generation the generation in the rejected request
      * @param holder the process that owns the instance ID
      */
-    public static RefusedException olderGeneration(long generation, Holder holder) {
-        return new RefusedException(
+    public static RejectedRequestException olderGeneration(long generation, Holder holder) {
+        return new RejectedRequestException(
                 Reason.OLDER_GENERATION,
                 "generation",
                 Long.toString(generation),
@@ -85,8 +85,8 @@ public final class RefusedException extends RuntimeException {
      * @param maximum the limit, including its unit
      * @param action a sentence that tells the client how to resolve the problem
      */
-    public static RefusedException full(String field, String what, String maximum, String action) {
-        return new RefusedException(Reason.FULL, field, what, "at most " + maximum, action, null);
+    public static RejectedRequestException full(String field, String what, String maximum, String action) {
+        return new RejectedRequestException(Reason.FULL, field, what, "at most " + maximum, action, null);
     }
 
     /** Returns the reason why the registry rejected the request. */

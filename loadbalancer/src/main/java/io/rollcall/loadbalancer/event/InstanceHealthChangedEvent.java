@@ -13,4 +13,4 @@ import io.rollcall.model.ServiceInstance;
  *     against 0% at the other instances}
  * @since 0.1
  */
-public record InstanceHealthEvent(ServiceInstance instance, boolean degraded, String reason) {}
+public record InstanceHealthChangedEvent(ServiceInstance instance, boolean degraded, String reason) {}

@@ -1,6 +1,7 @@
 package io.rollcall.event;
 
 import io.rollcall.model.Experimental;
+
 /**
  * Signals that Rollcall has started to use a registry for discovery.
  *
@@ -9,4 +10,4 @@ import io.rollcall.model.Experimental;
  * @since 0.1
  */
 @Experimental
-public record RegistryReadEvent(String registry) {}
+public record RegistryAddedEvent(String registry) {}
