@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time at which the caller of an incoming request stops waiting for the response.
+ * The time at which the caller of an incoming request stops waiting for the response. To set a timeout for all calls to
+ * a service, use {@link io.rollcall.loadbalancer.policy.ServicePolicy.Builder#timeout} instead.
  *
  * <p>A balanced call sends its remaining time in the {@value #HEADER} header. On the server, a filter binds the
  * deadline to the thread that handles the request. Balanced calls made by that thread time out at the deadline, and

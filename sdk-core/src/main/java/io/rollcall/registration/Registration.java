@@ -103,7 +103,8 @@ public interface Registration extends AutoCloseable {
     CompletionStage<Void> whenUp();
 
     /**
-     * Blocks until the registry has acknowledged the instance as {@link InstanceStatus#UP}.
+     * Blocks until the registry has acknowledged the instance as {@link InstanceStatus#UP}. A failing health check also
+     * causes a timeout. {@link #problem()} returns the reason why the instance is not up.
      *
      * @throws RegistryException with kind {@code TIMEOUT} if {@code timeout} passes or the thread is interrupted, or
      *     with kind {@code CONFLICT} if a newer process has taken over the id. The cause is the last registry failure,

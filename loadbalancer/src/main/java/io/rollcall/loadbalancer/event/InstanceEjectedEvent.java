@@ -8,7 +8,8 @@ import java.time.Duration;
  *
  * @param instance the ejected instance
  * @param reason the reason, such as {@code 4 of its last 4 calls failed, against 0% at the other instances}
- * @param duration the expected length of the ejection, or the time until the first probe if the instance is unreachable
+ * @param duration an estimate of the ejection's length at the current call rate. The ejection ends sooner if traffic
+ *     rises. If the instance is unreachable, this is the time until the first probe.
  * @since 0.1
  */
 public record InstanceEjectedEvent(ServiceInstance instance, String reason, Duration duration) {}

@@ -5,7 +5,8 @@ import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
 
 /**
- * Receives the events of one load balancer. Every method does nothing by default.
+ * Receives the events of one load balancer. Every method does nothing by default. An application that uses
+ * {@code Rollcall} implements {@code RollcallListener} instead, and adds it with {@code RollcallBuilder.listener}.
  *
  * <p>Each method runs on the thread that caused the event, sometimes under the balancer's lock. Implementations must be
  * fast and thread-safe, and must not call the balancer. Listener methods must not throw, because the exception would

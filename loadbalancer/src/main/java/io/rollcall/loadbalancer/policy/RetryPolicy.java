@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Configures how failed calls are retried on another instance. A retry budget limits retries to a fraction of all calls
  * to the service, so that retries cannot multiply the load on a struggling service. A few retries per second are always
- * allowed. The client retries a request only if a retry is safe.
+ * allowed.
+ *
+ * <p>A request is <em>idempotent</em> if its method is GET, HEAD, OPTIONS, TRACE, PUT or DELETE, or if it has the
+ * header {@code Idempotency-Key}. Any other request, such as a POST, is retried only if it was never sent, or if the
+ * instance rejected it without processing it. A body that was already sent must be replayable.
  *
  * <pre>{@code
  * ServicePolicy.builder().retry(r -> r.attempts(3).budget(0.2))
@@ -100,7 +104,7 @@ public final class RetryPolicy {
         return statuses;
     }
 
-    /** Returns whether a retryable request is retried after a timeout. */
+    /** Returns whether an idempotent request is retried after an attempt times out. */
     public boolean onTimeout() {
         return onTimeout;
     }
@@ -201,7 +205,7 @@ public final class RetryPolicy {
         }
 
         /**
-         * Sets the maximum ratio of retries to calls, from 0 to 1. Retries after connection failures do not count
+         * Sets the maximum ratio of retries to calls, from 0 to 1. A retry after a failure to connect does not count
          * against the budget. Default: 0.2.
          */
         public Builder budget(double share) {
@@ -216,8 +220,9 @@ public final class RetryPolicy {
         }
 
         /**
-         * Sets the HTTP status codes that trigger a retry of a retryable request. With an empty list, no status code
-         * triggers a retry. Default: 429, 502, 503 and 504.
+         * Sets the HTTP status codes that trigger a retry of an idempotent request on another instance. If the service
+         * has only one instance, a 502, a 504 or a 503 without {@code Retry-After} is not retried. With an empty list,
+         * no status code triggers a retry. Default: 429, 502, 503 and 504.
          *
          * @throws IllegalArgumentException if a status code is not between 400 and 599
          */
@@ -234,7 +239,7 @@ public final class RetryPolicy {
             return this;
         }
 
-        /** Sets whether a retryable request is retried after a timeout. Default: true. */
+        /** Sets whether an idempotent request is retried after an attempt times out. Default: true. */
         public Builder onTimeout(boolean retry) {
             this.onTimeout = retry;
             return this;
