@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.rollcall.loadbalancer.route.RequestMatch.attribute;
 import static io.rollcall.loadbalancer.route.Subset.env;
 import static io.rollcall.loadbalancer.route.Subset.version;
@@ -168,6 +169,17 @@ class ApiExamplesTest {
                     .until(() -> registry.instances("user-service").size() == 1);
         }
         await().atMost(ofSeconds(60)).untilAsserted(() -> assertThat(events).endsWith("DRAINING", "CLOSED"));
+    }
+
+    @Test
+    void awaitUpNamesFailingHealthCheck() {
+        try (Rollcall rollcall = Rollcall.builder().registry(url).healthCheck("db", () -> Result.down("no connection")).build()) {
+            Registration registration = rollcall.register(user.instance().build());
+
+            await().atMost(ofSeconds(60))
+                    .untilAsserted(() -> assertThatThrownBy(() -> registration.awaitUp(ofSeconds(0)))
+                            .hasMessageEndingWith("db: no connection"));
+        }
     }
 
     @Test

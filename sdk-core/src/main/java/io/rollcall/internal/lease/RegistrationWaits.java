@@ -55,8 +55,10 @@ final class RegistrationWaits {
     }
 
     private static RegistryException notUp(Registration registration, String problem) {
-        return failure(
-                Kind.TIMEOUT, registration, problem, "check that the registry is running. Rollcall keeps retrying");
+        String unhealthy = registration.lastError() == null ? registration.problem() : null;
+        return unhealthy == null
+                ? failure(Kind.TIMEOUT, registration, problem, "check that the registry is running. Rollcall keeps retrying")
+                : new RegistryException(Kind.TIMEOUT, registration + ": " + problem + "; " + unhealthy);
     }
 
     private static RegistryException failure(Kind kind, Registration registration, String problem, String advice) {

@@ -68,7 +68,7 @@ class BalancedHttpClientTest {
             .randomness(Randomness.seeded(1))
             .policy(ServicePolicy.builder()
                     .strategy(Strategies.roundRobin())
-                    .route(Route.when(RequestMatch.attribute("x-canary").is("true"))
+                    .route(Route.when(RequestMatch.header("X-Canary").is("true"))
                             .to(Subset.version("2.x")))
                     .build())
             .build();
