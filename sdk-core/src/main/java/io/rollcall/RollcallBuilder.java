@@ -62,8 +62,8 @@ import org.jspecify.annotations.Nullable;
  *       {@link #registryTls}, {@link #registryTimeout}, {@link #registryRetry}
  *   <li><b>Registration:</b> {@link #host}, {@link #networkInterface}, {@link #preferredNetworks},
  *       {@link #heartbeatInterval}, {@link #failFast}
- *   <li><b>Health checks:</b> {@link #healthCheck}, {@link #healthInterval}, {@link #healthTimeout},
- *       {@link #healthThresholds}, {@link #probes}
+ *   <li><b>Health checks:</b> {@link #healthCheck}, {@link #healthCheckInterval}, {@link #healthCheckTimeout},
+ *       {@link #healthCheckThresholds}, {@link #probes}
  *   <li><b>Discovery:</b> {@link #discoveryTtl}, {@link #lookupTimeout}, {@link #prefetch}, {@link #ownService},
  *       {@link #retainLostInstances}, {@link #snapshotDirectory}, {@link #snapshotMaxAge}
  *   <li><b>Policies of services:</b> {@link #service}, {@link #defaultPolicy}, {@link #policies},
@@ -389,13 +389,13 @@ public final class RollcallBuilder {
     }
 
     /** Sets how often health checks run. The default is 5 s. */
-    public RollcallBuilder healthInterval(Duration interval) {
+    public RollcallBuilder healthCheckInterval(Duration interval) {
         healthConfig = healthConfig.interval(interval);
         return this;
     }
 
     /** Sets how long a health check may run before it is interrupted and counted as failed. The default is 1 s. */
-    public RollcallBuilder healthTimeout(Duration timeout) {
+    public RollcallBuilder healthCheckTimeout(Duration timeout) {
         healthConfig = healthConfig.timeout(timeout);
         return this;
     }
@@ -408,7 +408,7 @@ public final class RollcallBuilder {
      * @param fall the number of consecutive failures that mark a check as down. The default is 3.
      * @throws IllegalArgumentException if either value is less than 1
      */
-    public RollcallBuilder healthThresholds(int rise, int fall) {
+    public RollcallBuilder healthCheckThresholds(int rise, int fall) {
         healthConfig = healthConfig.thresholds(rise, fall);
         return this;
     }

@@ -73,8 +73,8 @@ class CapabilitiesTest {
         try (Rollcall rollcall = Rollcall.builder()
                 .registry(USERS)
                 .healthCheck("db", () -> db[0])
-                .healthInterval(Duration.ofMillis(20))
-                .healthThresholds(1, 1)
+                .healthCheckInterval(Duration.ofMillis(20))
+                .healthCheckThresholds(1, 1)
                 .drainDelay(Duration.ofMillis(20))
                 .probes(0)
                 .build()) {

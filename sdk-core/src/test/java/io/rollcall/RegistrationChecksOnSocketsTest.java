@@ -40,9 +40,9 @@ class RegistrationChecksOnSocketsTest {
     private final Rollcall rollcall = Rollcall.builder()
             .registry(registry.uri().toString())
             .drainDelay(ofMillis(50))
-            .healthInterval(ofMillis(50))
-            .healthTimeout(ofMillis(50))
-            .healthThresholds(1, STARVED)
+            .healthCheckInterval(ofMillis(50))
+            .healthCheckTimeout(ofMillis(50))
+            .healthCheckThresholds(1, STARVED)
             .listener(RollcallMetrics.of(meters))
             .probes(0)
             .build();

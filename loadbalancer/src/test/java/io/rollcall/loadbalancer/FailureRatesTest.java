@@ -160,13 +160,13 @@ class FailureRatesTest {
     private LoadBalancerListener listener() {
         return new LoadBalancerListener() {
             @Override
-            public void onEjected(InstanceEjectedEvent event) {
+            public void onInstanceEjected(InstanceEjectedEvent event) {
                 ejected.add(event.instance().id());
                 out.add(event.instance().id());
             }
 
             @Override
-            public void onReturned(InstanceReturnedEvent event) {
+            public void onInstanceReturned(InstanceReturnedEvent event) {
                 out.remove(event.instance().id());
             }
         };

@@ -264,12 +264,12 @@ class OutlierDetectionTest {
         List<LoadBalancer> balancer = new ArrayList<>();
         balancer.add(balancer(4, ServicePolicy.defaults(), new LoadBalancerListener() {
             @Override
-            public void onEjected(InstanceEjectedEvent event) {
+            public void onInstanceEjected(InstanceEjectedEvent event) {
                 calledAt.put("ejected", calledMeanwhile(balancer.get(0)));
             }
 
             @Override
-            public void onReturned(InstanceReturnedEvent event) {
+            public void onInstanceReturned(InstanceReturnedEvent event) {
                 calledAt.put("returned", calledMeanwhile(balancer.get(0)));
             }
         }));
@@ -337,12 +337,12 @@ class OutlierDetectionTest {
 
     private final class Recorder implements LoadBalancerListener {
         @Override
-        public void onReturned(InstanceReturnedEvent event) {
+        public void onInstanceReturned(InstanceReturnedEvent event) {
             events.add("returned " + event.instance().id());
         }
 
         @Override
-        public void onEjected(InstanceEjectedEvent event) {
+        public void onInstanceEjected(InstanceEjectedEvent event) {
             events.add("ejected " + event.instance().id() + " for "
                     + event.duration().toMillis() + " ms: " + event.reason());
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.rollcall.Balancers;
 import io.rollcall.Fleet;
-import io.rollcall.loadbalancer.event.InstanceHealthEvent;
+import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.Outcome;
@@ -21,7 +21,7 @@ class ScoreSafeguardsTest {
     private SimulatedService service = new SimulatedService(3, "round-robin");
 
     @ParameterizedTest
-    @CsvSource({"REJECTED, 14, were rejected (4xx)", "SERVER_ERROR, 3, failed"})
+    @CsvSource({"CLIENT_ERROR, 14, were rejected (4xx)", "SERVER_ERROR, 3, failed"})
     void judgesInstanceAgainAfterAllInstancesHaveRecovered(Outcome bad, int calls, String reason) {
         for (int round = 0; round < 100; round++) {
             List.of(0, 1, 2).forEach(instance -> service.call(instance, 1, 0.1, bad));
@@ -53,7 +53,7 @@ class ScoreSafeguardsTest {
         service.call(0, 30, 0.1, Outcome.SUCCESS);
 
         assertThat(service.healthEvents)
-                .extracting(InstanceHealthEvent::reason)
+                .extracting(InstanceHealthChangedEvent::reason)
                 .containsExactly("3 of its last 3 calls failed, against 0% at the other instances", "recovered");
     }
 
@@ -140,7 +140,7 @@ class ScoreSafeguardsTest {
 
     @Test
     void remembersRejectionsLongerThanFailures() {
-        service.call(0, 100, 0, Outcome.REJECTED);
+        service.call(0, 100, 0, Outcome.CLIENT_ERROR);
 
         service.pass(400);
         assertThat(service.explanation()).contains("were rejected");

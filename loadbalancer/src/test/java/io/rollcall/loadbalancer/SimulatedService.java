@@ -152,13 +152,13 @@ final class SimulatedService implements LoadBalancerListener {
     }
 
     @Override
-    public void onEjected(InstanceEjectedEvent event) {
+    public void onInstanceEjected(InstanceEjectedEvent event) {
         ejections.add(event);
         ejectedAt.put(event.instance().id(), now());
     }
 
     @Override
-    public void onReturned(InstanceReturnedEvent event) {
+    public void onInstanceReturned(InstanceReturnedEvent event) {
         ejectedSeconds.add(now() - ejectedAt.remove(event.instance().id()));
     }
 

@@ -289,12 +289,12 @@ class UnreachableInstancesTest {
 
     private final class Recorder implements LoadBalancerListener {
         @Override
-        public void onEjected(InstanceEjectedEvent event) {
+        public void onInstanceEjected(InstanceEjectedEvent event) {
             events.add("ejected " + event.instance().id() + ": " + event.reason());
         }
 
         @Override
-        public void onReturned(InstanceReturnedEvent event) {
+        public void onInstanceReturned(InstanceReturnedEvent event) {
             events.add("returned " + event.instance().id());
         }
     }

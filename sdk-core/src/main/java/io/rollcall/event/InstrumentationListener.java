@@ -93,10 +93,10 @@ public interface InstrumentationListener extends RollcallListener, LoadBalancerL
     default void onInstanceHealthChanged(InstanceHealthChangedEvent event) {}
 
     @Override
-    default void onEjected(InstanceEjectedEvent event) {}
+    default void onInstanceEjected(InstanceEjectedEvent event) {}
 
     @Override
-    default void onReturned(InstanceReturnedEvent event) {}
+    default void onInstanceReturned(InstanceReturnedEvent event) {}
 
     @Override
     default void onPanic(PanicEvent event) {}

@@ -76,10 +76,10 @@ public interface RollcallListener {
     default void onInstanceHealthChanged(InstanceHealthChangedEvent event) {}
 
     /** Called when an instance is ejected. New calls avoid the instance, except in panic mode. */
-    default void onEjected(InstanceEjectedEvent event) {}
+    default void onInstanceEjected(InstanceEjectedEvent event) {}
 
     /** Called when an ejected instance receives calls again. */
-    default void onReturned(InstanceReturnedEvent event) {}
+    default void onInstanceReturned(InstanceReturnedEvent event) {}
 
     /**
      * Called when calls go to ejected instances, because too few other instances are left. The event repeats each time

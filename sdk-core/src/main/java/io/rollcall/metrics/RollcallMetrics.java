@@ -320,12 +320,12 @@ public final class RollcallMetrics implements InstrumentationListener, AutoClose
     }
 
     @Override
-    public void onEjected(InstanceEjectedEvent event) {
+    public void onInstanceEjected(InstanceEjectedEvent event) {
         count(event.instance().service(), event.instance(), ServiceMeters::ejected);
     }
 
     @Override
-    public void onReturned(InstanceReturnedEvent event) {
+    public void onInstanceReturned(InstanceReturnedEvent event) {
         count(event.instance().service(), event.instance(), ServiceMeters::returned);
     }
 

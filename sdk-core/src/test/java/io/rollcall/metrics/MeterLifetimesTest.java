@@ -69,11 +69,11 @@ class MeterLifetimesTest {
     @Tag("F29")
     void gaugesAreRemovedWithTheInstance() {
         follow("user-service");
-        metrics.onEjected(new InstanceEjectedEvent(ONE, "5 failures", Duration.ofMillis(30_000)));
-        metrics.onEjected(new InstanceEjectedEvent(TWO, "5 failures", Duration.ofMillis(30_000)));
+        metrics.onInstanceEjected(new InstanceEjectedEvent(ONE, "5 failures", Duration.ofMillis(30_000)));
+        metrics.onInstanceEjected(new InstanceEjectedEvent(TWO, "5 failures", Duration.ofMillis(30_000)));
         assertThat(meters.find("rollcall.loadbalancer.ejected").gauges()).hasSize(2);
 
-        metrics.onReturned(new InstanceReturnedEvent(ONE));
+        metrics.onInstanceReturned(new InstanceReturnedEvent(ONE));
         metrics.onServiceChanged(
                 ServiceChangedEvent.between(snapshot("user-service", ONE, TWO), snapshot("user-service", ONE)));
 
@@ -102,7 +102,7 @@ class MeterLifetimesTest {
 
         metrics.onPlanCompiled(new PlanCompiledEvent("user-service", "random", 1, 1, null));
         metrics.onFinished(ONE, Outcome.SUCCESS);
-        metrics.onEjected(new InstanceEjectedEvent(ONE, "failures", Duration.ofMillis(1)));
+        metrics.onInstanceEjected(new InstanceEjectedEvent(ONE, "failures", Duration.ofMillis(1)));
         metrics.onServiceRefreshed(new ServiceRefreshedEvent(snapshot("user-service", ONE)));
         metrics.onCallAttempt(attempt("user-service"));
 
@@ -203,7 +203,7 @@ class MeterLifetimesTest {
         metrics.onCallAttempt(attempt(service));
         metrics.onSelected(one);
         metrics.onFinished(one, Outcome.SUCCESS);
-        metrics.onEjected(new InstanceEjectedEvent(one, "failures", Duration.ofMillis(1)));
+        metrics.onInstanceEjected(new InstanceEjectedEvent(one, "failures", Duration.ofMillis(1)));
         metrics.onInstanceHealthChanged(new InstanceHealthChangedEvent(one, true, "slow"));
         metrics.onPanic(new PanicEvent(service, "any", 1, 3));
         metrics.onPlanCompiled(new PlanCompiledEvent(service, "random", 1, 3, null));

@@ -51,8 +51,8 @@ class ProbesTest {
         Rollcall made = more.apply(Rollcall.builder()
                         .registry(registry.uri().toString())
                         .drainDelay(ofMillis(100))
-                        .healthInterval(ofMillis(20))
-                        .healthThresholds(1, 1)
+                        .healthCheckInterval(ofMillis(20))
+                        .healthCheckThresholds(1, 1)
                         .probes(0))
                 .build();
         open.add(made);
@@ -158,7 +158,7 @@ class ProbesTest {
     @Test
     void hungCheckIsDownAndDelaysNeitherHeartbeatNorClose() {
         CountDownLatch never = new CountDownLatch(1);
-        Rollcall hung = rollcall(builder -> builder.healthTimeout(ofMillis(50))
+        Rollcall hung = rollcall(builder -> builder.healthCheckTimeout(ofMillis(50))
                 .heartbeatInterval(ofMillis(100))
                 .healthCheck("db", HealthCheck.isTrue(() -> never.await(1, TimeUnit.DAYS))));
         hung.register(orders());

@@ -50,10 +50,10 @@ public interface LoadBalancerListener {
     default void onInstanceHealthChanged(InstanceHealthChangedEvent event) {}
 
     /** Called when an instance is ejected. New calls avoid the instance, except in panic mode. */
-    default void onEjected(InstanceEjectedEvent event) {}
+    default void onInstanceEjected(InstanceEjectedEvent event) {}
 
     /** Called when an ejected instance receives calls again. */
-    default void onReturned(InstanceReturnedEvent event) {}
+    default void onInstanceReturned(InstanceReturnedEvent event) {}
 
     /**
      * Called when a route destination is in panic mode, which means that it sends calls to ejected instances. The event

@@ -76,13 +76,13 @@ public final class Listeners implements LoadBalancerListener {
     }
 
     @Override
-    public void onEjected(InstanceEjectedEvent event) {
-        notifyUnderLock(all, RollcallListener::onEjected, event);
+    public void onInstanceEjected(InstanceEjectedEvent event) {
+        notifyUnderLock(all, RollcallListener::onInstanceEjected, event);
     }
 
     @Override
-    public void onReturned(InstanceReturnedEvent event) {
-        notifyUnderLock(all, RollcallListener::onReturned, event);
+    public void onInstanceReturned(InstanceReturnedEvent event) {
+        notifyUnderLock(all, RollcallListener::onInstanceReturned, event);
     }
 
     @Override

@@ -20,10 +20,10 @@ public record HealthConfig(Duration interval, Duration timeout, int rise, int fa
      * @throws IllegalArgumentException if a value is not positive
      */
     public HealthConfig {
-        DurationChecks.positive("healthInterval", interval);
-        DurationChecks.positive("healthTimeout", timeout);
+        DurationChecks.positive("healthCheckInterval", interval);
+        DurationChecks.positive("healthCheckTimeout", timeout);
         if (rise < 1 || fall < 1) {
-            throw new IllegalArgumentException("healthThresholds: " + rise + ", " + fall + " (expected: both >= 1)");
+            throw new IllegalArgumentException("healthCheckThresholds: " + rise + ", " + fall + " (expected: both >= 1)");
         }
     }
 

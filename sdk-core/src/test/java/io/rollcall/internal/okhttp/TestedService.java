@@ -216,7 +216,7 @@ public final class TestedService implements AutoCloseable {
         }
 
         @Override
-        public void onEjected(InstanceEjectedEvent event) {
+        public void onInstanceEjected(InstanceEjectedEvent event) {
             ejections.add(event.instance().id() + " " + event.reason());
         }
     }

@@ -237,7 +237,7 @@ class LocalCallerTest {
             }
 
             @Override
-            public void onEjected(InstanceEjectedEvent event) {
+            public void onInstanceEjected(InstanceEjectedEvent event) {
                 removed.complete(registry.deregister("users", event.instance().id()));
             }
         };

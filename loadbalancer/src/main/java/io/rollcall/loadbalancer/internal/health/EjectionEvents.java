@@ -21,12 +21,12 @@ public final class EjectionEvents {
 
     void ejected(ServiceInstance instance, String reason, long nanos) {
         InstanceEjectedEvent event = new InstanceEjectedEvent(instance, reason, Duration.ofNanos(nanos));
-        unpublished.add(listener -> listener.onEjected(event));
+        unpublished.add(listener -> listener.onInstanceEjected(event));
     }
 
     public void returned(ServiceInstance instance) {
         InstanceReturnedEvent event = new InstanceReturnedEvent(instance);
-        unpublished.add(listener -> listener.onReturned(event));
+        unpublished.add(listener -> listener.onInstanceReturned(event));
     }
 
     void healthChanged(ServiceInstance instance, boolean degraded, String reason) {

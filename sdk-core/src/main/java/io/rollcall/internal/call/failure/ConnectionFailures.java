@@ -47,7 +47,7 @@ public final class ConnectionFailures {
             // Reactor Netty's server also uses them for incoming connections.
             "Connection has been closed BEFORE send operation", AttemptFailure.NOT_SENT,
             // HttpURLConnection, which is Feign's default client, does not support this method.
-            "Invalid HTTP method: PATCH", AttemptFailure.CALLER,
+            "Invalid HTTP method: PATCH", AttemptFailure.CANCELLED,
             // The client of JDK 17 received REFUSED_STREAM.
             "Received RST_STREAM: Stream not processed", AttemptFailure.REJECTED,
             // Newer JDKs: REFUSED_STREAM, or a GOAWAY whose last stream precedes this one (RFC 9113, section 8.7).

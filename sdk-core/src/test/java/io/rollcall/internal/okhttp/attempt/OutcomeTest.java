@@ -54,7 +54,7 @@ class OutcomeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200,SUCCESS", "400,REJECTED", "404,REJECTED", "500,SERVER_ERROR", "503,GATEWAY_ERROR"})
+    @CsvSource({"200,SUCCESS", "400,CLIENT_ERROR", "404,CLIENT_ERROR", "500,SERVER_ERROR", "503,GATEWAY_ERROR"})
     void statusIsTheOutcome(int status, Outcome outcome) throws IOException {
         serve(exchange -> HttpInstance.answer(exchange, status, ""));
 

@@ -42,9 +42,9 @@ public final class BuilderConfigurer {
     }
 
     private static void healthChecks(RollcallProperties.HealthChecks from, RollcallBuilder to) {
-        PropertyApplier.apply("rollcall.health-checks.interval", from.interval(), to::healthInterval);
-        PropertyApplier.apply("rollcall.health-checks.timeout", from.timeout(), to::healthTimeout);
-        to.healthThresholds(
+        PropertyApplier.apply("rollcall.health-checks.interval", from.interval(), to::healthCheckInterval);
+        PropertyApplier.apply("rollcall.health-checks.timeout", from.timeout(), to::healthCheckTimeout);
+        to.healthCheckThresholds(
                 count("rollcall.health-checks.rise", from.rise()), count("rollcall.health-checks.fall", from.fall()));
     }
 

@@ -47,7 +47,7 @@ class ConnectionFailuresTest {
 
         Throwable thrown = catchThrowable(() -> connection.setRequestMethod("PATCH"));
 
-        assertThat(ConnectionFailures.of(thrown)).isEqualTo(AttemptFailure.CALLER);
+        assertThat(ConnectionFailures.of(thrown)).isEqualTo(AttemptFailure.CANCELLED);
     }
 
     /** The instance has responded, so its connection was not lost. */
@@ -55,7 +55,7 @@ class ConnectionFailuresTest {
     void doesNotBlameInstanceIfHttpUrlConnectionCannotAuthenticate() {
         Throwable thrown = new HttpRetryException("cannot retry due to server authentication, in streaming mode", 401);
 
-        assertThat(ConnectionFailures.of(thrown)).isEqualTo(AttemptFailure.CALLER);
+        assertThat(ConnectionFailures.of(thrown)).isEqualTo(AttemptFailure.CANCELLED);
     }
 
     private static WebClientRequestException ofWebClient(Throwable cause) {

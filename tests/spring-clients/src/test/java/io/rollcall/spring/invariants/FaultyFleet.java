@@ -1,7 +1,7 @@
 package io.rollcall.spring.invariants;
 
 import com.sun.net.httpserver.HttpExchange;
-import io.rollcall.http.RefusedRequest;
+import io.rollcall.http.RollcallHeaders;
 import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
@@ -98,7 +98,7 @@ final class FaultyFleet implements AutoCloseable {
             HttpInstance.breakOff(exchange);
         }
         if (fault == 1 || fault == 2) {
-            exchange.getResponseHeaders().set(RefusedRequest.HEADER, "overloaded");
+            exchange.getResponseHeaders().set(RollcallHeaders.REFUSED, "overloaded");
             answer(exchange, fault == 1 ? 429 : 503, "refused");
             return;
         }

@@ -1,5 +1,6 @@
 package io.rollcall.spring.invariants;
 
+import io.rollcall.event.InstrumentationListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -55,7 +56,7 @@ final class StressRound implements AutoCloseable {
             entries.add("built-in-" + i + "=" + builtInFleet.addresses());
             entries.add("other-" + i + "=" + otherFleet.addresses());
         }
-        this.apps = new Applications("static:" + String.join(";", entries), new RollcallListener() {
+        this.apps = new Applications("static:" + String.join(";", entries), new InstrumentationListener() {
             @Override
             public void onBulkheadCreated(BulkheadCreatedEvent event) {
                 bulkheads.add(event);
@@ -180,10 +181,9 @@ final class StressRound implements AutoCloseable {
         return ServicePolicy.builder()
                 .timeout(StressedCall.sometimes(3, random))
                 .attemptTimeout(StressedCall.sometimes(3, random))
-                .hedging(hedge == null ? Hedging.off() : Hedging.after(hedge))
-                .bulkhead(Bulkhead.defaults()
-                        .withMaxConcurrentCalls(3 + random.nextInt(CALLERS))
-                        .withMaxQueuedCalls(2 + random.nextInt(CALLERS)))
+                .hedging(hedge == null ? Hedging.disabled() : Hedging.after(hedge))
+                .bulkhead(b -> b.maxConcurrentCalls(3 + random.nextInt(CALLERS))
+                        .maxQueuedCalls(2 + random.nextInt(CALLERS)))
                 .retry(retry -> retry.minPerSecond(1_000))
                 .build();
     }

@@ -88,7 +88,7 @@ final class DemoCaller implements RollcallListener, AutoCloseable {
 
     /** Records that the caller detected the killed instance through failed calls. */
     @Override
-    public void onEjected(InstanceEjectedEvent event) {
+    public void onInstanceEjected(InstanceEjectedEvent event) {
         timeline.observe(EventTimeline.KILLED, event.instance().id(), "failed calls");
     }
 

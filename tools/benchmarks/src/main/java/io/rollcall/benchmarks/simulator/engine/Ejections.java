@@ -10,7 +10,7 @@ public final class Ejections implements LoadBalancerListener {
     private final List<String> ids = new ArrayList<>();
 
     @Override
-    public void onEjected(InstanceEjectedEvent event) {
+    public void onInstanceEjected(InstanceEjectedEvent event) {
         ids.add(event.instance().id());
     }
 
