@@ -39,9 +39,10 @@ final class HealthReader {
 
     private static void ramp(Value value, ServicePolicy.Builder policy) {
         SlowStart.Builder slowStart = SlowStart.builder();
-        value.fields(fields -> fields.need("window", v -> v.duration(slowStart::window))
-                .read("aggression", v -> v.number(slowStart::aggression))
-                .read("minShare", v -> v.share(slowStart::minShare)));
-        policy.slowStart(slowStart.build());
+        value.unlessProblem(
+                () -> value.fields(fields -> fields.need("window", v -> v.duration(slowStart::window))
+                        .read("aggression", v -> v.number(slowStart::aggression))
+                        .read("minShare", v -> v.share(slowStart::minShare))),
+                () -> policy.slowStart(slowStart.build()));
     }
 }

@@ -39,10 +39,10 @@ record IstioTraffic(CallerIdentity caller) {
 
     private static void warmup(Fields warmup, ServicePolicy.Builder to) {
         SlowStart.Builder slowStart = SlowStart.builder();
-        warmup.need("duration", v -> v.duration(slowStart::window))
+        Runnable reading = () -> warmup.need("duration", v -> v.duration(slowStart::window))
                 .read("aggression", v -> v.number(slowStart::aggression))
                 .read("minimumPercent", v -> v.integer(0, 100, p -> slowStart.minShare(p / 100.0)));
-        to.slowStart(slowStart.build());
+        warmup.owner().unlessProblem(reading, () -> to.slowStart(slowStart.build()));
     }
 
     private void locality(Fields setting, ServicePolicy.Builder to) {
