@@ -28,7 +28,7 @@ public final class MockRegistryBuilder {
 
     /** Sets the address to listen on. The default is {@code 127.0.0.1}, which other machines cannot reach. */
     public MockRegistryBuilder host(String address) {
-        config.host = Objects.requireNonNull(address);
+        config.host = Objects.requireNonNull(address, "host");
         return this;
     }
 
@@ -45,6 +45,7 @@ public final class MockRegistryBuilder {
      * {@code localhost} and the configured {@link #host} are always allowed. Pass {@code "*"} to allow every name.
      */
     public MockRegistryBuilder allowedHosts(String... names) {
+        Objects.requireNonNull(names, "allowedHosts");
         config.allowedHosts.addAll(List.of(names));
         return this;
     }
@@ -59,6 +60,7 @@ public final class MockRegistryBuilder {
      * machines.
      */
     public MockRegistryBuilder token(String secret) {
+        Objects.requireNonNull(secret, "token");
         Require.that(!secret.isBlank(), "token", "blank", "at least one character");
         config.token = secret;
         return this;
@@ -66,7 +68,7 @@ public final class MockRegistryBuilder {
 
     /** Enables HTTPS with the given SSL context. The default is plain HTTP. */
     public MockRegistryBuilder tls(SSLContext context) {
-        config.tls = Objects.requireNonNull(context);
+        config.tls = Objects.requireNonNull(context, "tls");
         return this;
     }
 
@@ -78,6 +80,8 @@ public final class MockRegistryBuilder {
      * @throws IllegalArgumentException if a file is unreadable or invalid
      */
     public MockRegistryBuilder tls(Path certificateChain, Path privateKey) {
+        Objects.requireNonNull(certificateChain, "tls: certificateChain");
+        Objects.requireNonNull(privateKey, "tls: privateKey");
         return tls(ServerIdentity.of(certificateChain, privateKey));
     }
 
@@ -102,7 +106,7 @@ public final class MockRegistryBuilder {
 
     /** Sets how long a lease lasts without a heartbeat. The default is 30 seconds. */
     public MockRegistryBuilder ttl(Duration duration) {
-        config.ttl = duration;
+        config.ttl = Objects.requireNonNull(duration, "ttl");
         return this;
     }
 
@@ -111,13 +115,13 @@ public final class MockRegistryBuilder {
      * default is 10 seconds or one third of the TTL, whichever is shorter.
      */
     public MockRegistryBuilder heartbeat(Duration duration) {
-        config.heartbeat = duration;
+        config.heartbeat = Objects.requireNonNull(duration, "heartbeat");
         return this;
     }
 
     /** Sets how often the registry removes expired instances and notifies subscribers. The default is 1 second. */
     public MockRegistryBuilder sweepInterval(Duration duration) {
-        config.sweep = duration;
+        config.sweep = Objects.requireNonNull(duration, "sweepInterval");
         return this;
     }
 
@@ -134,13 +138,13 @@ public final class MockRegistryBuilder {
      * use 5 minutes.
      */
     public MockRegistryBuilder selfPreservation(Duration atMost) {
-        config.preservation = atMost;
+        config.preservation = Objects.requireNonNull(atMost, "selfPreservation");
         return this;
     }
 
     /** Sets the interval between keep-alive comments on an event stream. The default is 5 seconds. */
     public MockRegistryBuilder streamKeepAlive(Duration duration) {
-        config.streamBeat = positive("streamBeat", duration);
+        config.streamBeat = positive("streamKeepAlive", duration);
         return this;
     }
 
@@ -197,6 +201,7 @@ public final class MockRegistryBuilder {
      * @throws IllegalArgumentException if the timeout is shorter than 1 millisecond or longer than 1 hour
      */
     public MockRegistryBuilder requestTimeout(Duration duration) {
+        Objects.requireNonNull(duration, "requestTimeout");
         boolean isInRange =
                 duration.compareTo(Duration.ofMillis(1)) >= 0 && duration.compareTo(Duration.ofHours(1)) <= 0;
         Require.that(isInRange, "requestTimeout", duration, "1 ms to 1 h");
@@ -218,7 +223,7 @@ public final class MockRegistryBuilder {
      * the system time, and tests can advance it through {@link MockRegistry#clock()}.
      */
     public MockRegistryBuilder clock(RegistryClock newClock) {
-        this.clock = Objects.requireNonNull(newClock);
+        this.clock = Objects.requireNonNull(newClock, "clock");
         return this;
     }
 
@@ -249,7 +254,7 @@ public final class MockRegistryBuilder {
      * stream. The access log is disabled by default.
      */
     public MockRegistryBuilder accessLog(OutputStream out) {
-        config.accessLog = Objects.requireNonNull(out);
+        config.accessLog = Objects.requireNonNull(out, "accessLog");
         return this;
     }
 
@@ -259,7 +264,7 @@ public final class MockRegistryBuilder {
      * the file is corrupt, the registry renames it and logs a warning. By default, nothing is persisted.
      */
     public MockRegistryBuilder dataDirectory(Path directory) {
-        config.dataDirectory = Objects.requireNonNull(directory);
+        config.dataDirectory = Objects.requireNonNull(directory, "dataDirectory");
         return this;
     }
 
@@ -269,6 +274,7 @@ public final class MockRegistryBuilder {
      * instance stays absent until the next start or reset.
      */
     public MockRegistryBuilder staticInstance(RegistrationRequest registration) {
+        Objects.requireNonNull(registration, "staticInstance");
         config.staticInstances.add(registration);
         return this;
     }
@@ -276,7 +282,7 @@ public final class MockRegistryBuilder {
     /** Sets an external source of additional instances. By default, the registry lists only its own registrations. */
     @Experimental
     public MockRegistryBuilder source(InstanceSource newSource) {
-        config.source = Objects.requireNonNull(newSource);
+        config.source = Objects.requireNonNull(newSource, "source");
         return this;
     }
 
@@ -292,6 +298,7 @@ public final class MockRegistryBuilder {
     }
 
     private static Duration positive(String name, Duration duration) {
+        Objects.requireNonNull(duration, name);
         Require.that(!duration.isNegative() && !duration.isZero(), name, duration, "longer than 0");
         return duration;
     }

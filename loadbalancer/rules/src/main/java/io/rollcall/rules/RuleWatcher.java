@@ -189,7 +189,7 @@ public final class RuleWatcher implements AutoCloseable {
 
         /** Sets the caller for which documents are loaded. Default: {@link CallerIdentity#unknown()}. */
         public Builder caller(CallerIdentity caller) {
-            this.caller = caller;
+            this.caller = Objects.requireNonNull(caller, "caller");
             return this;
         }
 
@@ -198,7 +198,7 @@ public final class RuleWatcher implements AutoCloseable {
          * {@link RuleDocument#load(Path, CallerIdentity, Function)}. Default: {@link ServicePolicy#defaults()}.
          */
         public Builder base(Function<String, ServicePolicy> base) {
-            this.base = base;
+            this.base = Objects.requireNonNull(base, "base");
             return this;
         }
 
@@ -208,6 +208,7 @@ public final class RuleWatcher implements AutoCloseable {
          * @throws IllegalArgumentException if {@code interval} is not positive
          */
         public Builder interval(Duration interval) {
+            Objects.requireNonNull(interval, "interval");
             if (interval.isNegative() || interval.isZero()) {
                 throw new IllegalArgumentException("interval: " + interval + " (expected: > 0)");
             }
@@ -220,7 +221,7 @@ public final class RuleWatcher implements AutoCloseable {
          * down. By default, the watcher uses a dedicated daemon thread.
          */
         public Builder scheduler(ScheduledExecutorService scheduler) {
-            this.scheduler = scheduler;
+            this.scheduler = Objects.requireNonNull(scheduler, "scheduler");
             return this;
         }
 
@@ -228,13 +229,13 @@ public final class RuleWatcher implements AutoCloseable {
          * Sets the consumer that receives the first document and each valid update. The default consumer does nothing.
          */
         public Builder onRules(Consumer<RuleDocument> consumer) {
-            this.rules = consumer;
+            this.rules = Objects.requireNonNull(consumer, "onRules");
             return this;
         }
 
         /** Sets the consumer that is notified once for each invalid document. The default consumer logs a warning. */
         public Builder onInvalidRules(Consumer<RuleException> consumer) {
-            this.refused = consumer;
+            this.refused = Objects.requireNonNull(consumer, "onInvalidRules");
             return this;
         }
 

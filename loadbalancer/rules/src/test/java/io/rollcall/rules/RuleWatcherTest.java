@@ -35,6 +35,18 @@ class RuleWatcherTest {
     }
 
     @Test
+    void builderRejectsNullAndNamesTheMethod() {
+        RuleWatcher.Builder builder = RuleWatcher.builder(file);
+
+        assertThatThrownBy(() -> builder.caller(null)).hasMessage("caller");
+        assertThatThrownBy(() -> builder.base(null)).hasMessage("base");
+        assertThatThrownBy(() -> builder.interval(null)).hasMessage("interval");
+        assertThatThrownBy(() -> builder.scheduler(null)).hasMessage("scheduler");
+        assertThatThrownBy(() -> builder.onRules(null)).hasMessage("onRules");
+        assertThatThrownBy(() -> builder.onInvalidRules(null)).hasMessage("onInvalidRules");
+    }
+
+    @Test
     void deliversInitialRulesImmediately() {
         watcher();
 

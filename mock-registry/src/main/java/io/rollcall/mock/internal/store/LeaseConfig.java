@@ -22,8 +22,8 @@ public record LeaseConfig(Duration ttl, Duration heartbeat, Duration sweep, Dura
     public LeaseConfig {
         atLeastOneMilli("ttl", ttl);
         atLeastOneMilli("heartbeat", heartbeat);
-        atLeastOneMilli("sweep", sweep);
-        Require.that(!preservation.isNegative(), "preservation", preservation, "at least 0");
+        atLeastOneMilli("sweepInterval", sweep);
+        Require.that(!preservation.isNegative(), "selfPreservation", preservation, "at least 0");
         Require.that(heartbeat.compareTo(ttl) < 0, "heartbeat", heartbeat, "shorter than the ttl " + ttl);
     }
 

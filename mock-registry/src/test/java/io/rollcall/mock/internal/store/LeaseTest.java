@@ -142,6 +142,6 @@ class LeaseTest {
                 .hasMessage("heartbeat: PT5S (expected: shorter than the ttl PT5S)");
         assertThatThrownBy(() ->
                         new LeaseConfig(Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ZERO, Duration.ZERO))
-                .hasMessage("sweep: PT0S (expected: at least 1 ms)");
+                .hasMessage("sweepInterval: PT0S (expected: at least 1 ms)");
     }
 }
