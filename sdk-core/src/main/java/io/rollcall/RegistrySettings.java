@@ -95,7 +95,8 @@ final class RegistrySettings {
     void credentials(String kind, Function<TimeSource, Credentials> of) {
         if (!credentialsKind.isEmpty() && !credentialsKind.equals(kind)) {
             throw new IllegalArgumentException("credentials: " + credentialsKind + " and " + kind
-                    + " (expected: one of token, tokenFile and basic). Next: remove one of the two.");
+                    + " (expected: one of registryToken, registryTokenFile and registryBasicAuth)."
+                    + " Next: remove one of the two.");
         }
         credentialsKind = kind;
         credentials = of;

@@ -225,7 +225,7 @@ public final class RollcallBuilder {
      */
     public RollcallBuilder registryToken(Supplier<String> token) {
         Objects.requireNonNull(token, "registryToken");
-        registry.credentials("token", clock -> Credentials.token(token));
+        registry.credentials("registryToken", clock -> Credentials.token(token));
         return this;
     }
 
@@ -238,7 +238,7 @@ public final class RollcallBuilder {
      */
     public RollcallBuilder registryTokenFile(Path file) {
         Objects.requireNonNull(file, "registryTokenFile");
-        registry.credentials("tokenFile", clock -> Credentials.tokenFile(file, clock));
+        registry.credentials("registryTokenFile", clock -> Credentials.tokenFile(file, clock));
         return this;
     }
 
@@ -252,7 +252,7 @@ public final class RollcallBuilder {
         Objects.requireNonNull(user, "registryBasicAuth: user");
         Objects.requireNonNull(password, "registryBasicAuth: password");
         Credentials basic = Credentials.basic(user, password);
-        registry.credentials("basic", clock -> basic);
+        registry.credentials("registryBasicAuth", clock -> basic);
         return this;
     }
 
@@ -265,7 +265,7 @@ public final class RollcallBuilder {
     public RollcallBuilder registryBasicAuth(Supplier<String> user, Supplier<String> password) {
         Objects.requireNonNull(user, "registryBasicAuth: user");
         Objects.requireNonNull(password, "registryBasicAuth: password");
-        registry.credentials("basic", clock -> Credentials.basic(user, password));
+        registry.credentials("registryBasicAuth", clock -> Credentials.basic(user, password));
         return this;
     }
 
@@ -535,6 +535,9 @@ public final class RollcallBuilder {
      * Modifies the policy for calls to {@code service}. Settings that {@code change} leaves alone come from the
      * {@linkplain #defaultPolicy(Consumer) default policy}, whether you set that policy before or after this method.
      * For that purpose, {@code change} runs again whenever the default policy changes.
+     *
+     * <p>If the service already has a whole policy from {@link #service(String, ServicePolicy)} or
+     * {@link #policies(ServicePolicies)}, this method modifies that policy, and the default policy does not apply.
      */
     public RollcallBuilder service(String service, Consumer<ServicePolicy.Builder> change) {
         Objects.requireNonNull(service, "service");

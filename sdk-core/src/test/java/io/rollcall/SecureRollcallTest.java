@@ -108,9 +108,8 @@ class SecureRollcallTest {
 
         assertThatThrownBy(() -> builder.registryBasicAuth("ann", "s3cret"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage(
-                        "credentials: token and basic (expected: one of token, tokenFile and basic). Next: remove one"
-                                + " of the two.");
+                .hasMessage("credentials: registryToken and registryBasicAuth (expected: one of registryToken,"
+                        + " registryTokenFile and registryBasicAuth). Next: remove one of the two.");
     }
 
     @Test

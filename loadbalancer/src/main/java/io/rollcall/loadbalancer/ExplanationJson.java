@@ -39,9 +39,9 @@ final class ExplanationJson {
 
     private static String stage(Stage stage) {
         return "{" + field("name", stage.name())
-                + ",\"in\":" + stage.instancesIn()
-                + ",\"out\":" + stage.instancesOut()
-                + ",\"leftOut\":" + array(stage.exclusions(), ExplanationJson::leftOut) + "}";
+                + ",\"instancesIn\":" + stage.instancesIn()
+                + ",\"instancesOut\":" + stage.instancesOut()
+                + ",\"exclusions\":" + array(stage.exclusions(), ExplanationJson::leftOut) + "}";
     }
 
     private static String leftOut(Exclusion left) {
@@ -51,7 +51,7 @@ final class ExplanationJson {
     private static String figure(CandidateStats figure) {
         return "{" + field("instance", figure.instance())
                 + ",\"weight\":" + figure.weight() + ","
-                + field("figures", figure.stats()) + "}";
+                + field("stats", figure.stats()) + "}";
     }
 
     private static String choice(@Nullable ServiceInstance choice) {

@@ -131,8 +131,8 @@ class ExplainTest {
                         "  suspect: 1 instance listed with an overdue lease (u-5)",
                         "  dropped: 1 instance unconfirmed and refusing connections (u-7)");
         assertThat(why.toJson())
-                .contains(
-                        "\"retained\":[\"u-1\",\"u-2\",\"u-3\",\"u-4\"],\"suspects\":[\"u-5\"],\"dropped\":[\"u-7\"]");
+                .contains("\"retained\":[\"u-1\",\"u-2\",\"u-3\",\"u-4\"],\"suspects\":[\"u-5\"],\"dropped\":[\"u-7\"]")
+                .contains("\"instancesIn\":", "\"instancesOut\":", "\"exclusions\":", "\"stats\":");
     }
 
     @ParameterizedTest

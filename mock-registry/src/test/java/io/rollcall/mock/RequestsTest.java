@@ -42,7 +42,7 @@ class RequestsTest {
         assertThat(requests.get(0).request().services()).containsExactly("orders");
         assertThat(requests.get(0).request().instanceIds()).containsExactly("o-1");
         assertThat(requests.get(0).request().client()).isEqualTo("127.0.0.1");
-        assertThat(requests.get(0).took()).isPositive();
+        assertThat(requests.get(0).duration()).isPositive();
         assertThat(requests.get(0).fault()).isEmpty();
     }
 

@@ -43,10 +43,10 @@ public final class RejectedRequestException extends RuntimeException {
      *
      * @param generation the generation of the process
      * @param age a lower bound on how long the process has been registered
-     * @param left the remaining time of the lease
+     * @param remaining the remaining time of the lease
      * @since 0.1
      */
-    public record Holder(long generation, Duration age, Duration left) {}
+    public record Holder(long generation, Duration age, Duration remaining) {}
 
     /**
      * Creates an exception for an invalid value.
@@ -74,7 +74,7 @@ public final class RejectedRequestException extends RuntimeException {
                 "at least " + holder.generation(),
                 "A newer process owns this instance id. Stop this process or give it a different id. If the newer"
                         + " process has exited, register again when its lease expires in "
-                        + holder.left().plusMillis(999).toSeconds() + " s.",
+                        + holder.remaining().plusMillis(999).toSeconds() + " s.",
                 holder);
     }
 

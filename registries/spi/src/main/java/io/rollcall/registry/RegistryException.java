@@ -67,6 +67,7 @@ public final class RegistryException extends RollcallException {
     }
 
     /** Creates a {@link Kind#CONFLICT} exception with details of the newer generation that is registered. */
+    @Experimental
     public RegistryException(String message, NewerGeneration newerGeneration) {
         super(message, null);
         this.kind = Kind.CONFLICT;

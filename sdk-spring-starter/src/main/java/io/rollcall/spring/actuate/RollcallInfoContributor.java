@@ -30,7 +30,7 @@ class RollcallInfoContributor implements InfoContributor {
                 Map.of(
                         "registry",
                         registry(registrations),
-                        "discoversFrom",
+                        "discoveryRegistries",
                         rollcall.discoveryRegistries(),
                         "registrations",
                         registrations.stream()

@@ -194,7 +194,7 @@ public record JsonWriter(String incarnation) {
             json.writeObjectPropertyStart("registered");
             json.writeNumberProperty("generation", holder.generation());
             json.writeNumberProperty("ageMillis", holder.age().toMillis());
-            json.writeNumberProperty("leftMillis", holder.left().toMillis());
+            json.writeNumberProperty("leftMillis", holder.remaining().toMillis());
             json.writeEndObject();
         }
     }

@@ -108,7 +108,7 @@ final class PageRoutes {
                 throw new ProblemException(
                         Kind.UNKNOWN_PATH,
                         "path: the web UI of this registry is read-only",
-                        "Start the registry on 127.0.0.1, with pageControls.");
+                        "Start the registry on 127.0.0.1, with webUiControls(true).");
             }
             handler.handleRequest(exchange);
         };

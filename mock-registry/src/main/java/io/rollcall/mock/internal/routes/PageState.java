@@ -68,7 +68,7 @@ record PageState(
                     recorded.request().instanceIds().stream().limit(MAX_NAMES).collect(Collectors.joining(", ")),
                     recorded.request().client(),
                     recorded.status(),
-                    Math.round(recorded.took().toNanos() / 1e3) / 1e3,
+                    Math.round(recorded.duration().toNanos() / 1e3) / 1e3,
                     recorded.fault());
         }
     }

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * credentials are read again for each request, so they can be rotated at runtime. Exception messages and
  * {@link #toString()} never contain a secret.
  *
- * <p>Applications usually configure credentials with the builder methods {@code token}, {@code tokenFile} and
- * {@code basic}. Backends get the credentials from their context and add them to each request:
+ * <p>Applications usually configure credentials with the builder methods {@code registryToken},
+ * {@code registryTokenFile} and {@code registryBasicAuth}. Backends get the credentials from their context and add them
+ * to each request:
  *
  * <pre>{@code
  * String authorization = context.credentials().authorization();

@@ -73,7 +73,8 @@ class RollcallEndpointTest {
     @Test
     void infoShowsRegistrationAndRegistry() throws IOException {
         JsonNode info = json("/actuator/info").path("rollcall");
-        assertThat(info.path("discoversFrom").path(0).asString()).isEqualTo("http://127.0.0.1:" + registry.port());
+        assertThat(info.path("discoveryRegistries").path(0).asString())
+                .isEqualTo("http://127.0.0.1:" + registry.port());
 
         JsonNode own = info.path("registrations").path(0);
 
