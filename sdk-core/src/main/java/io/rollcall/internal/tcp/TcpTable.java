@@ -1,5 +1,6 @@
 package io.rollcall.internal.tcp;
 
+import java.util.Objects;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketAddress;
@@ -28,6 +29,18 @@ public interface TcpTable {
             @Nullable SocketAddress local, @Nullable SocketAddress remote) {
         static Endpoints of(Socket socket) {
             return new Endpoints(socket.getLocalSocketAddress(), socket.getRemoteSocketAddress());
+        }
+
+        // These two methods are written by hand, because a record's generated methods would delay the first call.
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Endpoints that && Objects.equals(local, that.local) && Objects.equals(remote, that.remote);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(local, remote);
         }
     }
 

@@ -41,6 +41,9 @@ public final class Bulkheads {
     static final int LONG_QUEUE = 10_000;
     static final Duration STUCK_QUEUE = Duration.ofMinutes(1);
 
+    /** With the default limits, untimed calls have a compartment of their own, so that they cannot starve other calls. */
+    private static final String UNTIMED_SUFFIX = " (untimed)";
+
     private final TimeSource time;
     private final Ticket unlimited = new Ticket(null, 0, false);
 
@@ -48,7 +51,7 @@ public final class Bulkheads {
     private final ThreadLocal<@Nullable Held> held = new ThreadLocal<>();
 
     /** A compartment has an entry only while it has running or waiting calls. */
-    private final Map<Key, Compartment> compartments = new HashMap<>();
+    private final Map<String, Compartment> compartments = new HashMap<>();
 
     /** The services whose next call is waiting for a platform thread, in first-come, first-served order. */
     private final Set<Compartment> waitingForThread = new LinkedHashSet<>();
@@ -74,9 +77,6 @@ public final class Bulkheads {
         void close();
     }
 
-    /** With the default limits, untimed calls are counted separately, so that they cannot starve the other calls. */
-    private record Key(String service, boolean untimed) {}
-
     private record Held(String service, @Nullable Held outer) {}
 
     Bulkheads(TimeSource time) {
@@ -97,7 +97,7 @@ public final class Bulkheads {
     /** Returns the ticket of an asynchronous call that occupies no thread. */
     public Ticket enter(String service, Bulkhead bulkhead) {
         Integer limit = bulkhead.maxConcurrentCalls();
-        return limit == null ? unlimited : enter(new Key(service, false), limit, bulkhead.maxQueuedCalls(), false);
+        return limit == null ? unlimited : enter(service, limit, bulkhead.maxQueuedCalls(), false);
     }
 
     /** Returns the ticket of an asynchronous call that occupies a thread while it runs. */
@@ -105,7 +105,7 @@ public final class Bulkheads {
         Integer configured = bulkhead.maxConcurrentCalls();
         boolean untimed = configured == null && kind == Async.UNTIMED_VIRTUAL_THREAD;
         int limit = Objects.requireNonNullElse(configured, untimed ? MAX_UNTIMED_CALLS : MAX_ASYNC_CALLS);
-        return enter(new Key(service, untimed), limit, bulkhead.maxQueuedCalls(), kind == Async.PLATFORM_THREAD);
+        return enter(untimed ? service + UNTIMED_SUFFIX : service, limit, bulkhead.maxQueuedCalls(), kind == Async.PLATFORM_THREAD);
     }
 
     /** Lets the current thread's blocking calls to {@code service} use the permit of the call that the thread runs. */
@@ -126,7 +126,7 @@ public final class Bulkheads {
         return next != null;
     }
 
-    private synchronized Ticket enter(Key key, int limit, @Nullable Integer maxQueued, boolean platformThread) {
+    private synchronized Ticket enter(String key, int limit, @Nullable Integer maxQueued, boolean platformThread) {
         Compartment compartment = compartments.computeIfAbsent(key, Compartment::new);
         Ticket ticket = new Ticket(compartment, limit, platformThread);
         if (compartment.queue.isEmpty() && compartment.hasRoomFor(ticket)) {
@@ -152,7 +152,7 @@ public final class Bulkheads {
     }
 
     private int sum(String service, ToIntFunction<Compartment> calls) {
-        return Stream.of(new Key(service, false), new Key(service, true))
+        return Stream.of(service, service + UNTIMED_SUFFIX)
                 .map(compartments::get)
                 .filter(Objects::nonNull)
                 .mapToInt(calls)
@@ -181,12 +181,12 @@ public final class Bulkheads {
 
     /** The running and waiting calls of one service. */
     private final class Compartment {
-        private final Key key;
+        private final String key;
         private final Set<Ticket> queue = new LinkedHashSet<>();
         private int running;
         private long queueMovedNanos;
 
-        Compartment(Key key) {
+        Compartment(String key) {
             this.key = key;
         }
 
