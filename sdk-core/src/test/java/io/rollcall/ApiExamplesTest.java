@@ -1,12 +1,12 @@
 package io.rollcall;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.rollcall.loadbalancer.route.RequestMatch.attribute;
 import static io.rollcall.loadbalancer.route.Subset.env;
 import static io.rollcall.loadbalancer.route.Subset.version;
 import static io.rollcall.loadbalancer.route.Subset.zone;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.event.RegistrationHealthChangedEvent;
@@ -173,7 +173,10 @@ class ApiExamplesTest {
 
     @Test
     void awaitUpNamesFailingHealthCheck() {
-        try (Rollcall rollcall = Rollcall.builder().registry(url).healthCheck("db", () -> Result.down("no connection")).build()) {
+        try (Rollcall rollcall = Rollcall.builder()
+                .registry(url)
+                .healthCheck("db", () -> Result.down("no connection"))
+                .build()) {
             Registration registration = rollcall.register(user.instance().build());
 
             await().atMost(ofSeconds(60))

@@ -23,7 +23,9 @@ public final class RequestMatch {
         return new Attribute(RequestContext.canonical(name));
     }
 
-    /** Starts a condition on the header {@code name}, ignoring the case of the name. A header is an {@link #attribute}. */
+    /**
+     * Starts a condition on the header {@code name}, ignoring the case of the name. A header is an {@link #attribute}.
+     */
     public static Attribute header(String name) {
         return attribute(name);
     }

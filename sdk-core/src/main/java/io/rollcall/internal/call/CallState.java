@@ -149,7 +149,8 @@ public final class CallState {
         if (bounds.isMissed()) {
             return bounds.limit().reason();
         }
-        // If the connection to a redirect target may have failed, the attempt is classified as CONNECTION_LOST. The reason in
+        // If the connection to a redirect target may have failed, the attempt is classified as CONNECTION_LOST. The
+        // reason in
         // the exception should still be CONNECT_FAILED.
         AttemptFailure failure = last.kindOfFailure();
         boolean unconnected = failure == AttemptFailure.CONNECTION_LOST

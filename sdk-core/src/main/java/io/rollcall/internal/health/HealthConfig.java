@@ -23,7 +23,8 @@ public record HealthConfig(Duration interval, Duration timeout, int rise, int fa
         DurationChecks.positive("healthCheckInterval", interval);
         DurationChecks.positive("healthCheckTimeout", timeout);
         if (rise < 1 || fall < 1) {
-            throw new IllegalArgumentException("healthCheckThresholds: " + rise + ", " + fall + " (expected: both >= 1)");
+            throw new IllegalArgumentException(
+                    "healthCheckThresholds: " + rise + ", " + fall + " (expected: both >= 1)");
         }
     }
 

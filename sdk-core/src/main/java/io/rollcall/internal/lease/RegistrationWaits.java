@@ -57,7 +57,11 @@ final class RegistrationWaits {
     private static RegistryException notUp(Registration registration, String problem) {
         String unhealthy = registration.lastError() == null ? registration.problem() : null;
         return unhealthy == null
-                ? failure(Kind.TIMEOUT, registration, problem, "check that the registry is running. Rollcall keeps retrying")
+                ? failure(
+                        Kind.TIMEOUT,
+                        registration,
+                        problem,
+                        "check that the registry is running. Rollcall keeps retrying")
                 : new RegistryException(Kind.TIMEOUT, registration + ": " + problem + "; " + unhealthy);
     }
 

@@ -1,11 +1,11 @@
 package io.rollcall.internal.tcp;
 
-import java.util.Objects;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,9 @@ public interface TcpTable {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Endpoints that && Objects.equals(local, that.local) && Objects.equals(remote, that.remote);
+            return other instanceof Endpoints that
+                    && Objects.equals(local, that.local)
+                    && Objects.equals(remote, that.remote);
         }
 
         @Override

@@ -41,7 +41,9 @@ public final class Bulkheads {
     static final int LONG_QUEUE = 10_000;
     static final Duration STUCK_QUEUE = Duration.ofMinutes(1);
 
-    /** With the default limits, untimed calls have a compartment of their own, so that they cannot starve other calls. */
+    /**
+     * With the default limits, untimed calls have a compartment of their own, so that they cannot starve other calls.
+     */
     private static final String UNTIMED_SUFFIX = " (untimed)";
 
     private final TimeSource time;
@@ -105,7 +107,11 @@ public final class Bulkheads {
         Integer configured = bulkhead.maxConcurrentCalls();
         boolean untimed = configured == null && kind == Async.UNTIMED_VIRTUAL_THREAD;
         int limit = Objects.requireNonNullElse(configured, untimed ? MAX_UNTIMED_CALLS : MAX_ASYNC_CALLS);
-        return enter(untimed ? service + UNTIMED_SUFFIX : service, limit, bulkhead.maxQueuedCalls(), kind == Async.PLATFORM_THREAD);
+        return enter(
+                untimed ? service + UNTIMED_SUFFIX : service,
+                limit,
+                bulkhead.maxQueuedCalls(),
+                kind == Async.PLATFORM_THREAD);
     }
 
     /** Lets the current thread's blocking calls to {@code service} use the permit of the call that the thread runs. */

@@ -1,14 +1,12 @@
 package io.rollcall.spring.invariants;
 
-import io.rollcall.event.InstrumentationListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.event.BulkheadCreatedEvent;
-import io.rollcall.event.RollcallListener;
-import io.rollcall.loadbalancer.policy.Bulkhead;
+import io.rollcall.event.InstrumentationListener;
 import io.rollcall.loadbalancer.policy.Hedging;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.io.IOException;
@@ -182,8 +180,8 @@ final class StressRound implements AutoCloseable {
                 .timeout(StressedCall.sometimes(3, random))
                 .attemptTimeout(StressedCall.sometimes(3, random))
                 .hedging(hedge == null ? Hedging.disabled() : Hedging.after(hedge))
-                .bulkhead(b -> b.maxConcurrentCalls(3 + random.nextInt(CALLERS))
-                        .maxQueuedCalls(2 + random.nextInt(CALLERS)))
+                .bulkhead(b ->
+                        b.maxConcurrentCalls(3 + random.nextInt(CALLERS)).maxQueuedCalls(2 + random.nextInt(CALLERS)))
                 .retry(retry -> retry.minPerSecond(1_000))
                 .build();
     }
