@@ -54,7 +54,7 @@ class ConfigurationMetadataTest {
             ServiceInstance.class,
             ServiceInstance.Builder.class,
             ServicePolicy.Builder.class,
-            Bulkhead.class,
+            Bulkhead.Builder.class,
             RetryPolicy.class,
             RetryPolicy.Builder.class,
             Hedging.class,

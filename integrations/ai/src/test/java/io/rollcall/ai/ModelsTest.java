@@ -150,7 +150,7 @@ class ModelsTest {
         assertThatThrownBy(() -> Chat.ask(Chat.client(rollcall).maxRetries(1).build(), "hello"))
                 .isInstanceOf(OpenAIException.class);
 
-        assertThat(servers.questions).hasSize(3 + 1);
+        assertThat(servers.questions).hasSize(5 + 1); // Rollcall's attempts, and one retry of the SDK.
     }
 
     @Test

@@ -68,7 +68,7 @@ class ZookeeperUrlTest {
 
         assertThatThrownBy(() -> provider.create(zookeeper, CONTEXT.withCredentials(Credentials.token(() -> "s3cret"))))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("basic(user, password)")
+                .hasMessageContaining("registryBasicAuth(user, password)")
                 .hasMessageNotContaining("s3cret");
         assertThatThrownBy(() ->
                         provider.create(zookeeper, CONTEXT.withTls(Tls.builder().build())))

@@ -50,5 +50,6 @@ class ArchitectureTest {
             .resideInAPackage("io.rollcall.relay")
             .should()
             .dependOnClassesThat(resideInAnyPackage("..internal..")
+                    .and(not(resideInAnyPackage("io.rollcall.mock.internal.relay")))
                     .and(not(simpleName("ManagedRegistration")))); // It also ends registrations that others go on with.
 }

@@ -223,7 +223,8 @@ class StaleConnectionTest {
                 .isInstanceOf(ServiceCallException.class)
                 .hasMessageContaining("unexpected end of stream")
                 .hasMessageNotContaining("not found: limit=0");
-        assertThat(users.outcomes).containsExactly(Outcome.CONNECTION_ERROR);
+        // The selection for a retry on a new connection is released, because there is no retry budget.
+        assertThat(users.outcomes).containsExactly(Outcome.CONNECTION_ERROR, Outcome.CANCELLED);
     }
 
     @Test

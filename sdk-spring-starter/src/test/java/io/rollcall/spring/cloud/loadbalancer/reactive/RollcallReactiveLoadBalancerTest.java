@@ -146,7 +146,7 @@ class RollcallReactiveLoadBalancerTest {
                             .block(SOON))
                     .isInstanceOf(WebClientRequestException.class)
                     .hasCauseInstanceOf(ServiceCallException.class);
-            assertThat(breaking.requests()).isEqualTo(2);
+            assertThat(breaking.requests()).isEqualTo(3); // The third attempt returns to the second instance.
         });
         breaking.close();
     }
