@@ -14,6 +14,7 @@ import io.rollcall.internal.call.shared.OutgoingCalls;
 import io.rollcall.internal.okhttp.attempt.BalancedCall;
 import io.rollcall.internal.okhttp.attempt.HttpCall;
 import io.rollcall.internal.okhttp.attempt.SeparateCallTag;
+import io.rollcall.internal.okhttp.attempt.SingleSend;
 import io.rollcall.internal.okhttp.caller.CallTime;
 import io.rollcall.internal.okhttp.caller.CallTimeouts;
 import io.rollcall.internal.okhttp.caller.CallerListener;
@@ -266,8 +267,7 @@ record BalancingInterceptor(
     private Response plain(Request request, Chain chain) throws IOException {
         CallerTag.of(chain.call(), calls.runtime().time().nanoTime()).callingOrdinaryHost();
         try {
-            return Redirects.restored(
-                    LazyTls.preparedIn(withUsualSockets(chain)).proceed(request));
+            return Redirects.restored(SingleSend.proceed(LazyTls.preparedIn(withUsualSockets(chain)), request));
         } catch (UnknownHostException e) {
             if (hosts.isServiceWithPort(request.url())) {
                 throw withPort(request, e);

@@ -62,6 +62,9 @@ public record ExchangeInterceptor(ServiceHosts hosts) implements Interceptor {
      * body.
      */
     private static void refuseStale(Connection connection, Request request) throws IOException {
+        if (SingleSend.hasEnded(connection, request)) {
+            throw new StaleConnectionException();
+        }
         boolean shared = InstanceSocketFactory.isShared(connection);
         boolean certain = CheckedBody.isKnownReplayable(request.body());
         if (shared && certain) {

@@ -35,9 +35,13 @@ public final class HiddenRetryAfter {
                 : response.newBuilder().header(HEADER, value).build();
     }
 
-    /** Hides the {@code Retry-After} header of an instance's response if OkHttp would act on its value. */
+    /**
+     * Hides the {@code Retry-After} header if OkHttp would act on its value, and the request went to an instance or
+     * follows the {@link JdkRules}.
+     */
     public static Response hidden(Response response, Request request) {
-        if (response.code() != UNAVAILABLE || request.tag(ServiceInstance.class) == null) {
+        if (response.code() != UNAVAILABLE
+                || (request.tag(ServiceInstance.class) == null && !JdkRules.applyTo(request))) {
             return response;
         }
         String value = response.header(HEADER);

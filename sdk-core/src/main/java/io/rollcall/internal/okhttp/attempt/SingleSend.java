@@ -1,0 +1,117 @@
+package io.rollcall.internal.okhttp.attempt;
+
+import io.rollcall.internal.call.failure.OkHttpFailures;
+import io.rollcall.internal.okhttp.attempt.ExchangeInterceptor.StaleConnectionException;
+import io.rollcall.internal.okhttp.request.HiddenRetryAfter;
+import io.rollcall.internal.okhttp.request.HttpRequestContext;
+import io.rollcall.internal.okhttp.request.JdkRules;
+import io.rollcall.internal.okhttp.socket.InstanceSocketFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import okhttp3.Call;
+import okhttp3.Connection;
+import okhttp3.EventListener;
+import okhttp3.Interceptor;
+import okhttp3.Request;
+import okhttp3.Response;
+
+/**
+ * Sends a request to a host that is not a service as the JDK's client would: at most once, unless the request is safe
+ * to retry. OkHttp would send even a POST again after a lost connection or a 408 response.
+ *
+ * <p>OkHttp's retries also hide connections that the server has closed while they were idle. This class therefore tests
+ * a pooled HTTP/1.1 connection before it is used, which takes a millisecond.
+ *
+ * <p><em>Concurrency:</em> used by the call's thread, except that OkHttp may connect on other threads.
+ */
+public final class SingleSend extends EventListener {
+    private volatile boolean connected;
+    private boolean failed;
+    private boolean started;
+
+    private SingleSend() {}
+
+    /** Sends {@code request}. If the request does not follow the {@link JdkRules}, OkHttp's retries apply. */
+    public static Response proceed(Interceptor.Chain chain, Request request) throws IOException {
+        if (!JdkRules.applyTo(request)) {
+            return chain.proceed(request);
+        }
+        return HiddenRetryAfter.restored(
+                HttpRequestContext.isRepeatable(request)
+                        ? chain.proceed(request)
+                        : once(chain.withRetryOnConnectionFailure(false), request));
+    }
+
+    private static Response once(Interceptor.Chain chain, Request request) throws IOException {
+        boolean refused = false;
+        while (true) { // Each round but one uses up a pooled connection.
+            SingleSend send = new SingleSend();
+            chain.call().addEventListener(send);
+            try {
+                return chain.proceed(
+                        request.newBuilder().tag(SingleSend.class, send).build());
+            } catch (IOException e) {
+                if (!refused && OkHttpFailures.isRefusedStream(e) && HttpRequestContext.hasReplayableBody(request)) {
+                    refused = true;
+                } else if (!send.isStale(e) || chain.call().isCanceled()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns whether the server has closed {@code connection}, which {@code request} is about to use. Call this method
+     * in a network interceptor.
+     */
+    static boolean hasEnded(Connection connection, Request request) {
+        SingleSend send = request.tag(SingleSend.class);
+        return send != null
+                && send.isUnsentOnPooledConnection()
+                && !InstanceSocketFactory.isShared(connection)
+                && hasEnded(connection.socket());
+    }
+
+    private static boolean hasEnded(Socket socket) {
+        try {
+            int timeout = socket.getSoTimeout();
+            socket.setSoTimeout(1);
+            try {
+                int unused = socket.getInputStream().read();
+                return true; // A server sends data on an idle connection only before it closes the connection.
+            } catch (SocketTimeoutException e) {
+                socket.setSoTimeout(timeout);
+                return false;
+            }
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    private boolean isStale(IOException e) {
+        return isUnsentOnPooledConnection()
+                && (e instanceof StaleConnectionException || (failed && OkHttpFailures.isLostConnection(e)));
+    }
+
+    private boolean isUnsentOnPooledConnection() {
+        return !connected && !started;
+    }
+
+    @Override
+    public void requestFailed(Call call, IOException e) {
+        failed = true;
+    }
+
+    @Override
+    public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
+        connected = true;
+    }
+
+    @Override
+    public void requestHeadersEnd(Call call, Request request) {
+        started = true;
+    }
+}
