@@ -38,12 +38,14 @@ public final class BodyRecorder {
         }
         Tee tee = new Tee(out);
         source.writeTo(tee);
-        recorded = tee.copy == null ? null : tee.copy.toByteArray();
+        // A source that catches the connection's exception returns normally, but has written only a part of the body.
+        recorded = tee.copy == null || tee.failed ? null : tee.copy.toByteArray();
     }
 
     private static final class Tee extends OutputStream {
         private final OutputStream out;
         private @Nullable ByteArrayOutputStream copy = new ByteArrayOutputStream();
+        private boolean failed;
 
         Tee(OutputStream out) {
             this.out = out;
@@ -61,12 +63,22 @@ public final class BodyRecorder {
             } else {
                 copy = null;
             }
-            out.write(bytes, offset, length);
+            try {
+                out.write(bytes, offset, length);
+            } catch (IOException | RuntimeException e) {
+                failed = true;
+                throw e;
+            }
         }
 
         @Override
         public void flush() throws IOException {
-            out.flush();
+            try {
+                out.flush();
+            } catch (IOException | RuntimeException e) {
+                failed = true;
+                throw e;
+            }
         }
     }
 }

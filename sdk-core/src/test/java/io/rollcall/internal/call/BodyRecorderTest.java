@@ -1,0 +1,41 @@
+package io.rollcall.internal.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BodyRecorderTest {
+    private final BodyRecorder recorder = new BodyRecorder();
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void doesNotRecordBodyWhoseSourceCatchesFailureOfConnection(boolean failsInFlush) throws IOException {
+        OutputStream broken = new OutputStream() {
+            @Override
+            public void write(int b) throws IOException {
+                if (!failsInFlush) {
+                    flush();
+                }
+            }
+
+            @Override
+            public void flush() throws IOException {
+                throw new IOException("Broken pipe");
+            }
+        };
+
+        recorder.write(
+                out -> assertThatIOException().isThrownBy(() -> {
+                    out.write('a');
+                    out.flush();
+                    out.write('b');
+                }),
+                broken);
+
+        assertThat(recorder.isRecorded()).isFalse();
+    }
+}
