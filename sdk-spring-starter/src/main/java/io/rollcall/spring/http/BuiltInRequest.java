@@ -139,7 +139,16 @@ final class BuiltInRequest extends AbstractClientHttpRequest implements Streamin
         @Override
         public void writeTo(BufferedSink sink) throws IOException {
             written = true;
-            source.writeTo(new SinkStream(sink));
+            SinkStream out = new SinkStream(sink);
+            try {
+                source.writeTo(out);
+            } catch (RuntimeException e) {
+                // Jackson and others wrap the connection's exception, which would hide a timeout or a lost connection.
+                if (out.failure != null) {
+                    throw out.failure;
+                }
+                throw e;
+            }
         }
     }
 
@@ -152,6 +161,7 @@ final class BuiltInRequest extends AbstractClientHttpRequest implements Streamin
         private static final int MAX_HELD_BACK = 1024;
 
         private final BufferedSink sink;
+        private @Nullable IOException failure;
 
         SinkStream(BufferedSink sink) {
             this.sink = sink;
@@ -159,22 +169,42 @@ final class BuiltInRequest extends AbstractClientHttpRequest implements Streamin
 
         @Override
         public void write(int b) throws IOException {
-            sink.writeByte(b);
+            try {
+                sink.writeByte(b);
+            } catch (IOException e) {
+                throw failed(e);
+            }
         }
 
         @Override
         public void write(byte[] bytes, int offset, int count) throws IOException {
-            for (int done = 0; done < count; done += MAX_WRITE) {
-                sink.write(bytes, offset + done, Math.min(MAX_WRITE, count - done));
+            try {
+                for (int done = 0; done < count; done += MAX_WRITE) {
+                    sink.write(bytes, offset + done, Math.min(MAX_WRITE, count - done));
+                }
+            } catch (IOException e) {
+                throw failed(e);
             }
             if (count >= MAX_HELD_BACK || sink.getBuffer().size() >= MAX_HELD_BACK) {
-                sink.flush();
+                flush();
             }
         }
 
         @Override
         public void flush() throws IOException {
-            sink.flush();
+            try {
+                sink.flush();
+            } catch (IOException e) {
+                throw failed(e);
+            }
+        }
+
+        /** Remembers the first failure, because later failures only follow from it. */
+        private IOException failed(IOException e) {
+            if (failure == null) {
+                failure = e;
+            }
+            return e;
         }
     }
 }

@@ -64,6 +64,10 @@ class BuiltInRestClientTest {
         String path = exchange.getRequestURI().getPath().substring(1);
         switch (path) {
             case "hang" -> ended.join();
+            case "drop" -> {
+                exchange.getRequestBody().readNBytes(1);
+                throw new IOException("The server drops the connection.");
+            }
             case "stream" -> {
                 exchange.sendResponseHeaders(200, 0);
                 exchange.getResponseBody().write('a');
@@ -166,6 +170,29 @@ class BuiltInRestClientTest {
                 .isInstanceOf(ResourceAccessException.class)
                 .hasCauseInstanceOf(SocketTimeoutException.class)
                 .satisfies(e -> assertThat(ServiceCallException.find(e)).isPresent());
+    }
+
+    @Test
+    void lostConnectionIsReportedEvenIfBodyWrapsItsException() {
+        assertThatThrownBy(() -> client.post()
+                        .uri("http://users/drop")
+                        .body(BuiltInRestClientTest::writeEndlessly)
+                        .retrieve()
+                        .toBodilessEntity())
+                .isInstanceOf(ResourceAccessException.class)
+                .satisfies(e -> assertThat(ServiceCallException.find(e)).isPresent());
+    }
+
+    /** Wraps the stream's exception, as Jackson 3 does. */
+    private static void writeEndlessly(OutputStream out) {
+        byte[] chunk = new byte[64 * 1024];
+        try {
+            while (true) {
+                out.write(chunk);
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @ParameterizedTest
