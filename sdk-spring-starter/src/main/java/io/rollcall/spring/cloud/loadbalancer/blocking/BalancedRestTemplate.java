@@ -71,11 +71,15 @@ class BalancedRestTemplate implements ClientHttpRequestInterceptor {
     @Override
     public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {
-        if (!isBalancedByFactory(request) || balancer.get().serviceOf(request).isEmpty()) {
+        if (balancer.get().serviceOf(request).isEmpty()) {
             return balancer.get().intercept(request, body, execution);
         }
+        // If an earlier interceptor executes the request again, Spring Framework 6 skips this interceptor. The mark
+        // then makes the request factory balance the request.
         request.getAttributes().put(MARK, true);
-        return execution.execute(request, body);
+        return isBalancedByFactory(request)
+                ? execution.execute(request, body)
+                : balancer.get().intercept(request, body, execution);
     }
 
     private boolean isBalancedByFactory(HttpRequest request) {
