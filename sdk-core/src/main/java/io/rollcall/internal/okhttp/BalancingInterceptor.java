@@ -23,7 +23,7 @@ import io.rollcall.internal.okhttp.caller.Cancellation;
 import io.rollcall.internal.okhttp.caller.DispatcherExecutor;
 import io.rollcall.internal.okhttp.caller.InterruptWatcher;
 import io.rollcall.internal.okhttp.caller.LateCancellation;
-import io.rollcall.internal.okhttp.caller.ServiceResolver;
+import io.rollcall.internal.okhttp.caller.ServiceUrlResolver;
 import io.rollcall.internal.okhttp.request.CheckedBody;
 import io.rollcall.internal.okhttp.request.HttpRequestContext;
 import io.rollcall.internal.okhttp.request.JdkRules;
@@ -60,7 +60,7 @@ record BalancingInterceptor(
         EarlyConnections early,
         ServicePools pools,
         InterruptWatcher interrupts)
-        implements Interceptor, ServiceResolver {
+        implements Interceptor, ServiceUrlResolver {
     /** The maximum number of redirects to follow, which is the same as in OkHttp. */
     private static final int MAX_FOLLOW_UPS = 20;
 

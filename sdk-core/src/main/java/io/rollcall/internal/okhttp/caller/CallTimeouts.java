@@ -39,7 +39,7 @@ public final class CallTimeouts extends EventListener {
         String service = caller.service();
         if (service == null && !caller.hasCalledOrdinaryHost()) {
             // The timeout has expired before the call reached the load balancer, so nothing will be sent.
-            service = ServiceResolver.serviceOf(client, call.request().url());
+            service = ServiceUrlResolver.serviceOf(client, call.request().url());
         }
         if (service == null) {
             return null;

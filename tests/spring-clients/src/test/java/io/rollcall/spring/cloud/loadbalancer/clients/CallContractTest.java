@@ -19,6 +19,7 @@ import io.rollcall.model.Outcome;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
+import java.net.HttpRetryException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Checks the tables of docs/guides/timeouts.md, docs/guides/retries.md and docs/guides/errors.md against every client,
@@ -165,7 +167,8 @@ class CallContractTest {
         Throwable thrown = catchThrowable(() -> post(client));
 
         assertThat(users.requests()).isOne();
-        if (thrown != null) { // Some clients do not follow the redirect of a POST.
+        // Some clients do not follow the redirect of a POST, and HttpURLConnection throws its own exception instead.
+        if (thrown != null && !(NestedExceptionUtils.getMostSpecificCause(thrown) instanceof HttpRetryException)) {
             assertThat(ServiceCallException.find(thrown).orElseThrow().mayHaveBeenProcessed())
                     .isTrue();
         }

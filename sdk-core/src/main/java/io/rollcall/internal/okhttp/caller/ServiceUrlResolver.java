@@ -6,7 +6,7 @@ import okhttp3.OkHttpClient;
 import org.jspecify.annotations.Nullable;
 
 /** An interceptor that knows which URLs refer to services. */
-public interface ServiceResolver {
+public interface ServiceUrlResolver {
     /** Returns the service that {@code url} refers to, or null. Never blocks. */
     @Nullable
     String serviceOf(HttpUrl url);
@@ -14,7 +14,7 @@ public interface ServiceResolver {
     /** Returns the service that {@code client} would call for {@code url}, or null. */
     static @Nullable String serviceOf(OkHttpClient client, HttpUrl url) {
         for (Interceptor interceptor : client.interceptors()) {
-            if (interceptor instanceof ServiceResolver resolver) {
+            if (interceptor instanceof ServiceUrlResolver resolver) {
                 return resolver.serviceOf(url);
             }
         }
