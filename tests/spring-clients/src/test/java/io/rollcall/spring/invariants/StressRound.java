@@ -231,6 +231,7 @@ final class StressRound implements AutoCloseable {
         timer.shutdownNow();
         callers.shutdownNow();
         apps.close();
-        calls.clear(); // A closed round can stay reachable, and the calls of several rounds would fill the heap.
+        // On JDK 17, the JDK's client cannot be closed. A connection that it still holds keeps this round reachable.
+        calls.clear();
     }
 }
