@@ -69,13 +69,13 @@ class JvmSettingsTest {
             ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress("127.0.0.1", port)));
 
             try (Rollcall rollcall = Rollcall.builder()
-                    .registry("http://registry.test:8848")
+                    .registry("http://discovery.test:8848")
                     .registryTimeout(Duration.ofMinutes(1))
                     .build()) {
                 assertThatThrownBy(rollcall::services)
                         .isInstanceOf(RegistryException.class)
                         .hasMessageContainingAll(
-                                "502", "the proxy 127.0.0.1:" + port, "add registry.test to http.nonProxyHosts");
+                                "502", "the proxy 127.0.0.1:" + port, "add discovery.test to http.nonProxyHosts");
             }
         }
     }
