@@ -57,6 +57,7 @@ public final class TestedService implements AutoCloseable {
                 .policy(policy)
                 .clock(runtime.time())
                 .randomness(() -> 0) // The strategy always picks the first remaining instance.
+                .probe(instance -> CompletableFuture.completedFuture(false)) // A slow test must not restore instances.
                 .listener(new Recording())
                 .build();
         clients = new BalancedClients(

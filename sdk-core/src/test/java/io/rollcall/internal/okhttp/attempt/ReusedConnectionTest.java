@@ -94,8 +94,7 @@ class ReusedConnectionTest {
         assertThat(users.text(TestedService.request().build())).isEqualTo("u-2");
         assertThat(users.text(TestedService.request().build())).isEqualTo("u-2");
 
-        // This balancer's probe always succeeds. If the calls take a second, the instance returns and is ejected again.
-        await().atMost(SOON).untilAsserted(() -> assertThat(users.ejections).containsOnly("u-1 connection refused"));
+        await().atMost(SOON).untilAsserted(() -> assertThat(users.ejections).containsExactly("u-1 connection refused"));
     }
 
     @Test
