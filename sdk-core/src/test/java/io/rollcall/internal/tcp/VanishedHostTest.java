@@ -27,7 +27,9 @@ import java.util.function.UnaryOperator;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
 import mockwebserver3.SocketEffect;
+import okhttp3.Call;
 import okhttp3.ConnectionSpec;
+import okhttp3.EventListener;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
@@ -165,8 +167,10 @@ class VanishedHostTest {
     void movesCustomBodyThatCanBeReplayed() throws Exception {
         vanish(users.start(hanging()));
         users.start();
+        CountDownLatch written = observeEndOfBody();
 
         CompletableFuture<String> call = send(put(() -> new ByteArrayInputStream(new byte[10])));
+        assertThat(written.await(60, TimeUnit.SECONDS)).isTrue();
         seconds(2, call);
 
         assertThat(call).succeedsWithin(SOON).isEqualTo("u-2");
@@ -242,6 +246,27 @@ class VanishedHostTest {
                 TestedService.OWN_THREAD);
         assertThat(arrived.await(60, TimeUnit.SECONDS)).isTrue();
         return call;
+    }
+
+    /**
+     * Returns a latch that opens once Rollcall knows that the request body is complete. OkHttp reports the end of a
+     * chunked body only after flushing it, so the instance may read the whole request earlier.
+     */
+    private CountDownLatch observeEndOfBody() {
+        CountDownLatch written = new CountDownLatch(1);
+        EventListener listener = new EventListener() {
+            @Override
+            public void requestBodyEnd(Call call, long byteCount) {
+                written.countDown();
+            }
+        };
+        client = client.newBuilder()
+                .addNetworkInterceptor(chain -> {
+                    chain.call().addEventListener(listener); // Runs after Rollcall's listener, which was added first.
+                    return chain.proceed(chain.request());
+                })
+                .build();
+        return written;
     }
 
     private String afterThirtySeconds(CompletableFuture<String> call) throws Exception {
