@@ -92,13 +92,15 @@ record GatewayExchange(
         HttpHeaders ownHeaders = new HttpHeaders();
         exchange.getResponse().getHeaders().forEach(ownHeaders::addAll);
         AtomicBoolean attempted = new AtomicBoolean();
+        AtomicBoolean cancelled = new AtomicBoolean();
         return call(this::isReplayable)
                 .execute(context, attempt -> {
                     if (attempted.getAndSet(true)) {
                         discardResponse(ownHeaders);
                     }
-                    return attempt(attempt);
+                    return attempt(attempt, cancelled::get);
                 })
+                .doOnCancel(() -> cancelled.set(true))
                 .doOnNext(this::responded)
                 .onErrorMap(IOException.class, e -> error(e, use404))
                 .then();
@@ -140,10 +142,11 @@ record GatewayExchange(
                 && !exchange.getResponse().isCommitted();
     }
 
-    private Mono<SpringAttempt> attempt(SpringAttempt attempt) {
+    private Mono<SpringAttempt> attempt(SpringAttempt attempt, BooleanSupplier cancelled) {
         AttemptEndFilter.begun(exchange, attempt);
         directTo(attempt.instance());
-        return chain.filter(tracked(withHeaders(attempt.headers()), attempt)).then(Mono.fromSupplier(() -> {
+        ServerWebExchange sent = tracked(withHeaders(attempt.headers()), attempt, cancelled);
+        return chain.filter(sent).then(Mono.fromSupplier(() -> {
             HttpStatusCode status = exchange.getResponse().getStatusCode();
             attempt.responded(
                     status == null ? HttpStatus.OK.value() : status.value(),
@@ -163,8 +166,11 @@ record GatewayExchange(
     /**
      * Wraps the exchange so that {@code attempt} is notified when the request body is read. Reactor Netty reads the
      * body only after it has connected. If the body was never read, the request was therefore never sent.
+     *
+     * <p>If the gateway's client disconnects, Reactor Netty discards the unread body, which then looks empty. An
+     * attempt that another thread is just starting can still read that body, and must not send it as complete.
      */
-    private static ServerWebExchange tracked(ServerWebExchange sent, SpringAttempt attempt) {
+    private static ServerWebExchange tracked(ServerWebExchange sent, SpringAttempt attempt, BooleanSupplier cancelled) {
         if (HttpMethod.GET.equals(sent.getRequest().getMethod())) {
             return sent;
         }
@@ -175,7 +181,12 @@ record GatewayExchange(
                     public Flux<DataBuffer> getBody() {
                         // The body is being read, but the request may still be unsent. A later filter may read a cached
                         // body before any connection exists.
-                        return super.getBody().doOnSubscribe(started -> attempt.body(SpringAttempt.Body.UNKNOWN));
+                        return super.getBody()
+                                .doOnSubscribe(started -> attempt.body(SpringAttempt.Body.UNKNOWN))
+                                .switchIfEmpty(Mono.defer(() -> cancelled.getAsBoolean()
+                                        ? Mono.error(
+                                                new IOException("The call was cancelled before its body was read."))
+                                        : Mono.empty()));
                     }
                 })
                 .build();
