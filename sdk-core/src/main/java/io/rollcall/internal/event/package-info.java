@@ -1,4 +1,4 @@
-/** Dispatches events to the application's listeners. {@code Listeners} is the only class. */
+/** Dispatches events to the application's listeners and to the log. Start with {@code Listeners}. */
 @NullMarked
 package io.rollcall.internal.event;
 

@@ -1,0 +1,52 @@
+package io.rollcall.internal.event;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Writes log lines in order, for threads that must not block. A log can block, for example if nobody reads a
+ * container's output. The thread starts with the first line and exits when it is idle. This class is thread-safe.
+ */
+public final class LogThread implements Executor, AutoCloseable {
+    static final int MAX_WAITING_LINES = 1_000;
+
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final ThreadPoolExecutor executor;
+
+    public LogThread(ThreadFactory threads) {
+        executor = new ThreadPoolExecutor(
+                0,
+                1,
+                IDLE_TIMEOUT.toSeconds(),
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(MAX_WAITING_LINES),
+                threads,
+                new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    /** Queues a task that writes a line. If the queue is full or this executor is closed, the task is dropped. */
+    @Override
+    public void execute(Runnable line) {
+        executor.execute(line);
+    }
+
+    /**
+     * Waits briefly for the queued lines. The thread exits after the last line. It is never interrupted, because an
+     * interrupt would close a file channel that the application's log writes to.
+     */
+    @Override
+    public void close() {
+        executor.shutdown();
+        try {
+            boolean ignored = executor.awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

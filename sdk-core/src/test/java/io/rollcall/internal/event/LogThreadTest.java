@@ -1,0 +1,46 @@
+package io.rollcall.internal.event;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.internal.runtime.SdkThreads;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class LogThreadTest {
+    private final LogThread log = new LogThread(SdkThreads.named("log-test"));
+    private final List<Integer> written = new CopyOnWriteArrayList<>();
+
+    @Test
+    void keepsOldestLinesInOrderWhileLogIsBlockedAndExitsAfterClose() throws Exception {
+        CompletableFuture<Thread> started = new CompletableFuture<>();
+        CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+        log.execute(() -> {
+            started.complete(Thread.currentThread());
+            unblocked.join();
+        });
+        Thread thread = started.get(1, TimeUnit.MINUTES);
+
+        IntStream.range(0, 2 * LogThread.MAX_WAITING_LINES).forEach(line -> log.execute(() -> written.add(line)));
+        unblocked.complete(true);
+        log.close();
+        thread.join(TimeUnit.MINUTES.toMillis(1));
+
+        assertThat(thread.isAlive()).isFalse();
+        assertThat(written)
+                .isEqualTo(
+                        IntStream.range(0, LogThread.MAX_WAITING_LINES).boxed().toList());
+    }
+
+    @Test
+    void dropsLinesAfterClose() {
+        log.close();
+
+        log.execute(() -> written.add(1));
+
+        assertThat(written).isEmpty();
+    }
+}
