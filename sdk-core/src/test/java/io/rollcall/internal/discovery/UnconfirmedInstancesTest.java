@@ -328,6 +328,51 @@ class UnconfirmedInstancesTest {
                         new UnconfirmedChangedEvent("users", one, UnconfirmedInstances.NONE));
     }
 
+    @Test
+    void removedInstancesStayRemovedWhileAnotherIsUp() {
+        CachedService users = followedWith(up("a"), up("b"), up("c"));
+
+        remove(2, Set.of("a"), up("b"), up("c"));
+        remove(3, Set.of("a", "b"), up("c"));
+
+        assertThat(ids(users)).containsExactly("c");
+    }
+
+    @Test
+    void retainsRemovedInstancesOnlyWhileNoneIsUp() {
+        CachedService users = followedWith(up("a"), up("b"), up("c"));
+
+        remove(2, Set.of("a", "b"), up("c"));
+        remove(3, Set.of("a", "b", "c"));
+        assertThat(ids(users)).containsExactly("a", "b", "c");
+
+        remove(4, Set.of("a", "b", "c"), up("d"));
+        assertThat(ids(users)).containsExactly("d");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"env, staging", "lane, pr-1", "weight, 0"})
+    void retainsRemovedInstancesIfRemainingInstanceCannotReplaceThem(String key, String value) {
+        ServiceInstance other = instance("c").metadata(key, value).build();
+        CachedService users = followedWith(up("a"), up("b"), other);
+
+        remove(2, Set.of("a", "b"), other);
+        assertThat(ids(users)).containsExactly("a", "b", "c");
+
+        fixture.advance(JUST_WITHIN.plus(BEYOND));
+        assertThat(ids(users)).containsExactly("c");
+    }
+
+    @Test
+    void massExpiryDoesNotRestoreRemovedInstance() {
+        CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
+        remove(2, Set.of("a"), up("b"), up("c"), up("d"));
+
+        suspect(3, Set.of("b", "c"), down("b"), down("c"), up("d"));
+
+        assertThat(users.retained()).extracting(ServiceInstance::id).containsExactly("b", "c");
+    }
+
     private CachedService followedWith(ServiceInstance... instances) {
         registry.holds("incarnation-1", 1, instances);
         return fixture.followed("users");
@@ -341,6 +386,12 @@ class UnconfirmedInstancesTest {
         Map<String, Departure> departures =
                 Stream.of(expired).collect(Collectors.toMap(Function.identity(), id -> Departure.EXPIRED));
         push(view(revision, departures, Set.of(), left.toArray(ServiceInstance[]::new)));
+    }
+
+    private void remove(long revision, Set<String> removed, ServiceInstance... remaining) {
+        Map<String, Departure> departures =
+                removed.stream().collect(Collectors.toMap(Function.identity(), id -> Departure.UNKNOWN));
+        push(view(revision, departures, Set.of(), remaining));
     }
 
     private void suspect(long revision, Set<String> suspects, ServiceInstance... instances) {

@@ -17,16 +17,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TimedViewsTest {
-    private final TimedViews views = new TimedViews(TimeSource.system());
+    private TimedViews views = new TimedViews(TimeSource.system());
 
     @Test
-    void infersExpiryForMissingInstance() {
+    void infersExpiryIfBackendSeesDrains() {
+        views = new TimedViews(TimeSource.system(), true);
+        listed("one", "other");
+
+        assertThat(listed("one").departures()).containsExactly(Map.entry("other", Departure.EXPIRED));
+    }
+
+    @Test
+    void infersNoExpiryIfBackendCanMissDrain() {
         ServiceView before = listed("one", "other");
 
         ServiceView after = listed("one");
 
         assertThat(after.incarnation()).isEqualTo(before.incarnation());
-        assertThat(after.departures()).containsExactly(Map.entry("other", Departure.EXPIRED));
+        assertThat(after.departures()).containsExactly(Map.entry("other", Departure.UNKNOWN));
     }
 
     @Test
@@ -50,7 +58,7 @@ class TimedViewsTest {
         ServiceView after = listed("one");
 
         assertThat(after.incarnation()).isEqualTo(restarted.incarnation());
-        assertThat(after.departures()).containsExactly(Map.entry("other", Departure.EXPIRED));
+        assertThat(after.departures()).containsExactly(Map.entry("other", Departure.UNKNOWN));
     }
 
     @Test
@@ -64,7 +72,7 @@ class TimedViewsTest {
         ServiceView after = listed(known, "one");
 
         assertThat(after.incarnation()).isEqualTo(known.incarnation());
-        assertThat(after.departures()).containsExactly(Map.entry("other", Departure.EXPIRED));
+        assertThat(after.departures()).containsExactly(Map.entry("other", Departure.UNKNOWN));
     }
 
     @Test
@@ -86,6 +94,7 @@ class TimedViewsTest {
                         .id(id)
                         .host("10.0.0.1")
                         .port(8080)
+                        .generation(1)
                         .build())
                 .toList();
         return views.view(

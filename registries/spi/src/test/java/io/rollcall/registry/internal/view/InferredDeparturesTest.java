@@ -8,6 +8,7 @@ import io.rollcall.registry.Departure;
 import io.rollcall.registry.ServiceView;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class InferredDeparturesTest {
             .instances(List.of(one, other, drained))
             .build();
 
-    private final InferredDepartures departures = new InferredDepartures();
+    private final InferredDepartures departures = new InferredDepartures(/* seesDrains= */ true);
 
     private Map<String, Departure> after(@Nullable ServiceView before, String incarnation, ServiceInstance... now) {
         ServiceView view = ServiceView.builder("orders")
@@ -33,13 +34,34 @@ class InferredDeparturesTest {
     }
 
     private static ServiceInstance.Builder instance(String id) {
-        return ServiceInstance.named("orders").id(id).host("10.0.0.1").port(8080);
+        return ServiceInstance.named("orders")
+                .id(id)
+                .host("10.0.0.1")
+                .port(8080)
+                .generation(1);
     }
 
     @Test
     void infersExpiryIfInstanceDidNotDrain() {
         assertThat(after(before, "first", one))
                 .containsOnly(Map.entry("other", Departure.EXPIRED), Map.entry("drained", Departure.DRAINED));
+    }
+
+    @Test
+    void infersNoExpiryForInstanceOfAnotherClient() {
+        after(null, "first", one, instance("foreign").generation(0).build());
+
+        assertThat(after(null, "first", one)).containsOnly(Map.entry("foreign", Departure.UNKNOWN));
+    }
+
+    @Test
+    void infersExpiryForAnyInstanceThatWasOverdue() {
+        ServiceView overdue = before.toBuilder()
+                .instances(List.of(one, instance("foreign").generation(0).build()))
+                .suspects(Set.of("foreign"))
+                .build();
+
+        assertThat(after(overdue, "first", one)).containsOnly(Map.entry("foreign", Departure.EXPIRED));
     }
 
     @Test
