@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -40,6 +41,13 @@ class OwnAddressTest {
         assertThat(NetworkInterfaceInfo.all())
                 .flatMap(NetworkInterfaceInfo::addresses)
                 .noneMatch(address -> detecting.isGone(address.getHostAddress().replaceAll("%.*", "")));
+    }
+
+    @Test
+    void ranksInterfacesByIndex() {
+        assertThat(NetworkInterfaceInfo.all())
+                .extracting(nic -> NetworkInterface.getByName(nic.name()).getIndex())
+                .isSorted();
     }
 
     @Test
