@@ -38,6 +38,8 @@ record NacosUrl(
     /** The server's default time without a heartbeat after which an instance becomes unhealthy. */
     static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
+    static final String DEFAULT_CLUSTER = "DEFAULT";
+
     private static final String DEFAULT_NAMESPACE = "public";
     private static final String DEFAULT_GROUP = "DEFAULT_GROUP";
     /** Matches valid namespace, group and cluster names. */
@@ -66,7 +68,7 @@ record NacosUrl(
                 HttpUrl.get(url.api("nacos").toString()),
                 name(url, "namespace", DEFAULT_NAMESPACE),
                 name(url, "group", DEFAULT_GROUP),
-                name(url, "cluster", "DEFAULT"),
+                name(url, "cluster", DEFAULT_CLUSTER),
                 isTrue(url, "ephemeral"),
                 url.duration("ttl", DEFAULT_TTL, Duration.ofSeconds(3), MAX_TTL),
                 url.duration("poll", Duration.ofSeconds(5), Duration.ofSeconds(1), MAX_POLL),

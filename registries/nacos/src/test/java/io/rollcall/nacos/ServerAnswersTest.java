@@ -24,10 +24,14 @@ import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests unusual server responses with a stub server. */
 class ServerAnswersTest {
@@ -57,6 +61,29 @@ class ServerAnswersTest {
                 .hasMessageNotContaining("s3cret")
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.kind()).isEqualTo(kind));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            east    | {}                           | east
+            east    | {"zone":""}                  | east
+            east    | {"rollcall.1":"UP 1 0 o-1 "} | east
+            east    | {"zone":"eu-1a"}             | eu-1a
+            DEFAULT | {}                           |
+            """)
+    void clusterIsZoneOfInstanceWithoutZone(String cluster, String metadata, String zone) {
+        server.list(entry(80, ",\"clusterName\":\"" + cluster + "\",\"metadata\":" + metadata));
+
+        assertThat(fetched().instances()).extracting(ServiceInstance::zone).containsExactly(zone);
+    }
+
+    @Test
+    void clusterDoesNotInvalidateInstanceWithFullMetadata() {
+        String full =
+                IntStream.range(0, 64).mapToObj("\"k%s\":\"v\""::formatted).collect(Collectors.joining(","));
+        server.list(entry(80, ",\"clusterName\":\"east\",\"metadata\":{\"rollcall.1\":\"UP 1 0 o-1 \"," + full + "}"));
+
+        assertThat(fetched().instances()).hasSize(1);
     }
 
     @Test

@@ -236,6 +236,15 @@ class PropertyTranslationTest {
     }
 
     @Test
+    void treatsDefaultNacosClusterAsNotSet() {
+        PropertyTranslation translation = translate(
+                "spring.cloud.nacos.discovery.cluster-name=DEFAULT", "spring.cloud.loadbalancer.nacos.enabled=true");
+
+        assertThat(translation.properties()).doesNotContainKey("rollcall.instance.zone");
+        assertThatNoException().isThrownBy(() -> translation.check(List.of()));
+    }
+
+    @Test
     void doesNotMistakeAConfigurationServerForASecondRegistry() {
         PropertyTranslation translation =
                 translate("spring.cloud.consul.host=config", "spring.cloud.nacos.discovery.server-addr=a:1");
