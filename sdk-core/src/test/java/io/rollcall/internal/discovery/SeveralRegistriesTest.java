@@ -111,7 +111,7 @@ class SeveralRegistriesTest {
         first.holds("x", 7, up("a"));
 
         CompletableFuture<?> ready = discovery.follow("users").ready().toCompletableFuture();
-        time.advance(ofMillis(500));
+        time.advance(ofMillis(1_900));
         assertThat(ready).isNotDone();
         firstHangs = false;
         hanging.forEach(Runnable::run);
@@ -122,7 +122,7 @@ class SeveralRegistriesTest {
     }
 
     @Test
-    void registryThatHangsIsNotWaitedFor() {
+    void waitsForHangingRegistryOnlyIfOtherHasNoInstances() {
         firstHangs = true;
         second.holds("y", 3, up("c"));
 
@@ -131,7 +131,13 @@ class SeveralRegistriesTest {
         CachedService unknown = discovery.follow("unknown");
         assertThat(unknown.isKnown()).isFalse();
         time.advance(ofSeconds(2));
-        assertThat(unknown.isKnown()).as("the other has had its time").isTrue();
+        assertThat(unknown.isKnown()).as("the request is still running").isFalse();
+
+        first.isDown();
+        firstHangs = false;
+        hanging.forEach(Runnable::run);
+        time.runDue();
+        assertThat(unknown.isKnown()).as("the request has failed").isTrue();
     }
 
     @Test
