@@ -1,0 +1,92 @@
+package io.rollcall.spring.cloud;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.Rollcall;
+import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.spring.testing.Fleet;
+import io.rollcall.testing.VirtualScheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests on virtual time when {@link CatalogWatch} publishes, because a gateway rebuilds all routes for each event. */
+class HeartbeatEventRateTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final MockRegistry registry = Fleet.registry();
+    private final Rollcall rollcall = Rollcall.builder()
+            .registry(registry.uri().toString())
+            .registryTimeout(TIMEOUT)
+            .lookupTimeout(TIMEOUT)
+            .build();
+    private final CloudCatalog catalog = new CloudCatalog(rollcall, true);
+    private final VirtualScheduler time = new VirtualScheduler();
+    private final List<Long> eventMillis = new ArrayList<>();
+    private final CatalogWatch watch = new CatalogWatch(
+            catalog, event -> eventMillis.add(time.elapsed().toMillis()), Duration.ofSeconds(10), () -> time);
+
+    @BeforeEach
+    void start() {
+        registry.register(RegistrationRequest.of("users", "127.0.0.1", 1).build());
+        watch.start();
+        time.runDue();
+        eventMillis.clear();
+    }
+
+    @AfterEach
+    void stop() {
+        watch.stop();
+        rollcall.close();
+        registry.close();
+    }
+
+    @Test
+    void publishesRolloutWithNextPoll() {
+        addInstance("users", 2);
+        time.advance(Duration.ofSeconds(3));
+        addInstance("users", 3);
+        time.advance(Duration.ofSeconds(30));
+
+        assertThat(eventMillis).containsExactly(10_000L);
+    }
+
+    @Test
+    void publishesFirstInstancesImmediatelyButAtMostOncePerSecond() {
+        addInstance("orders", 1);
+        addInstance("stock", 1);
+        addInstance("bills", 1);
+        time.advance(Duration.ofMillis(1_500));
+        addInstance("mail", 1);
+        time.advance(Duration.ofSeconds(3));
+        addInstance("search", 1);
+
+        assertThat(eventMillis).containsExactly(0L, 1_000L, 2_000L, 4_500L);
+    }
+
+    @Test
+    void publishesInstanceChangeIfPollFails() {
+        addInstance("users", 2);
+        registry.stop();
+        time.advance(Duration.ofSeconds(10));
+
+        assertThat(eventMillis).containsExactly(10_000L);
+    }
+
+    /** Registers an instance, and waits for the catalog. Subscribers are notified in the order of subscription. */
+    private void addInstance(String service, int port) {
+        int before = catalog.instances(service).size();
+        AtomicBoolean seen = new AtomicBoolean();
+        rollcall.service(service)
+                .onChange(event -> seen.set(event.after().instances().size() > before));
+        registry.register(RegistrationRequest.of(service, "127.0.0.1", port).build());
+        await().atMost(TIMEOUT).untilTrue(seen);
+        time.runDue();
+    }
+}
