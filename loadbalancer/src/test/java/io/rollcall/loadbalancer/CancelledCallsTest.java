@@ -171,6 +171,17 @@ class CancelledCallsTest {
         assertThat(service.ejections).isEmpty();
     }
 
+    @Test
+    void keepsAvoidingBrokenInstanceIfClientsAbandonLongPolls() {
+        service = cancellingAfterOneSecond("least-request");
+        service.serviceTime = instance -> service.random.nextDouble() < 0.8 ? 30 : 0.02;
+        service.traffic(25, 60);
+
+        service.status = instance -> instance == 0 ? 500 : 200;
+
+        assertThat(service.traffic(25, 200).shareOf(0)).isLessThan(0.02);
+    }
+
     private static SimulatedService cancellingAfterOneSecond(String strategy) {
         SimulatedService service = new SimulatedService(3, strategy);
         service.timeLimit = 1;
