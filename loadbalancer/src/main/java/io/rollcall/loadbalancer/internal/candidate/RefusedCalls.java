@@ -2,6 +2,7 @@ package io.rollcall.loadbalancer.internal.candidate;
 
 import java.time.Duration;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks how many calls one instance rejected because of overload or a quota. Also stores the resulting weight factor.
@@ -16,6 +17,8 @@ public final class RefusedCalls {
     private static final int REMEMBERED = 64;
 
     private static final Duration MAX_WAIT = Duration.ofMinutes(5);
+    /** An instance that has accepted no call for this long counts as overloaded, even if it gets only one key. */
+    private static final long ACCEPTED_VALID_NANOS = Duration.ofSeconds(10).toNanos();
 
     private int counted;
     private long acceptedBefore;
@@ -23,9 +26,30 @@ public final class RefusedCalls {
     private long waitNanos;
     private Window latest = Window.NONE;
     private volatile double share = 1;
+    private @Nullable String rejectedKey;
+    private long acceptedAtRejection;
+    private long seenAcceptingAt;
 
     public synchronized void refused() {
         counted++;
+    }
+
+    /**
+     * Records the hash key of a rejected call. Returns true if the key has probably exceeded a quota: the previous
+     * rejection had the same key, and the instance still accepts calls. Accepted calls of the same key count too,
+     * because a quota lets some calls through.
+     *
+     * @param key the hash key, or null if the request has none
+     * @param accepted the total number of accepted calls, modulo 2^32
+     */
+    public synchronized boolean recordRejectedKey(@Nullable String key, long accepted, long now) {
+        if (accepted != acceptedAtRejection) {
+            acceptedAtRejection = accepted;
+            seenAcceptingAt = now;
+        }
+        boolean isRepeated = key != null && key.equals(rejectedKey);
+        rejectedKey = key;
+        return isRepeated && accepted > 0 && now - seenAcceptingAt < ACCEPTED_VALID_NANOS;
     }
 
     /** Records a {@code Retry-After} delay, capped at five minutes. */
