@@ -1,9 +1,13 @@
 package io.rollcall.loadbalancer;
 
+import static io.rollcall.loadbalancer.internal.health.Backpressure.Suspects.BROKEN;
+import static io.rollcall.loadbalancer.internal.health.Backpressure.Suspects.NEARLY_HEALTHY;
+import static io.rollcall.loadbalancer.internal.health.Backpressure.Suspects.SERVING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.rollcall.loadbalancer.internal.health.Backpressure;
+import io.rollcall.loadbalancer.internal.health.Backpressure.Suspects;
 import java.util.function.DoubleUnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,12 +21,12 @@ class BackpressureTest {
 
     @BeforeEach
     void learnUsualLatency() {
-        backpressure.tick(true, false, USUAL_SECONDS, TICK_SECONDS);
+        backpressure.tick(true, BROKEN, USUAL_SECONDS, TICK_SECONDS);
     }
 
     @Test
     void sendsNoCallsBackToSuspectsWhileHealthyInstancesCope() {
-        assertThat(averageShare(60, false, share -> 3 * USUAL_SECONDS)).isZero();
+        assertThat(averageShare(60, BROKEN, share -> 3 * USUAL_SECONDS)).isZero();
     }
 
     @Test
@@ -33,28 +37,34 @@ class BackpressureTest {
             return USUAL_SECONDS + queueSeconds;
         };
 
-        averageShare(60, false, queue);
+        averageShare(60, BROKEN, queue);
 
-        assertThat(averageShare(60, false, queue)).isCloseTo(0.5, within(0.05));
+        assertThat(averageShare(60, BROKEN, queue)).isCloseTo(0.5, within(0.05));
         assertThat(queueSeconds).isLessThan(1);
     }
 
     @Test
     void stopsIfLatencyDoesNotDependOnLoad() {
-        assertThat(averageShare(15, false, share -> 2)).isGreaterThan(0.3);
+        assertThat(averageShare(15, BROKEN, share -> 2)).isGreaterThan(0.3);
 
-        assertThat(averageShare(60, false, share -> 2)).isZero();
+        assertThat(averageShare(60, BROKEN, share -> 2)).isZero();
     }
 
     @Test
     void startsEarlierIfSuspectsStillServeCalls() {
-        assertThat(averageShare(10, false, share -> 0.2)).isZero();
-        assertThat(averageShare(10, true, share -> 0.2)).isPositive();
+        assertThat(averageShare(10, BROKEN, share -> 0.2)).isZero();
+        assertThat(averageShare(10, SERVING, share -> 0.2)).isPositive();
+    }
+
+    @Test
+    void acceptsAlmostNoQueueIfSuspectsAreNearlyHealthy() {
+        assertThat(averageShare(10, SERVING, share -> 2 * USUAL_SECONDS)).isZero();
+        assertThat(averageShare(10, NEARLY_HEALTHY, share -> 2 * USUAL_SECONDS)).isPositive();
     }
 
     @Test
     void treatsRefusalsAsOverloadIfSuspectsStillServeCalls() {
-        double share = averageShare(10, true, ignored -> {
+        double share = averageShare(10, SERVING, ignored -> {
             backpressure.note(0, true);
             return USUAL_SECONDS;
         });
@@ -66,12 +76,12 @@ class BackpressureTest {
     void remembersTimeLimitUntilCallSucceedsAfterLongerWait() {
         backpressure.noteGivenUp(400_000_000);
         backpressure.noteSuccess(400_000_000);
-        assertThat(averageShare(10, false, share -> 0.09)).isZero();
-        assertThat(averageShare(600, false, share -> USUAL_SECONDS)).isZero();
-        assertThat(averageShare(2, false, share -> 0.2)).isPositive();
+        assertThat(averageShare(10, BROKEN, share -> 0.09)).isZero();
+        assertThat(averageShare(600, BROKEN, share -> USUAL_SECONDS)).isZero();
+        assertThat(averageShare(2, BROKEN, share -> 0.2)).isPositive();
 
         backpressure.noteSuccess(401_000_000);
-        averageShare(10, false, share -> 0.2);
+        averageShare(10, BROKEN, share -> 0.2);
 
         assertThat(backpressure.minShare()).isZero();
     }
@@ -80,18 +90,18 @@ class BackpressureTest {
     void toleratesTimeLimitOfZero() {
         backpressure.noteGivenUp(0);
 
-        assertThat(averageShare(10, false, share -> USUAL_SECONDS)).isZero();
+        assertThat(averageShare(10, BROKEN, share -> USUAL_SECONDS)).isZero();
     }
 
     /** @param latency the latency of the healthy instances in seconds, given the share of the suspects */
-    private double averageShare(int seconds, boolean suspectsServe, DoubleUnaryOperator latency) {
+    private double averageShare(int seconds, Suspects suspects, DoubleUnaryOperator latency) {
         double sum = 0;
         for (int tick = 0; tick < seconds / TICK_SECONDS; tick++) {
             double now = latency.applyAsDouble(backpressure.minShare());
             for (int response = 0; response < 4; response++) {
                 backpressure.note((long) (now * 1e9), false);
             }
-            backpressure.tick(true, suspectsServe, now, TICK_SECONDS);
+            backpressure.tick(true, suspects, now, TICK_SECONDS);
             sum += backpressure.minShare() * TICK_SECONDS;
         }
         return sum / seconds;

@@ -19,8 +19,8 @@ class OutlierThresholdsTest {
     private SimulatedService service = new SimulatedService(3, "least-request");
 
     @ParameterizedTest
-    @CsvSource({"0.02, 0.3, 0.36", "0.15, 0, 0.15"})
-    void lowersShareFromAboutTenPercentFailures(double failing, double minShare, double maxShare) {
+    @CsvSource({"0.005, 0.28, 0.36", "0.02, 0.03, 0.2", "0.15, 0, 0.15"})
+    void lowersShareFromAboutTwoPercentFailures(double failing, double minShare, double maxShare) {
         service.status = instance -> instance == 0 && service.random.nextDouble() < failing ? 500 : 200;
 
         assertThat(service.traffic(20, 300).shareOf(0)).isBetween(minShare, maxShare);

@@ -60,6 +60,11 @@ final class SimulatedService implements LoadBalancerListener {
     static final class Traffic {
         private final List<Integer> instances = new ArrayList<>();
         private int failed;
+        private double totalLatency;
+
+        double meanLatency() {
+            return totalLatency / instances.size();
+        }
 
         double failedShare() {
             return (double) failed / instances.size();
@@ -122,6 +127,7 @@ final class SimulatedService implements LoadBalancerListener {
         };
         Outcome outcome = latency > timeLimit ? atTimeLimit : Outcome.ofStatus(response);
         traffic.instances.add(instance);
+        traffic.totalLatency += Math.min(latency, timeLimit);
         after(Math.min(latency, timeLimit), () -> {
             traffic.failed += outcome == Outcome.SUCCESS ? 0 : 1;
             selection.complete(outcome);

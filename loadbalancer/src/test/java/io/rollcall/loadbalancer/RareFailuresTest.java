@@ -1,0 +1,180 @@
+package io.rollcall.loadbalancer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.Fleet;
+import io.rollcall.loadbalancer.SimulatedService.Traffic;
+import io.rollcall.loadbalancer.policy.Locality;
+import io.rollcall.loadbalancer.policy.OutlierDetection;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.Route;
+import io.rollcall.loadbalancer.route.Subset;
+import io.rollcall.model.Outcome;
+import java.time.Duration;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests a service whose instance 0 fails a few percent of its calls. */
+class RareFailuresTest {
+    private static final String LOWERED = "of its share";
+
+    private SimulatedService service = new SimulatedService(3, "least-request");
+
+    @ParameterizedTest
+    @CsvSource({"least-request, 3, 0.02", "least-request, 8, 0.05", "round-robin, 2, 0.03", "peak-ewma, 3, 0.03"})
+    void avoidsTwoThirdsOfFailuresWithoutEjecting(String strategy, int instances, double rate) {
+        service = new SimulatedService(instances, strategy);
+        failRandomly(rate);
+
+        assertThat(service.traffic(50, 600).failedShare()).isLessThan(rate / instances / 3);
+        assertThat(service.ejections).isEmpty();
+    }
+
+    @Test
+    void explainsBothFailureRates() {
+        for (int call = 1; call <= 2_000; call++) {
+            service.call(0, 1, 0.01, call % 25 == 0 ? Outcome.SERVER_ERROR : Outcome.SUCCESS);
+            service.call(1, 1, 0.01, call % 500 == 250 ? Outcome.SERVER_ERROR : Outcome.SUCCESS);
+        }
+
+        assertThat(service.explanation())
+                .contains("i0 gets 6% of its share: 4.0% of its last ")
+                .contains(" calls failed, against 0.2% at the other instances");
+    }
+
+    @Test
+    void keepsSharesIfAllInstancesFailEqually() {
+        service.status = instance -> service.random.nextDouble() < 0.03 ? 500 : 200;
+
+        assertThat(service.traffic(50, 300).shareOf(0)).isBetween(0.3, 0.37);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, 300", "12000, 5"})
+    void toleratesHalfAPercentOfFailuresAtAnyCallRate(int callsPerSecond, int seconds) {
+        failEvery(200);
+
+        assertThat(service.traffic(callsPerSecond, seconds).shareOf(0)).isGreaterThan(0.31);
+    }
+
+    @Test
+    void countsBurstWithinOneTickAsOneFailure() {
+        for (int i = 0; i < 10; i++) {
+            service.call(0, 1, 0, Outcome.SERVER_ERROR);
+            service.call(0, 24, 0, Outcome.SUCCESS);
+            service.call(1, 50, 0, Outcome.SUCCESS);
+        }
+        service.pass(0.25);
+
+        assertThat(service.explanation()).doesNotContain(LOWERED);
+    }
+
+    @Test
+    void limitsQueueingInLargeBusyFleet() {
+        assertThat(latencyAtHighLoad(ServicePolicy.builder())).isLessThan(2 * latencyAtHighLoad(withoutDetection()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"75, 1, 150", "10, 1, 20", "75, 300, 30"})
+    void restoresShareOfRepairedInstanceWithTimeOrCalls(int maxEjection, int callsPerSecond, int seconds) {
+        service = new SimulatedService(
+                3, ServicePolicy.builder().outlierDetection(o -> o.maxEjection(Duration.ofSeconds(maxEjection))));
+        failUntilAvoided();
+
+        service.status = instance -> 200;
+        service.traffic(callsPerSecond, seconds);
+
+        assertThat(service.explanation()).doesNotContain(LOWERED);
+    }
+
+    @Test
+    void restoresShareSoonAfterFrequentFailures() {
+        service.traffic(40, 20);
+        failEvery(3);
+        service.traffic(40, 30);
+
+        service.status = instance -> 200;
+        service.traffic(40, 40);
+
+        assertThat(service.explanation()).doesNotContain(LOWERED);
+    }
+
+    static Stream<ServicePolicy.Builder> policiesWithoutComparison() {
+        return Stream.of(
+                withoutDetection(),
+                ServicePolicy.builder().strategy("ring-hash"),
+                ServicePolicy.builder().route(Route.to(Subset.all())));
+    }
+
+    @ParameterizedTest
+    @MethodSource("policiesWithoutComparison")
+    void restoresShareAtNextTickIfPolicyRulesOutComparison(ServicePolicy.Builder policy) {
+        failUntilAvoided();
+
+        service.balancer.setPolicy(policy.build());
+        service.pass(0.25);
+
+        assertThat(service.explanation()).doesNotContain(LOWERED);
+        assertThat(service.traffic(100, 60).shareOf(0)).isGreaterThan(0.28);
+    }
+
+    @Test
+    void keepsCallsInTheirZone() {
+        service = new SimulatedService(0, ServicePolicy.builder().locality(Locality.ofZone("z0")));
+        service.balancer.update(IntStream.range(0, 9)
+                .mapToObj(i -> Fleet.instance("i" + i).zone("z" + i / 3).build())
+                .toList());
+        failUntilAvoided();
+
+        Traffic traffic = service.traffic(50, 60);
+
+        assertThat(IntStream.range(3, 9).mapToDouble(traffic::shareOf).sum()).isLessThan(0.02);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {404, 500})
+    void prefersRareFailuresToBrokenInstanceIfCapacityIsNeeded(int status) {
+        service.workers = 4;
+        service.serviceTime = instance -> 0.1;
+        failEvery(25);
+        IntUnaryOperator rare = service.status;
+        service.status = instance -> instance == 1 ? status : rare.applyAsInt(instance);
+
+        // Each instance can serve 40 calls per second, so the only healthy instance is not enough.
+        assertThat(service.traffic(60, 200).failedShare()).isLessThan(0.04);
+    }
+
+    private static ServicePolicy.Builder withoutDetection() {
+        return ServicePolicy.builder().outlierDetection(OutlierDetection.disabled());
+    }
+
+    /** Returns the mean latency of eight instances at 92% load. */
+    private double latencyAtHighLoad(ServicePolicy.Builder policy) {
+        service = new SimulatedService(8, policy);
+        service.workers = 4;
+        service.serviceTime = instance -> 0.2 * Math.exp(0.5 * service.random.nextGaussian() - 0.125);
+        failRandomly(0.03);
+        return service.traffic(147, 200).meanLatency();
+    }
+
+    private void failUntilAvoided() {
+        failEvery(25);
+        service.traffic(100, 60);
+        assertThat(service.explanation()).contains(LOWERED);
+    }
+
+    private void failRandomly(double rate) {
+        service.status = instance -> instance == 0 && service.random.nextDouble() < rate ? 500 : 200;
+    }
+
+    private void failEvery(int period) {
+        int[] calls = {0};
+        service.status = instance -> instance == 0 && ++calls[0] % period == 0 ? 500 : 200;
+    }
+}
