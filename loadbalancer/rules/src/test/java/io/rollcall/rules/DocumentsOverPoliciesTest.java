@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests documents that modify existing policies, and documents that are given as maps and lists. */
 class DocumentsOverPoliciesTest {
@@ -80,5 +82,21 @@ class DocumentsOverPoliciesTest {
 
     private static ServicePolicy policy(RuleDocument document) {
         return Objects.requireNonNull(document.policies().get("users"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            {env: prod, zone: a}; {zone: b};        [env prod, zone b]
+            {env: prod};          any;              [any instance]
+            {env: prod};          [any, {zone: b}]; [any instance, zone b]
+            any;                  {zone: b};        [any instance, zone b]
+            """)
+    void mergesRequirementsByKey(String inherited, String own, String expected) {
+        ServicePolicy base = over("services: {users: {require: " + inherited + "}}");
+
+        RuleDocument document = RuleDocument.parse(
+                "services: {users: {require: " + own + "}}", "rules.yaml", CallerIdentity.unknown(), name -> base);
+
+        assertThat(policy(document).required()).hasToString(expected);
     }
 }

@@ -9,7 +9,9 @@ import java.util.Objects;
  * changed.
  *
  * <pre>{@code
- * ServicePolicies.defaults().with(document.policies())
+ * ServicePolicies base = builder.policies(); // the RollcallBuilder that built rollcall
+ * RuleDocument document = RuleDocument.load(file, CallerIdentity.unknown(), base::forService);
+ * rollcall.setPolicies(base.with(document.policies()));
  * }</pre>
  *
  * <p>This record is immutable and thread-safe.
