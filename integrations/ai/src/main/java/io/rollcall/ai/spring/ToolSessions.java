@@ -2,9 +2,11 @@ package io.rollcall.ai.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.internal.okhttp.request.HostHeaderInterceptor;
 import io.rollcall.internal.okhttp.request.Pinned;
+import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
@@ -126,10 +128,16 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
         }
     }
 
-    /** Returns true if this instance is no longer UP and at least one other instance is UP. */
+    /**
+     * Returns true if this instance is no longer UP and at least one other instance is UP. An instance that the
+     * policy's {@code require} excludes counts as removed.
+     */
     private boolean leaves(ServiceInstance instance) {
-        List<String> up = rollcall.service(instance.service()).instances().stream()
+        DiscoveredService service = rollcall.service(instance.service());
+        List<Subset> required = service.policy().required();
+        List<String> up = service.instances().stream()
                 .filter(other -> other.status() == InstanceStatus.UP)
+                .filter(other -> required.stream().allMatch(subset -> subset.contains(other)))
                 .map(ServiceInstance::id)
                 .toList();
         return !up.isEmpty() && !up.contains(instance.id());

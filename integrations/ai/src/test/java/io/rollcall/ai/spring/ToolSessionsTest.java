@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.rollcall.Rollcall;
 import io.rollcall.http.RollcallHeaders;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.Subset;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +21,7 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -55,6 +58,27 @@ class ToolSessionsTest {
             assertThat(status(client, request)).isEqualTo(rejection);
             assertThat(status(client, request)).isEqualTo(200);
             assertThat(received).containsOnly("POST " + session);
+        }
+    }
+
+    @Test
+    void movesSessionIfRequireExcludesItsInstance() throws IOException {
+        try (Rollcall rollcall = Rollcall.builder()
+                .registry("static:tools=" + start("a") + "?env=blue," + start("b") + "?env=green")
+                .defaultPolicy(policy -> policy.require(Subset.env("blue")))
+                .lookupTimeout(Duration.ofMinutes(1))
+                .build()) {
+            OkHttpClient client = ToolSessions.client(rollcall);
+            Request.Builder request =
+                    new Request.Builder().url("http://tools/mcp").post(RequestBody.create(new byte[2]));
+            status(client, request);
+
+            rollcall.service("tools")
+                    .setPolicy(
+                            ServicePolicy.builder().require(Subset.env("green")).build());
+
+            assertThat(status(client, request.header(SESSION, "a"))).isEqualTo(200);
+            assertThat(received).containsOnlyOnce("POST a").contains("POST b");
         }
     }
 

@@ -28,9 +28,6 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
     private static final double MAX_LOAD = 1.05;
 
     public static CallerFleet of(List<ServiceInstance> fleet) {
-        if (fleet.isEmpty()) {
-            return UNKNOWN;
-        }
         List<ServiceInstance> placed =
                 fleet.stream().filter(caller -> caller.zone() != null).toList();
         Map<String, Double> shares = placed.stream()
