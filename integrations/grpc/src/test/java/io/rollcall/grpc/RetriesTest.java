@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -122,6 +123,31 @@ class RetriesTest {
                     .contains("a GATEWAY_ERROR")
                     .filteredOn("b CONNECTION_ERROR"::equals)
                     .hasSize(2));
+        }
+    }
+
+    @Test
+    void retriesInLaneUntilPreviewIsDead() throws Exception {
+        try (GreeterFleet fleet =
+                new GreeterFleet(builder -> builder.defaultPolicy(policy -> policy.laneHeader("x-lane")))) {
+            fleet.server("shared");
+            GreeterServer preview = fleet.server("preview", instance -> instance.metadata("lane", "pr-1"))
+                    .answering("fail", answer -> answer.onError(Status.UNAVAILABLE.asException()));
+            ManagedChannel channel = fleet.channel(
+                    builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE", "CANCELLED")));
+            CallOptions inLane =
+                    CallOptions.DEFAULT.withOption(RollcallGrpc.CONTEXT, RequestContext.of("x-lane", "pr-1"));
+            UnaryOperator<String> call =
+                    request -> ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, inLane, request);
+            GreeterFleet.callAll(channel, "shared");
+            await().until(() -> call.apply("hello").equals("preview"));
+
+            for (int i = 0; i < 3; i++) {
+                assertThatThrownBy(() -> call.apply("fail")).hasMessageContaining("UNAVAILABLE");
+            }
+            preview.close();
+
+            assertThat(call.apply("fail")).isEqualTo("shared");
         }
     }
 }

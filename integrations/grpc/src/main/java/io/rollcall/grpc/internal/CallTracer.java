@@ -76,6 +76,7 @@ final class CallTracer extends ClientStreamTracer {
         Metadata received = trailers;
         Outcome outcome = received != null ? stated(status.getCode(), received) : unanswered(status.getCode());
         if (outcome == Outcome.CONNECTION_ERROR) {
+            call.setLane(null); // The preview may be dead, so a retry may use the shared instances.
             connection.balancer.broken(selection);
             return;
         }

@@ -272,6 +272,7 @@ final class Connection extends ClientStreamTracer.Factory {
     public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
         GrpcCall call = GrpcCall.of(info.getCallOptions(), headers);
         Selection selection = service.select(call, instance).orElse(null);
+        call.setLane(selection == null ? null : selection.lane());
         call.begin(instance);
         return selection == null
                 ? new ClientStreamTracer() {}

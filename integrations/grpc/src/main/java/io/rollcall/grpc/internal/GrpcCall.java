@@ -42,6 +42,7 @@ public final class GrpcCall implements RequestContext {
     private @Nullable Metadata metadata;
 
     private volatile List<String> tried = List.of();
+    private volatile @Nullable String lane;
     private volatile @Nullable Connection opened;
     private volatile Consumer<ServiceInstance> observer = instance -> {};
     private volatile boolean cancelled;
@@ -104,6 +105,16 @@ public final class GrpcCall implements RequestContext {
         opened = null;
         answered = null;
         observer.accept(instance);
+    }
+
+    /** Returns the lane in which further attempts should stay, or null. */
+    @Nullable
+    String lane() {
+        return lane;
+    }
+
+    void setLane(@Nullable String lane) {
+        this.lane = lane;
     }
 
     boolean hasTried(String instance) {

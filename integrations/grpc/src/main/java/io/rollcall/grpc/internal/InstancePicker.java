@@ -8,10 +8,14 @@ import io.grpc.LoadBalancer.PickSubchannelArgs;
 import io.grpc.LoadBalancer.SubchannelPicker;
 import io.grpc.Status;
 import io.rollcall.DiscoveredService;
+import io.rollcall.model.Metadata;
 import io.rollcall.model.RollcallException;
 import io.rollcall.model.ServiceInstance;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,8 +101,8 @@ final class InstancePicker extends SubchannelPicker {
      * strategies always choose the same instance.
      */
     private PickResult search(GrpcCall call) {
-        PickResult untried = search(call, connection -> !connection.isTriedBy(call));
-        PickResult found = untried == null ? search(call, connection -> true) : untried;
+        PickResult inLane = searchLane(call);
+        PickResult found = inLane == null ? searchUntriedFirst(call, connection -> true) : inLane;
         if (found != null) {
             return found;
         }
@@ -109,6 +113,28 @@ final class InstancePicker extends SubchannelPicker {
         return find(call, connection -> connection.state() != TRANSIENT_FAILURE) != null
                 ? await()
                 : PickResult.withError(failed.failure());
+    }
+
+    /**
+     * Keeps a retry or a hedge in the lane of the previous attempt, so that a shared instance cannot hide a broken
+     * preview. Returns null if the call has no lane, or cannot connect to its lane.
+     */
+    private @Nullable PickResult searchLane(GrpcCall call) {
+        String lane = call.lane();
+        if (lane == null) {
+            return null;
+        }
+        Set<Connection> members = service.eligibleInstances(call).stream()
+                .filter(instance -> lane.equals(instance.metadata(Metadata.LANE)))
+                .map(instance -> connections.get(instance.id()))
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+        return searchUntriedFirst(call, members::contains);
+    }
+
+    private @Nullable PickResult searchUntriedFirst(GrpcCall call, Predicate<Connection> among) {
+        PickResult untried = search(call, among.and(connection -> !connection.isTriedBy(call)));
+        return untried == null ? search(call, among) : untried;
     }
 
     /**

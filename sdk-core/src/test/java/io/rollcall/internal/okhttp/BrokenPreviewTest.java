@@ -1,0 +1,119 @@
+package io.rollcall.internal.okhttp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.rollcall.internal.call.shared.CallConfig;
+import io.rollcall.internal.call.shared.CircuitBreakers;
+import io.rollcall.loadbalancer.policy.Hedging;
+import io.rollcall.loadbalancer.policy.OutlierDetection;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.testing.HttpInstance;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a shared instance takes over from a preview only if the caller cannot connect to the preview. */
+class BrokenPreviewTest {
+    private static final Request IN_LANE =
+            TestedService.request().header("x-lane", "pr-1").build();
+    private static final CallConfig WITH_BREAKER = CallRuntime.config()
+            .withCircuitBreaker(new CircuitBreakers(
+                    CircuitBreakerConfig.custom()
+                            .slidingWindowSize(2)
+                            .minimumNumberOfCalls(2)
+                            .waitDurationInOpenState(Duration.ofHours(1))
+                            .build(),
+                    Map.of(),
+                    null));
+
+    @Test
+    void returnsErrorOfPreview() throws IOException {
+        try (TestedService users = service(CallRuntime.config(), policy -> policy)) {
+            putInLane(users, users.start(503));
+
+            for (int i = 0; i < 20; i++) {
+                assertThat(users.text(IN_LANE)).isEqualTo("status 503");
+            }
+            ServiceInstance chosen = users.balancer.choose(RequestContext.of("x-lane", "pr-1"));
+            assertThat(users.text(IN_LANE.newBuilder()
+                            .tag(ServiceInstance.class, chosen)
+                            .build()))
+                    .isEqualTo("status 503");
+        }
+    }
+
+    @Test
+    void retriesInsideLane() throws IOException {
+        try (TestedService users = service(CallRuntime.config(), policy -> policy)) {
+            putInLane(users, users.start(503), users.start());
+
+            assertThat(users.text(IN_LANE)).isEqualTo("u-3");
+        }
+    }
+
+    @Test
+    void neitherHedgesNorRetriesOutsideLaneIfPreviewHangs() {
+        try (TestedService users =
+                service(CallRuntime.config(), policy -> policy.hedging(Hedging.after(Duration.ofMillis(10))))) {
+            putInLane(users, users.startHanging());
+            OkHttpClient impatient = users.client()
+                    .newBuilder()
+                    .readTimeout(Duration.ofMillis(300))
+                    .build();
+
+            assertThatThrownBy(() -> impatient.newCall(IN_LANE).execute().close())
+                    .hasMessageContaining("no other instance in the lane pr-1");
+            assertThat(users.running.get(0).requests()).isEmpty();
+        }
+    }
+
+    @Test
+    void failsIfErrorsOpenCircuitBreakerOfPreview() throws IOException {
+        try (TestedService users = service(WITH_BREAKER, policy -> policy)) {
+            putInLane(users, users.start(500));
+            users.text(IN_LANE);
+            users.text(IN_LANE);
+
+            assertThatThrownBy(() -> users.text(IN_LANE)).hasMessageContaining("circuit breakers");
+        }
+    }
+
+    @Test
+    void usesSharedInstanceIfPreviewIsDeadEvenWithOpenCircuitBreaker() throws IOException {
+        try (TestedService users =
+                service(WITH_BREAKER, policy -> policy.outlierDetection(OutlierDetection.disabled()))) {
+            HttpInstance preview = users.start();
+            putInLane(users, preview);
+            preview.close();
+
+            for (int i = 0; i < 4; i++) {
+                assertThat(users.text(IN_LANE)).isEqualTo("u-1");
+            }
+        }
+    }
+
+    /** Returns a service with the shared instance {@code u-1}. */
+    private static TestedService service(CallConfig config, UnaryOperator<ServicePolicy.Builder> policy) {
+        TestedService users =
+                TestedService.on(CallRuntime.real(), config, builder -> policy.apply(builder.laneHeader("x-lane")));
+        users.start();
+        return users;
+    }
+
+    private static void putInLane(TestedService users, HttpInstance... previews) {
+        users.balancer.update(users.running.stream()
+                .map(one -> one.instance()
+                        .metadata("lane", List.of(previews).contains(one) ? "pr-1" : "")
+                        .build())
+                .toList());
+    }
+}
