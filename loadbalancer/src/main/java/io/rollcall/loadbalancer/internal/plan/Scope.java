@@ -14,8 +14,8 @@ import java.util.List;
  * @param anyHealthy whether any instance that may receive traffic is not ejected
  */
 public record Scope(boolean unreachable, boolean draining, boolean anyHealthy) {
-    /** The scope of every request while all instances of the service are up and not ejected. */
-    static final Scope ALL_SERVE = new Scope(false, false, true);
+    /** The scope of a request that may reach an instance that is up and not ejected. */
+    static final Scope HEALTHY = new Scope(false, false, true);
 
     static Scope of(List<TrackedCandidate> members, boolean drainingAsLastResort) {
         List<TrackedCandidate> reachable = TrackedCandidate.filter(members, c -> !c.isUnreachable());

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         description = {
             "Measures the cost of the SDK and of the registry; exits with 1 if a target is missed.",
             "Experiments: clients, calls, propagation, heap, heartbeats, fleet, first-use, start, start-cloud,",
-            "restart, failover, grpc, gateway."
+            "restart, rollout, failover, grpc, gateway."
         },
         subcommands = OverloadCommand.class,
         mixinStandardHelpOptions = true)
@@ -35,6 +35,7 @@ public final class MeasureCommand extends ExperimentsCommand {
         ALL.put("start", new Start(false, null));
         ALL.put("start-cloud", new Start(true, null));
         ALL.put("restart", new Restart());
+        ALL.put("rollout", new Rollout(null));
         ALL.put("failover", new Failover(null));
         ServiceLoader.load(PeerExperiment.class).forEach(experiment -> ALL.put(experiment.name(), experiment));
     }
@@ -48,12 +49,13 @@ public final class MeasureCommand extends ExperimentsCommand {
             names = "--beside",
             paramLabel = "FOLDER",
             description = {
-                "Another checkout to compare with in the start, first-use, failover and gateway experiments.",
+                "Another checkout to compare with in the start, first-use, rollout, failover and gateway experiments.",
                 "To build that checkout, run this command in it: ./rollcall measure --help",
                 "For gateway: ROLLCALL_REGISTRY=zookeeper://localhost ./rollcall --help"
             })
     void beside(Path folder) {
         ALL.put("first-use", new FirstUse(folder.toAbsolutePath()));
+        ALL.put("rollout", new Rollout(folder.toAbsolutePath()));
         ALL.put("failover", new Failover(folder.toAbsolutePath()));
         ALL.put("start", new Start(false, folder.toAbsolutePath()));
         ServiceLoader.load(PeerExperiment.class)
