@@ -60,7 +60,7 @@ public final class AliasTable {
     }
 
     /**
-     * Maps 32 random bits to an index. The code avoids branches, because the CPU could not predict them.
+     * Maps 32 random bits to an index.
      *
      * @param bits32 a uniform random number from 0 to 2^32 - 1
      */
@@ -69,8 +69,8 @@ public final class AliasTable {
         int own = (int) (column32 >>> 32);
         long column = columns[own];
         int alias = (int) column;
-        int below = (int) ((column32 & 0xffff_ffffL) - (column >>> 32) >> 63);
-        return alias ^ ((alias ^ own) & below);
+        long threshold = column >>> 32;
+        return Branchless.selectIfLess(column32 & 0xffff_ffffL, threshold, own, alias);
     }
 
     /**

@@ -33,7 +33,12 @@ public final class EarnedShare {
     public void step(boolean inAnyCase) {
         int latest = inAnyCase ? 1 : credit.getAndSet(0);
         total += latest;
-        share = latest == 0 ? share : latest < 0 ? share / 2 : share * (isSlow() ? 2 : 4);
+        double before = share;
+        if (latest < 0) {
+            share = before / 2;
+        } else if (latest > 0) {
+            share = before * (isSlow() ? 2 : 4);
+        }
     }
 
     /** Returns whether most responses so far were slow, which suggests that the instance is still cold. */

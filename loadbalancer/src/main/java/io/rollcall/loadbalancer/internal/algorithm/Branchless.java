@@ -1,0 +1,21 @@
+package io.rollcall.loadbalancer.internal.algorithm;
+
+/**
+ * Comparisons without branches, for picks. A pick compares random values, so the CPU would mispredict 50% of the
+ * branches, which doubles the time of a pick. Each method turns the sign of a difference into a bit mask instead.
+ */
+public final class Branchless {
+    private Branchless() {}
+
+    /** Returns {@code a < b ? then : otherwise}. The difference of {@code a} and {@code b} must fit in a long. */
+    public static int selectIfLess(long a, long b, int then, int otherwise) {
+        int allOnesIfLess = (int) ((a - b) >> (Long.SIZE - 1));
+        return otherwise ^ ((otherwise ^ then) & allOnesIfLess);
+    }
+
+    /** Returns {@code a < b ? then : otherwise}. Neither {@code a} nor {@code b} may be negative, -0.0 or NaN. */
+    public static int selectIfLess(double a, double b, int then, int otherwise) {
+        // Such doubles have the same order as their bits.
+        return selectIfLess(Double.doubleToRawLongBits(a), Double.doubleToRawLongBits(b), then, otherwise);
+    }
+}
