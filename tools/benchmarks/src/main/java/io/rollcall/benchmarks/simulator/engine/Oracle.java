@@ -4,13 +4,18 @@ import io.rollcall.loadbalancer.strategy.Candidate;
 import io.rollcall.loadbalancer.strategy.Candidates;
 import io.rollcall.loadbalancer.strategy.Picker;
 import io.rollcall.loadbalancer.strategy.Strategy;
+import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.ToDoubleBiFunction;
 
 /**
- * An idealized strategy that picks the server with the shortest queue. No real client can see every queue, so this
- * strategy shows the best result that load-based balancing could achieve.
+ * An idealized strategy that picks the server with the lowest {@code cost}, such as the shortest queue. No real client
+ * can see every server's state, so this strategy shows the best result that balancing could achieve.
  */
-record Oracle(Cluster cluster, SplittableRandom random) implements Strategy {
+public record Oracle(ToDoubleBiFunction<ServiceInstance, RequestContext> cost, SplittableRandom random)
+        implements Strategy {
 
     @Override
     public String name() {
@@ -19,19 +24,20 @@ record Oracle(Cluster cluster, SplittableRandom random) implements Strategy {
 
     @Override
     public Picker compile(Candidates candidates) {
-        return request -> shortest(candidates);
+        return request -> pickCheapest(candidates.list(), request);
     }
 
-    private Candidate shortest(Candidates candidates) {
-        Candidate best = candidates.list().get(random.nextInt(candidates.size()));
-        int ties = 1;
-        for (Candidate candidate : candidates.list()) {
-            int load = cluster.serverOf(candidate.instance()).load();
-            int least = cluster.serverOf(best.instance()).load();
-            if (load < least) {
+    private Candidate pickCheapest(List<Candidate> candidates, RequestContext request) {
+        Candidate best = candidates.get(0);
+        double lowest = Double.POSITIVE_INFINITY;
+        int ties = 0;
+        for (Candidate candidate : candidates) {
+            double own = cost.applyAsDouble(candidate.instance(), request);
+            if (own < lowest) {
                 best = candidate;
+                lowest = own;
                 ties = 1;
-            } else if (load == least && random.nextInt(++ties) == 0) {
+            } else if (own == lowest && random.nextInt(++ties) == 0) {
                 best = candidate;
             }
         }

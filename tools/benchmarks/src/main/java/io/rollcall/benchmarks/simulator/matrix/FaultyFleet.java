@@ -1,28 +1,23 @@
 package io.rollcall.benchmarks.simulator.matrix;
 
-import io.rollcall.benchmarks.simulator.engine.Cluster;
+import io.rollcall.benchmarks.simulator.engine.Oracle;
 import io.rollcall.benchmarks.simulator.engine.Simulation;
-import io.rollcall.loadbalancer.strategy.Candidate;
-import io.rollcall.loadbalancer.strategy.Candidates;
-import io.rollcall.loadbalancer.strategy.Picker;
+import io.rollcall.benchmarks.simulator.engine.Transport;
 import io.rollcall.loadbalancer.strategy.Strategy;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /** The simulated servers for one row of the fault matrix. Only the simulation thread may use this class. */
 final class FaultyFleet {
-    /** The status code that represents a timeout. */
-    static final int TIMED_OUT = 0;
-
     static final String OTHER_PATH = "/reports/7";
-    private static final double TIMEOUT_SECONDS = 10;
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final double ERROR_SECONDS = 0.002;
 
     private final Situation situation;
@@ -67,23 +62,16 @@ final class FaultyFleet {
     }
 
     /**
-     * Handles a request, and passes its status to {@code caller} exactly once. The server continues to process a
-     * request that has timed out.
+     * Handles a request, and passes its status to {@code reply} exactly once. The server continues to process a request
+     * that has timed out.
      */
-    void handle(int server, boolean otherPath, int owner, IntConsumer caller) {
+    void handle(int server, boolean otherPath, int owner, Transport.Reply reply) {
         Fault.Response response = response(server, otherPath, owner, random.nextDouble());
         int status = response.status == 200 && queues.get(server).size() >= situation.maxQueue ? 503 : response.status;
         if (status != 200) {
-            after(ERROR_SECONDS, () -> caller.accept(status));
+            after(ERROR_SECONDS, () -> reply.respond(status));
             return;
         }
-        boolean[] ended = {false};
-        IntConsumer once = result -> {
-            if (!ended[0]) {
-                ended[0] = true;
-                caller.accept(result);
-            }
-        };
         double work =
                 situation.workSeconds * Math.exp(0.5 * random.nextGaussian()) * (otherPath ? situation.otherFactor : 1);
         Runnable job = () -> after(response.delaySeconds + work * response.factor, () -> {
@@ -92,9 +80,8 @@ final class FaultyFleet {
             if (next != null) {
                 next.run();
             }
-            once.accept(200);
+            reply.respond(200);
         });
-        after(TIMEOUT_SECONDS, () -> once.accept(TIMED_OUT));
         if (++open[server] <= situation.workers || situation.workers == 0) {
             job.run();
         } else {
@@ -117,40 +104,17 @@ final class FaultyFleet {
 
     /** Returns an idealized strategy that knows the fault and the queue of every server. */
     Strategy oracle() {
-        return new Strategy() {
-            @Override
-            public String name() {
-                return Cluster.ORACLE;
-            }
-
-            @Override
-            public Picker compile(Candidates candidates) {
-                return request -> best(candidates.list(), OTHER_PATH.equals(request.attribute(RequestContext.PATH)));
-            }
-        };
+        return new Oracle(this::expectedSeconds, random);
     }
 
-    /**
-     * Returns the server that would respond first. If the servers queue requests, an error response is treated like a
-     * response that takes 300 ms.
-     */
-    private Candidate best(List<Candidate> candidates, boolean otherPath) {
-        int start = random.nextInt(candidates.size());
-        Candidate best = candidates.get(start);
-        double lowest = Double.MAX_VALUE;
-        for (int i = 0; i < candidates.size(); i++) {
-            Candidate candidate = candidates.get((start + i) % candidates.size());
-            int server = indexOf(candidate.instance());
-            Fault.Response response = response(server, otherPath, -1, 0);
-            double queued = situation.workers == 0 ? 0 : (double) open[server] / situation.workers;
-            double cost = response.status == 200
-                    ? response.delaySeconds + (1 + queued) * situation.workSeconds * response.factor
-                    : situation.workers == 0 ? TIMEOUT_SECONDS : 0.3;
-            if (cost < lowest) {
-                lowest = cost;
-                best = candidate;
-            }
+    /** Returns the expected latency. An error counts as a timeout, or as 300 ms if the servers queue requests. */
+    private double expectedSeconds(ServiceInstance instance, RequestContext request) {
+        int server = indexOf(instance);
+        Fault.Response response = response(server, OTHER_PATH.equals(request.attribute(RequestContext.PATH)), -1, 0);
+        if (response.status != 200) {
+            return situation.workers == 0 ? TIMEOUT.toSeconds() : 0.3;
         }
-        return best;
+        double queued = situation.workers == 0 ? 0 : (double) open[server] / situation.workers;
+        return response.delaySeconds + (1 + queued) * situation.workSeconds * response.factor;
     }
 }

@@ -1,26 +1,26 @@
 package io.rollcall.benchmarks.simulator.matrix;
 
+import io.rollcall.benchmarks.simulator.engine.Caller;
 import io.rollcall.benchmarks.simulator.engine.Cluster;
 import io.rollcall.benchmarks.simulator.engine.Simulation;
+import io.rollcall.benchmarks.simulator.engine.Transport;
+import io.rollcall.call.CallRequest;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.loadbalancer.policy.OutlierDetection;
-import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/**
- * Runs one row of the fault matrix with real load balancers. Calls are retried by the same rules as in the HTTP
- * clients. This class is not thread-safe.
- */
+/** Runs one row of the fault matrix. This class is not thread-safe. */
 final class Play {
     private static final double TICK_SECONDS = 0.25;
     private static final int CHART_SECONDS = 60;
@@ -30,7 +30,7 @@ final class Play {
     private final SplittableRandom random;
     private final double faultStart;
     private final FaultyFleet fleet;
-    private final List<LoadBalancer> callers = new ArrayList<>();
+    private final List<Caller> callers = new ArrayList<>();
     private final int[] owners;
     private final DoubleStream.Builder successes = DoubleStream.builder();
     private final int[] callsBySecond = new int[CHART_SECONDS];
@@ -51,13 +51,13 @@ final class Play {
             addCaller(strategy, caller);
         }
         this.owners = IntStream.range(0, situation.keys)
-                .map(key -> FaultyFleet.indexOf(callers.get(0).choose(RequestContext.keyed("k" + key))))
+                .map(key -> FaultyFleet.indexOf(callers.get(0).balancer().choose(RequestContext.keyed("k" + key))))
                 .toArray();
         for (int i = 0; i < situation.restarts; i++) {
             int server = i;
             fleet.after(faultStart + 60 * server, () -> {
                 fleet.restart(server);
-                callers.forEach(caller -> caller.update(fleet.instances()));
+                callers.forEach(caller -> caller.balancer().update(fleet.instances()));
             });
         }
         for (int burst = 0; situation.bursts && burst < situation.until / 10; burst++) {
@@ -70,7 +70,7 @@ final class Play {
     }
 
     private void addCaller(String strategy, int caller) {
-        ServicePolicy.Builder policy = ServicePolicy.builder();
+        ServicePolicy.Builder policy = ServicePolicy.builder().attemptTimeout(FaultyFleet.TIMEOUT);
         switch (strategy) {
             case Cluster.ORACLE -> policy.strategy(fleet.oracle()).outlierDetection(OutlierDetection.disabled());
             case FaultMatrix.WITHOUT_SCORES -> policy.outlierDetection(OutlierDetection.disabled());
@@ -79,13 +79,9 @@ final class Play {
         if (situation.policy != null) {
             situation.policy.accept(policy, caller);
         }
-        LoadBalancer balancer = LoadBalancer.builder("service")
-                .policy(policy.build())
-                .clock(simulation)
-                .randomness(simulation.randomness())
-                .build();
+        callers.add(new Caller(simulation, LoadBalancer.builder("service").policy(policy.build())));
+        LoadBalancer balancer = callers.get(caller).balancer();
         balancer.update(fleet.instances());
-        callers.add(balancer);
         fleet.after(random.nextDouble() * TICK_SECONDS, () -> tick(balancer));
         fleet.after(random.nextDouble() / situation.rate, () -> arrive(caller));
         for (int i = 0; i < situation.streams; i++) {
@@ -136,7 +132,6 @@ final class Play {
     /** A call with all its attempts. */
     private final class Call {
         private final int caller;
-        private final LoadBalancer balancer;
         private final boolean otherPath;
         private final double start = seconds();
         private final boolean measured;
@@ -145,7 +140,6 @@ final class Play {
 
         Call(int caller, boolean otherPath) {
             this.caller = caller;
-            this.balancer = callers.get(caller);
             this.otherPath = otherPath;
             this.measured = start >= situation.from && (!otherPath || situation.measuresOtherPath);
             // Requests for the second path all use the same hot key.
@@ -154,40 +148,27 @@ final class Play {
         }
 
         void start() {
-            var request = RequestContext.of(RequestContext.METHOD, situation.idempotent ? "GET" : "POST")
-                    .and(RequestContext.PATH, otherPath ? FaultyFleet.OTHER_PATH : "/orders/7");
-            balancer.retryBudget().called();
-            send(balancer.select(owner < 0 ? request : request.key("k" + key)));
+            CallRequest.Simple request = CallRequest.http(
+                    situation.idempotent ? "GET" : "POST", otherPath ? FaultyFleet.OTHER_PATH : "/orders/7");
+            callers.get(caller).call(owner < 0 ? request : request.key("k" + key), this::send, this::onResult);
         }
 
-        private void send(Selection attempt) {
-            int server = FaultyFleet.indexOf(attempt.instance());
+        private void send(ServiceInstance instance, Transport.Reply reply) {
+            int server = FaultyFleet.indexOf(instance);
             if (measured) {
-                boolean leftZone = !("z" + caller % 3).equals(attempt.instance().zone());
+                boolean leftZone = !("z" + caller % 3).equals(instance.zone());
                 attempts++;
                 watched += (owner >= 0 ? server != owner : situation.zones ? leftZone : server == 0) ? 1 : 0;
             }
-            fleet.handle(server, otherPath, owner, status -> ended(attempt, status));
+            fleet.handle(server, otherPath, owner, reply);
         }
 
-        private void ended(Selection attempt, int status) {
-            attempt.complete(status == FaultyFleet.TIMED_OUT ? Outcome.TIMEOUT : Outcome.ofStatus(status));
-            RetryPolicy retry = balancer.policy().retry();
-            boolean retries = situation.idempotent
-                    && retry.statuses().contains(status)
-                    && attempt.attempt() < retry.attempts()
-                    && !attempt.isFailingEverywhere()
-                    && balancer.retryBudget().acquire(false);
-            Optional<Selection> next = retries ? attempt.next() : Optional.empty();
-            if (next.isPresent()) {
-                fleet.after(retry.backoffBase().toNanos() / 1e9 * attempt.attempt(), () -> send(next.get()));
-                return;
-            }
+        private void onResult(OptionalInt status) {
             if (situation.oneAtATime) {
                 fleet.after(1 / situation.rate, () -> arrive(caller));
             }
             if (measured) {
-                record(status == 200);
+                record(status.equals(OptionalInt.of(200)));
             }
         }
 

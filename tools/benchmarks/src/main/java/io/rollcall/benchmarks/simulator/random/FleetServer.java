@@ -1,6 +1,7 @@
 package io.rollcall.benchmarks.simulator.random;
 
 import io.rollcall.benchmarks.simulator.engine.Simulation;
+import io.rollcall.benchmarks.simulator.engine.Transport;
 import io.rollcall.benchmarks.simulator.random.InjectedFault.Kind;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Hardware;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Rollout;
@@ -8,15 +9,14 @@ import io.rollcall.model.ServiceInstance;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.function.IntConsumer;
 
 /** An instance with workers, a queue and faults. It also works on requests whose callers have given up. */
 final class FleetServer {
     static final String SERVICE = "service";
     static final int FIRST_PORT = 1000;
 
-    final int number;
     final ServiceInstance instance;
+    private final int number;
     private final RandomScenario scenario;
     private final Simulation simulation;
     private final SplittableRandom random;
@@ -38,12 +38,12 @@ final class FleetServer {
                 .build();
     }
 
-    /** Handles a request, and later passes the status to {@code response} unless the request hangs. */
-    void handle(Call call, IntConsumer response) {
+    /** Handles a request, and later passes the status to {@code reply} unless the request hangs. */
+    void handle(Call call, Transport.Reply reply) {
         double delay =
-                (number + call.caller.number) % 3 == 0 ? 0 : scenario.hardware().farDelay();
-        int status = random.nextDouble() < scenario.requests().errorShare() ? 500 : Attempt.OK;
-        int immediateStatus = isFull() ? 503 : Attempt.OK;
+                (number + call.caller()) % 3 == 0 ? 0 : scenario.hardware().farDelay();
+        int status = random.nextDouble() < scenario.requests().errorShare() ? 500 : call.status();
+        int immediateStatus = isFull() ? 503 : 200;
         for (InjectedFault fault : scenario.faults()) {
             if (!has(fault) || (!fault.kind().isSlow() && random.nextDouble() >= fault.amount())) {
                 continue;
@@ -52,25 +52,29 @@ final class FleetServer {
                 case HANGING -> {
                     return;
                 }
+                case DOWN -> {
+                    simulation.after(Trial.nanos(0.001), reply::refuseConnection);
+                    return;
+                }
                 case SLOW -> {} // See slowdown().
                 case SHARED_SLOW -> delay += fault.amount();
                 case LATE_500 -> status = 500;
                 default -> immediateStatus = fault.kind().immediateStatus;
             }
         }
-        if (immediateStatus != Attempt.OK) {
-            respond(0.001, immediateStatus, response);
-        } else if (call.pollTime > 0) {
-            respond(call.pollTime, status, response);
+        if (immediateStatus != 200) {
+            respond(0.001, immediateStatus, reply);
+        } else if (call.pollTime() > 0) {
+            respond(call.pollTime(), status, reply);
         } else {
-            enqueue(call.serviceTime, delay, status, response);
+            enqueue(call.serviceTime(), delay, status, reply);
         }
     }
 
-    private void enqueue(double serviceTime, double delay, int status, IntConsumer response) {
+    private void enqueue(double serviceTime, double delay, int status, Transport.Reply reply) {
         queue.add(() -> {
             double duration = withGcPauses(serviceTime * slowdown());
-            respond(duration + delay, status, response);
+            respond(duration + delay, status, reply);
             simulation.after(Trial.nanos(duration), () -> {
                 served++;
                 busyWorkers--;
@@ -87,8 +91,8 @@ final class FleetServer {
         }
     }
 
-    private void respond(double delay, int status, IntConsumer response) {
-        simulation.after(Trial.nanos(delay), () -> response.accept(status));
+    private void respond(double delay, int status, Transport.Reply reply) {
+        simulation.after(Trial.nanos(delay), () -> reply.respond(status));
     }
 
     boolean acceptsConnections() {

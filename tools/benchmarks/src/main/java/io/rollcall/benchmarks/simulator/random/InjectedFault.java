@@ -14,17 +14,17 @@ record InjectedFault(Kind kind, int first, int count, double amount, double from
         STATUS_429(429),
         STATUS_500(500),
         STATUS_503(503),
-        DOWN(Attempt.REFUSED),
+        DOWN(200),
         SHARED_500(500),
         /** The instance does the work, and then responds with 500. */
-        LATE_500(Attempt.OK),
-        HANGING(Attempt.OK),
+        LATE_500(200),
+        HANGING(200),
         /** The service time is multiplied by the amount. */
-        SLOW(Attempt.OK),
+        SLOW(200),
         /** Each response is delayed by the amount. */
-        SHARED_SLOW(Attempt.OK);
+        SHARED_SLOW(200);
 
-        /** The status of the immediate response, or {@code OK} if this fault causes no immediate response. */
+        /** The status of the immediate response, or 200 if this fault causes no immediate response. */
         final int immediateStatus;
 
         Kind(int immediateStatus) {

@@ -1,15 +1,32 @@
 package io.rollcall.benchmarks.simulator.random;
 
+import io.rollcall.benchmarks.simulator.engine.Caller;
+import io.rollcall.benchmarks.simulator.engine.Oracle;
 import io.rollcall.benchmarks.simulator.engine.Simulation;
+import io.rollcall.benchmarks.simulator.engine.Transport;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Rollout;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Size;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.TimeLimit;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Work;
+import io.rollcall.call.CallRequest;
+import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.Selection;
+import io.rollcall.loadbalancer.policy.Hedging;
+import io.rollcall.loadbalancer.policy.OutlierDetection;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.policy.SlowStart;
+import io.rollcall.loadbalancer.strategy.Strategy;
 import io.rollcall.model.Outcome;
+import io.rollcall.model.ServiceInstance;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.stream.DoubleStream;
 
 /**
@@ -28,10 +45,11 @@ final class Trial {
     private final Simulation simulation;
     private final SplittableRandom arrivals;
     private final SplittableRandom fleetRandom;
-    private final Retries retries;
+    private final CallRequest request;
     private final List<FleetServer> servers = new ArrayList<>();
     private final List<FleetServer> registered = new ArrayList<>();
     private final List<Caller> callers = new ArrayList<>();
+    private final Map<Caller, List<Selection>> streams = new HashMap<>();
     private final DoubleStream.Builder latencies = DoubleStream.builder();
     private int calls;
     private int served;
@@ -43,7 +61,7 @@ final class Trial {
         this.simulation = new Simulation(seed);
         this.arrivals = simulation.random();
         this.fleetRandom = simulation.random();
-        this.retries = new Retries(scenario.requests().idempotent(), simulation.randomness());
+        this.request = CallRequest.http(scenario.requests().idempotent() ? "GET" : "POST", "/orders/7");
     }
 
     static Measurement play(RandomScenario scenario, Contender contender, long seed) {
@@ -57,7 +75,7 @@ final class Trial {
     private Measurement run() {
         startServers(size.instances());
         for (int i = 0; i < size.callers(); i++) {
-            startCaller(i);
+            startCaller();
         }
         scheduleRollout();
         arrive();
@@ -73,25 +91,52 @@ final class Trial {
         }
     }
 
-    private void startCaller(int number) {
-        Caller caller = new Caller(number, contender, servers, simulation, simulation.random());
+    private void startCaller() {
+        LoadBalancer.Builder balancer = LoadBalancer.builder(FleetServer.SERVICE)
+                .policy(createPolicy())
+                .probe(instance ->
+                        CompletableFuture.completedFuture(serverOf(instance).acceptsConnections()));
+        Caller caller = new Caller(simulation, balancer);
         callers.add(caller);
-        caller.discover(registered);
+        discover(caller);
         for (int i = 0; i < scenario.requests().streams(); i++) {
             after(fleetRandom.nextDouble() * size.seconds() * WARM_UP_SHARE / 2, () -> openStream(caller));
         }
-        double phase = fleetRandom.nextDouble() / 4;
-        if (contender == Contender.DEFAULT) {
-            after(phase, () -> tick(caller));
+        after(fleetRandom.nextDouble() / 4, () -> tick(caller));
+    }
+
+    private ServicePolicy createPolicy() {
+        ServicePolicy.Builder policy = ServicePolicy.builder();
+        SplittableRandom random = simulation.random();
+        if (contender != Contender.DEFAULT) {
+            Strategy strategy = contender == Contender.ORACLE
+                    ? new Oracle((instance, any) -> serverOf(instance).expectedCost(), random)
+                    : new PlainStrategy(contender, random);
+            policy.strategy(strategy)
+                    .outlierDetection(OutlierDetection.disabled())
+                    .slowStart(SlowStart.disabled());
         }
+        TimeLimit limit = scenario.limit();
+        if (limit.seconds() > 0 && !limit.cancels()) {
+            policy.attemptTimeout(Duration.ofNanos(nanos(limit.seconds())));
+        }
+        if (limit.hedgeDelay() > 0) {
+            policy.hedging(Hedging.after(Duration.ofNanos(nanos(limit.hedgeDelay()))));
+        }
+        return policy.build();
+    }
+
+    private FleetServer serverOf(ServiceInstance instance) {
+        return servers.get(instance.port() - FleetServer.FIRST_PORT);
     }
 
     private void tick(Caller caller) {
-        caller.balancer.tick();
+        caller.balancer().tick();
         // With many idle callers, four ticks per second would take most of the simulation's CPU time.
+        // The other contenders need ticks only for retry suppression.
         boolean isExpensive = size.rate() < 0.5 && size.seconds() * size.callers() * (size.instances() + 10) > 60_000;
         if (now() < size.seconds() + 10) {
-            after(isExpensive ? 1 : 0.25, () -> tick(caller));
+            after(isExpensive || contender != Contender.DEFAULT ? 1 : 0.25, () -> tick(caller));
         }
     }
 
@@ -123,30 +168,32 @@ final class Trial {
     }
 
     private void discover(Caller caller) {
-        caller.discover(registered);
-        for (Attempt stream : List.copyOf(caller.streams)) {
-            if (!registered.contains(stream.server)) {
-                caller.streams.remove(stream);
-                caller.end(stream, Outcome.SUCCESS);
+        caller.balancer()
+                .update(registered.stream().map(server -> server.instance).toList());
+        for (Selection stream : List.copyOf(streamsOf(caller))) {
+            if (!registered.contains(serverOf(stream.instance()))) {
+                streamsOf(caller).remove(stream);
+                stream.succeeded();
                 after(fleetRandom.nextDouble(), () -> openStream(caller));
             }
         }
     }
 
     private void openStream(Caller caller) {
-        Attempt stream = caller.first(new Call(caller, now()));
-        caller.streams.add(stream);
-        Selection selection = stream.selection;
-        if (selection != null) {
-            after(size.mean(), () -> selection.responded(Outcome.SUCCESS));
-        }
+        Selection stream = caller.balancer().select(request.context());
+        streamsOf(caller).add(stream);
+        after(size.mean(), () -> stream.responded(Outcome.SUCCESS));
+    }
+
+    private List<Selection> streamsOf(Caller caller) {
+        return streams.computeIfAbsent(caller, key -> new ArrayList<>());
     }
 
     private void arrive() {
         if (now() >= size.seconds()) {
             return;
         }
-        Caller caller = callers.get(arrivals.nextInt(callers.size()));
+        int caller = arrivals.nextInt(callers.size());
         int burst = scenario.requests().burst();
         for (int i = 0; i < burst; i++) {
             call(caller);
@@ -156,65 +203,38 @@ final class Trial {
         after(arrivals.nextExponential() * burst / (size.rate() * size.callers() * (1 + growth)), this::arrive);
     }
 
-    private void call(Caller caller) {
-        Work work = scenario.work();
+    private void call(int caller) {
         TimeLimit limit = scenario.limit();
-        Call call = new Call(caller, now());
-        call.notFound = arrivals.nextDouble() < scenario.requests().notFoundShare();
-        call.serviceTime = work.draw(size.mean(), arrivals);
-        if (arrivals.nextDouble() < work.pollShare()) {
-            call.pollTime = work.pollTime() * Math.min(1, 2 * arrivals.nextDouble());
-        }
-        boolean isAbandoned = call.pollTime > 0 && arrivals.nextDouble() < limit.abandonedShare();
-        call.measured = !isAbandoned && now() >= WARM_UP_SHARE * size.seconds();
-        calls += call.measured ? 1 : 0;
-        caller.balancer.retryBudget().called();
-        Attempt first = caller.first(call);
-        send(first);
-        if (isAbandoned) {
-            after(call.pollTime * arrivals.nextDouble(), () -> end(first, Attempt.CANCELLED));
-        }
-        if (limit.hedgeDelay() > 0) {
-            after(limit.hedgeDelay(), () -> hedge(first));
-        }
-    }
-
-    private void hedge(Attempt first) {
-        Attempt second = first.ended ? null : retries.hedge(first.call);
-        if (second != null) {
-            send(second);
-        }
-    }
-
-    private void send(Attempt attempt) {
-        TimeLimit limit = scenario.limit();
-        attempt.call.attempts.add(attempt);
-        attempt.server.handle(attempt.call, status -> end(attempt, status));
-        if (limit.seconds() > 0) {
-            after(limit.seconds(), () -> end(attempt, limit.cancels() ? Attempt.CANCELLED : Attempt.TIMED_OUT));
-        }
-    }
-
-    private void end(Attempt attempt, int status) {
-        if (attempt.ended) {
-            return;
-        }
-        Call call = attempt.call;
-        call.caller.end(attempt, attempt.outcome(status));
-        List<Attempt> rivals = call.runningAttempts();
-        if (!rivals.isEmpty() && retries.isRetryable(status)) {
-            return; // The other attempt of the hedged call may still succeed.
-        }
-        rivals.forEach(rival -> call.caller.end(rival, Outcome.CANCELLED));
-        Attempt retry = retries.after(call, status);
-        if (retry != null) {
-            simulation.after(retries.delayNanos(call, status), () -> send(retry));
-        } else if (status == Attempt.OK && call.measured && now() < size.seconds() + GRACE_SECONDS) {
-            served++;
-            if (call.pollTime == 0) {
-                latencies.add(now() - call.start);
+        Call call = drawCall(caller);
+        double start = now();
+        boolean isAbandoned = call.pollTime() > 0 && arrivals.nextDouble() < limit.abandonedShare();
+        boolean isMeasured = !isAbandoned && start >= WARM_UP_SHARE * size.seconds();
+        calls += isMeasured ? 1 : 0;
+        Transport transport = (instance, reply) -> serverOf(instance).handle(call, reply);
+        Future<?> pending = callers.get(caller).call(request, transport, status -> {
+            if (isMeasured && status.equals(OptionalInt.of(call.status())) && now() < size.seconds() + GRACE_SECONDS) {
+                served++;
+                if (call.pollTime() == 0) {
+                    latencies.add(now() - start);
+                }
             }
+        });
+        if (isAbandoned) {
+            after(call.pollTime() * arrivals.nextDouble(), () -> pending.cancel(true));
         }
+        if (limit.cancels()) {
+            after(limit.seconds(), () -> pending.cancel(true));
+        }
+    }
+
+    private Call drawCall(int caller) {
+        Work work = scenario.work();
+        // A missing resource gets 410, which distinguishes the correct response from a faulty instance's 404.
+        int status = arrivals.nextDouble() < scenario.requests().notFoundShare() ? 410 : 200;
+        double serviceTime = work.draw(size.mean(), arrivals);
+        boolean isPoll = arrivals.nextDouble() < work.pollShare();
+        double pollTime = isPoll ? work.pollTime() * Math.min(1, 2 * arrivals.nextDouble()) : 0;
+        return new Call(caller, status, serviceTime, pollTime);
     }
 
     private double now() {

@@ -16,7 +16,6 @@ final class Burst {
 
     private static final int SERVERS = 10;
     private static final int CLIENTS = 4;
-    private static final int ATTEMPTS = 3;
     private static final double LOAD = 0.7;
     private static final double MORE = 2;
     private static final Duration FROM = Duration.ofSeconds(30);
@@ -35,10 +34,9 @@ final class Burst {
         }
         cluster.clients(CLIENTS, shedding ? strategy : "round-robin");
         double capacity = Fleets.capacity(SERVERS);
-        Recording seen = cluster.traffic(LOAD * capacity, LENGTH)
-                .attempts(ATTEMPTS)
-                .times(MORE, FROM, TO)
-                .run();
+        Recording seen =
+                cluster.traffic(LOAD * capacity, LENGTH).times(MORE, FROM, TO).run();
+
         double served =
                 seen.prompt().between(FROM, TO) / (capacity * TO.minus(FROM).toSeconds());
         double after =

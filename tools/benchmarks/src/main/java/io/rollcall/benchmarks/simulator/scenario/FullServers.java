@@ -20,7 +20,6 @@ import java.util.function.BooleanSupplier;
  */
 final class FullServers {
     private static final int PER_SECOND = 300;
-    private static final int ATTEMPTS = 3;
     private static final ServiceTime TIME = ServiceTime.logNormal(Duration.ofMillis(20), 0.4);
     private static final Duration LENGTH = Duration.ofSeconds(60);
     private static final Duration FULL = Duration.ofSeconds(20);
@@ -67,7 +66,7 @@ final class FullServers {
     }
 
     private static Recording run(Cluster cluster) {
-        return cluster.traffic(PER_SECOND, LENGTH).attempts(ATTEMPTS).run();
+        return cluster.traffic(PER_SECOND, LENGTH).run();
     }
 
     private static Figure refused(String what, Cluster cluster) {

@@ -40,13 +40,12 @@ final class RetryStorm {
         cluster.clients(
                 CLIENTS,
                 () -> Cluster.policy(strategy)
-                        .retry(retry -> retry.attempts(ATTEMPTS).budget(BUDGET))
+                        .retry(retry -> retry.attempts(ATTEMPTS).budget(BUDGET).onStatus(500))
                         .build());
         cluster.simulation().at(Duration.ofSeconds(FROM), () -> errors(cluster, ERRORS));
         cluster.simulation().at(Duration.ofSeconds(TO), () -> errors(cluster, 0));
-        Recording seen = cluster.traffic(LOAD * Fleets.capacity(SERVERS), LENGTH)
-                .attempts(ATTEMPTS)
-                .run();
+        Recording seen =
+                cluster.traffic(LOAD * Fleets.capacity(SERVERS), LENGTH).run();
         Duration from = Duration.ofSeconds(FROM);
         Duration to = Duration.ofSeconds(TO);
         double offered =

@@ -67,8 +67,9 @@ final class SharedMachines {
     }
 
     private static Recording run(String strategy, long seed, double demand) {
-        Cluster cluster = new Cluster(seed).reportingLoad();
+        Cluster cluster = new Cluster(seed);
         Fleets.add(cluster, Fleets.SERVERS, 1);
+        cluster.servers().forEach(Server::reportLoad);
         cluster.clients(Fleets.CLIENTS, strategy);
         SplittableRandom random = new SplittableRandom(seed);
         cluster.servers().forEach(server -> lend(server, cluster, random));

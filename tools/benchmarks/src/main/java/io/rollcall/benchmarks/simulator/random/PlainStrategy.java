@@ -1,0 +1,71 @@
+package io.rollcall.benchmarks.simulator.random;
+
+import io.rollcall.loadbalancer.strategy.Candidate;
+import io.rollcall.loadbalancer.strategy.Candidates;
+import io.rollcall.loadbalancer.strategy.Picker;
+import io.rollcall.loadbalancer.strategy.Strategy;
+import io.rollcall.model.RequestContext;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Textbook round robin or least-request for one caller. The built-in strategies are no substitute, because they avoid
+ * overloaded instances even without outlier detection. This class is not thread-safe.
+ */
+final class PlainStrategy implements Strategy {
+    private final Contender contender;
+    private final SplittableRandom random;
+    /** Gives each caller its own order of the instances. */
+    private final Map<String, Long> ranks = new HashMap<>();
+
+    private int turn;
+
+    PlainStrategy(Contender contender, SplittableRandom random) {
+        this.contender = contender;
+        this.random = random;
+    }
+
+    @Override
+    public String name() {
+        return contender.label();
+    }
+
+    @Override
+    public Picker compile(Candidates candidates) {
+        List<Candidate> all = candidates.list().stream()
+                .sorted(Comparator.comparingLong(this::rankOf))
+                .toList();
+        return new Picker() {
+            @Override
+            public Candidate pick(RequestContext request) {
+                return contender == Contender.PLAIN_ROUND_ROBIN ? all.get(turn++ % all.size()) : drawCandidate(all);
+            }
+
+            @Override
+            public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
+                List<Candidate> untried = all.stream().filter(tried.negate()).toList();
+                return untried.isEmpty() ? null : drawCandidate(untried);
+            }
+        };
+    }
+
+    private long rankOf(Candidate candidate) {
+        return ranks.computeIfAbsent(candidate.instance().id(), id -> random.nextLong());
+    }
+
+    private Candidate drawCandidate(List<Candidate> candidates) {
+        int size = candidates.size();
+        int index = random.nextInt(size);
+        Candidate first = candidates.get(index);
+        if (contender == Contender.PLAIN_ROUND_ROBIN || size == 1) {
+            return first;
+        }
+        Candidate second = candidates.get((index + 1 + random.nextInt(size - 1)) % size);
+        return second.inFlight() < first.inFlight() ? second : first;
+    }
+}
