@@ -44,6 +44,7 @@ final class Situations {
                 of("1 fails 30%", 2, 200, status(1, 500, 0.3)).failed(0.6),
                 of("1 fails 30%", 3, 10, status(1, 500, 0.3)).failed(2),
                 of("2 fail 30%", 3, 200, status(2, 500, 0.3)).failed(2),
+                of("1 fails 3%", 3, 50, status(1, 500, 0.03)).failed(0.33),
                 of("1 hangs", 3, 1, hang(1)).failed(2),
                 of("2 hang", 3, 200, hang(2)).failed(2.5),
                 of("2 hang, one call at a time", 5, 10, hang(2))
