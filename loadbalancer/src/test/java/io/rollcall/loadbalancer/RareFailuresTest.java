@@ -10,6 +10,8 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.Outcome;
+import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
 import java.time.Duration;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
@@ -147,7 +149,30 @@ class RareFailuresTest {
         service.status = instance -> instance == 1 ? status : rare.applyAsInt(instance);
 
         // Each instance can serve 40 calls per second, so the only healthy instance is not enough.
-        assertThat(service.traffic(60, 200).failedShare()).isLessThan(0.04);
+        Traffic traffic = service.traffic(60, 200);
+
+        assertThat(traffic.failedShare()).isLessThan(0.04);
+        assertThat(traffic.meanLatency()).isLessThan(0.15);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "2, false"})
+    void comparesSharedInstanceButNotPreviewWithSharedInstances(int failing, boolean degraded) {
+        service = new SimulatedService(0, ServicePolicy.builder().laneHeader("x-lane"));
+        ServiceInstance preview = Fleet.instance("i2").metadata("lane", "pr-1").build();
+        service.balancer.update(
+                Stream.concat(Fleet.of(2).stream(), Stream.of(preview)).toList());
+
+        for (int call = 1; call <= 1_000; call++) {
+            Outcome rare = call % 25 == 0 ? Outcome.SERVER_ERROR : Outcome.SUCCESS;
+            service.call(0, 1, 0.01, failing == 0 ? rare : Outcome.SUCCESS);
+            service.call(1, 1, 0.01, Outcome.SUCCESS);
+            service.balancer
+                    .select(RequestContext.of("x-lane", "pr-1"))
+                    .complete(failing == 2 ? rare : Outcome.SUCCESS);
+        }
+
+        assertThat(service.healthEvents).hasSize(degraded ? 1 : 0);
     }
 
     private static ServicePolicy.Builder withoutDetection() {
