@@ -27,9 +27,11 @@ record Node(String id, byte[] data, int version, long owner, long zxid) {
 
     /** Returns the node for a read result. The node may be missing, or hidden by its ACL. */
     static Node of(String id, OpResult read) {
-        return read instanceof OpResult.GetDataResult found
-                ? of(id, found.getData(), found.getStat())
-                : ((OpResult.ErrorResult) read).getErr() == Code.NOAUTH.intValue() ? hidden(id) : missing(id);
+        if (read instanceof OpResult.GetDataResult found) {
+            return of(id, found.getData(), found.getStat());
+        }
+        boolean isDenied = ((OpResult.ErrorResult) read).getErr() == Code.NOAUTH.intValue();
+        return isDenied ? hidden(id) : missing(id);
     }
 
     static Node missing(String id) {

@@ -73,7 +73,7 @@ public record HttpCall(
     }
 
     /** Returns a builder for the request to {@code instance}, with the instance as a tag. */
-    public Request.Builder requestTo(ServiceInstance instance) {
+    Request.Builder requestTo(ServiceInstance instance) {
         HttpUrl url = request.url();
         Request.Builder builder = request.newBuilder()
                 .url(instance.secure() ? url.newBuilder().scheme("https").build() : url)
@@ -102,7 +102,7 @@ public record HttpCall(
      *
      * @param events the listener that receives the events of the new call
      */
-    public Call separate(ServiceInstance instance, boolean shared, Request sent, EventListener events) {
+    Call separate(ServiceInstance instance, boolean shared, Request sent, EventListener events) {
         Call call = CallerListener.copy(chain.call(), events);
         SeparateCallTag target =
                 new SeparateCallTag(instance, host(), calls().config(), sockets(instance, shared), sent, chain);
