@@ -18,13 +18,29 @@ import org.jspecify.annotations.Nullable;
  * @param scheduler runs short, non-blocking tasks
  * @param io a small bounded pool that runs blocking requests to the registry
  * @param callbacks runs application code, which may block for a long time
+ * @param log writes log lines for threads that must not block
  */
 public record SdkRuntime(
-        TimeSource time, Randomness randomness, ScheduledExecutorService scheduler, Executor io, Executor callbacks) {
+        TimeSource time,
+        Randomness randomness,
+        ScheduledExecutorService scheduler,
+        Executor io,
+        Executor callbacks,
+        Executor log) {
+
+    /** Creates a runtime that writes log lines on the calling thread. */
+    public SdkRuntime(
+            TimeSource time,
+            Randomness randomness,
+            ScheduledExecutorService scheduler,
+            Executor io,
+            Executor callbacks) {
+        this(time, randomness, scheduler, io, callbacks, Runnable::run);
+    }
 
     /** Returns a copy that uses {@code other} for requests to the registry. */
     public SdkRuntime withIo(Executor other) {
-        return new SdkRuntime(time, randomness, scheduler, other, callbacks);
+        return new SdkRuntime(time, randomness, scheduler, other, callbacks, log);
     }
 
     /**

@@ -1,0 +1,78 @@
+package io.rollcall.internal.event;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+
+/**
+ * Writes at most 30 lines a minute, and then one warning about the lines that were left out. A minute starts with its
+ * first line. Lines of a disabled level do not count, so they cannot displace a warning.
+ *
+ * <p><b>Concurrency.</b> This object's monitor guards its state. No method waits for the log.
+ */
+final class LimitedLog {
+    private static final int MAX_LINES_PER_MINUTE = 30;
+    private static final int MAX_SERVICES_IN_SUMMARY = 10;
+
+    private final Logger log;
+    private final Executor writer;
+    private final Executor inAMinute;
+    private final Map<String, Integer> leftOutByService = new TreeMap<>();
+    private int lines;
+
+    /**
+     * Creates a log.
+     *
+     * @param writer runs the tasks that call {@code log}
+     * @param inAMinute runs each task after a delay of one minute
+     */
+    LimitedLog(Logger log, Executor writer, Executor inAMinute) {
+        this.log = log;
+        this.writer = writer;
+        this.inAMinute = inAMinute;
+    }
+
+    void info(String service, String line) {
+        if (log.isInfoEnabled()) {
+            write(service, () -> log.info(line));
+        }
+    }
+
+    void warn(String service, String line) {
+        if (log.isWarnEnabled()) {
+            write(service, () -> log.warn(line));
+        }
+    }
+
+    private synchronized void write(String service, Runnable line) {
+        if (lines == 0) {
+            inAMinute.execute(this::finishMinute);
+        }
+        lines++;
+        if (lines <= MAX_LINES_PER_MINUTE) {
+            writer.execute(line);
+        } else {
+            leftOutByService.merge(service, 1, Integer::sum);
+        }
+    }
+
+    /** Reports the lines that were left out, if any, and resets the limit. */
+    synchronized void finishMinute() {
+        if (!leftOutByService.isEmpty()) {
+            String services = leftOutByService.entrySet().stream()
+                    .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
+                    .limit(MAX_SERVICES_IN_SUMMARY)
+                    .map(service -> service.getKey() + " (" + service.getValue() + ")")
+                    .collect(joining(", "));
+            int unnamed = leftOutByService.size() - MAX_SERVICES_IN_SUMMARY;
+            String line = "Left out " + (lines - MAX_LINES_PER_MINUTE) + " of the last minute's lines, about "
+                    + services + (unnamed > 0 ? " and " + unnamed + " more" : "");
+            writer.execute(() -> log.warn(line));
+        }
+        leftOutByService.clear();
+        lines = 0;
+    }
+}
