@@ -21,8 +21,11 @@ import org.junit.jupiter.api.Test;
 /** The cost of a listener on the call path. */
 class CallPathGarbageTest {
     private static final int CALLS = 10_000;
-    private static final ServiceInstance INSTANCE =
-            ServiceInstance.named("user-service").id("u-1").port(8080).build();
+    private static final ServiceInstance INSTANCE = ServiceInstance.named("user-service")
+            .id("u-1")
+            .version("1.4.0")
+            .port(8080)
+            .build();
     private static final CallAttemptEvent ATTEMPT =
             new CallAttemptEvent(INSTANCE, CallAttemptEvent.Kind.FIRST, Outcome.SUCCESS, Duration.ofMillis(3));
 
