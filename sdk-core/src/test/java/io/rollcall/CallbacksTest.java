@@ -139,7 +139,7 @@ class CallbacksTest {
         assertThatThrownBy(users::choose)
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContaining("closed")
-                .hasMessageNotContaining("The lookup continues");
+                .hasMessageNotContaining("an earlier lookup");
     }
 
     @Test

@@ -96,11 +96,11 @@ class SilentRegistryTest {
         assertThatThrownBy(() -> rollcall.httpClient().newCall(to("bounded")).execute())
                 .isInstanceOf(SocketTimeoutException.class)
                 .hasCauseInstanceOf(ServiceCallException.class)
-                .hasMessageContainingAll("The instances of bounded are not known yet", "the timeout of PT0.3S");
+                .hasMessageContainingAll("The instances of bounded are not known yet", "the timeout of 300ms");
         assertThatThrownBy(() -> call(rollcall, "bounded"))
                 .isInstanceOf(SocketTimeoutException.class)
                 .hasCauseInstanceOf(ServiceCallException.class)
-                .hasMessageContainingAll("The instances of bounded are not known yet", "the timeout of PT0.3S");
+                .hasMessageContainingAll("The instances of bounded are not known yet", "the timeout of 300ms");
     }
 
     @Test

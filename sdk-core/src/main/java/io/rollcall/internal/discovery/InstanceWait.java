@@ -1,6 +1,7 @@
 package io.rollcall.internal.discovery;
 
 import io.rollcall.event.Subscription;
+import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.registry.RegistryException;
@@ -20,7 +21,7 @@ public final class InstanceWait {
             offer(service.balancer().snapshot(), count, enough);
             return enough.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw missing(service.balancer().snapshot(), count, "after " + timeout, e);
+            throw missing(service.balancer().snapshot(), count, "after " + DurationFormat.of(timeout), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw missing(service.balancer().snapshot(), count, "when interrupted", e);

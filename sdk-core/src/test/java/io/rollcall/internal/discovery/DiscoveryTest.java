@@ -281,7 +281,7 @@ class DiscoveryTest {
     void doesNotBlockCallersAfterFailedLookup() {
         registry.isDown();
         CachedService users = fixture.discovery.follow("users");
-        assertThatThrownBy(users::awaitKnown).hasMessageContaining("did not respond within PT0.05S");
+        assertThatThrownBy(users::awaitKnown).hasMessageContaining("did not respond within 50ms");
         CompletableFuture<ServiceSnapshot> attempt = users.ready().toCompletableFuture();
         fixture.time.runDue();
 

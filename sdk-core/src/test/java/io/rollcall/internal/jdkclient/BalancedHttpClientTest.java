@@ -249,7 +249,7 @@ class BalancedHttpClientTest {
 
         assertThatThrownBy(() -> client.send(request, BodyHandlers.ofString()))
                 .isInstanceOf(HttpTimeoutException.class)
-                .hasMessageContaining("PT2S");
+                .hasMessageContaining(" 2s");
         await().untilAsserted(() -> assertThat(attempts)
                 .as("it counts against the instance")
                 .extracting(CallAttemptEvent::outcome)

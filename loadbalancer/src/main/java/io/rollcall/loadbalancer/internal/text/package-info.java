@@ -1,4 +1,4 @@
-/** Parsers that several of Rollcall's modules share. {@code DurationParser} is the only class. */
+/** Parses and formats durations for several of Rollcall's modules. Start with {@code DurationParser}. */
 @NullMarked
 package io.rollcall.loadbalancer.internal.text;
 

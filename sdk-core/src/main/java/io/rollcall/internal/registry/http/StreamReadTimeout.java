@@ -1,5 +1,6 @@
 package io.rollcall.internal.registry.http;
 
+import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -50,7 +51,7 @@ final class StreamReadTimeout implements AutoCloseable {
         if (!exceeded) {
             return cause;
         }
-        IOException silence = new SocketTimeoutException("nothing was received for " + limit);
+        IOException silence = new SocketTimeoutException("nothing was received for " + DurationFormat.of(limit));
         silence.initCause(cause);
         return silence;
     }

@@ -189,7 +189,7 @@ class DelegatedCallTest extends DelegatedCalls {
         assertThat(attempt.timeout()).isEqualTo(Duration.ofSeconds(1));
         time.advance(Duration.ofSeconds(1));
         assertThat(attempt.timeout()).isEqualTo(Duration.ZERO);
-        assertThat(failure(call, fail(attempt, AttemptFailure.NOT_SENT))).hasMessageContaining("the timeout of PT3S");
+        assertThat(failure(call, fail(attempt, AttemptFailure.NOT_SENT))).hasMessageContaining("the timeout of 3s");
     }
 
     @Test

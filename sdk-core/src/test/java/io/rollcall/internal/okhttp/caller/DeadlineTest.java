@@ -114,7 +114,7 @@ class DeadlineTest {
                         .isInstanceOf(SocketTimeoutException.class)
                         .hasMessageStartingWith("POST http://users/")
                         .hasMessageEndingWith(
-                                "the attempt timeout of PT0.3S has expired. The request may have been processed."));
+                                "the attempt timeout of 300ms has expired. The request may have been processed."));
         assertThat(other.requests()).isEmpty();
     }
 
@@ -152,8 +152,8 @@ class DeadlineTest {
                                 .isInstanceOf(SocketTimeoutException.class)
                                 .hasCauseInstanceOf(ServiceCallException.class)
                                 .hasMessageMatching(
-                                        "GET \\S+ got no response from users: the timeout of PT0.5S has expired. Tried u-1 \\S+"
-                                                + " the attempt timeout of PT0.3S has expired; u-2 \\S+ timed out. The request may have been processed."));
+                                        "GET \\S+ got no response from users: the timeout of 500ms has expired. Tried u-1 \\S+"
+                                                + " the attempt timeout of 300ms has expired; u-2 \\S+ timed out. The request may have been processed."));
         assertThat(users.outcomes).containsExactly(Outcome.TIMEOUT, Outcome.TIMEOUT);
     }
 
@@ -200,7 +200,7 @@ class DeadlineTest {
         assertThatThrownBy(() -> late.newCall(TestedService.request().build()).execute())
                 .isInstanceOf(SocketTimeoutException.class)
                 .hasCauseInstanceOf(ServiceCallException.class)
-                .hasMessageContaining("the timeout of PT0.3S");
+                .hasMessageContaining("the timeout of 300ms");
         assertThat(users.inFlight()).isZero();
     }
 

@@ -85,7 +85,7 @@ class SilentConnectionTest {
         assertThat(call("/").join()).isEqualTo("200");
 
         way.stallOpenConnections();
-        assertThat(late("/")).contains("timeout of PT0.3S has expired");
+        assertThat(late("/")).contains("timeout of 300ms has expired");
 
         assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
         assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
@@ -99,7 +99,7 @@ class SilentConnectionTest {
         assertThat(call("/").join()).isEqualTo("200");
 
         way.stallOpenConnections();
-        assertThat(late("/")).contains("timeout of PT0.3S has expired");
+        assertThat(late("/")).contains("timeout of 300ms has expired");
 
         assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
     }
@@ -128,7 +128,7 @@ class SilentConnectionTest {
         try (Response running = client.newCall(request("/long")).execute()) {
             assertThat(running.body().source().readUtf8Line()).isEqualTo("begun");
 
-            assertThat(late("/never")).contains("timeout of PT0.3S has expired");
+            assertThat(late("/never")).contains("timeout of 300ms has expired");
             assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
             assertThat(way.connections()).isEqualTo(2);
 
@@ -149,7 +149,7 @@ class SilentConnectionTest {
         time.advance(TICK.dividedBy(2));
         assertThat(call("/").join()).isEqualTo("200");
         time.advance(TICK);
-        assertThat(never).succeedsWithin(SOON).asString().contains("timeout of PT0.3S has expired");
+        assertThat(never).succeedsWithin(SOON).asString().contains("timeout of 300ms has expired");
 
         assertThat(call("/").join()).isEqualTo("200");
         assertThat(way.connections()).isEqualTo(1);
@@ -178,7 +178,7 @@ class SilentConnectionTest {
                     return upload.isDone();
                 });
             }
-            assertThat(upload.join()).contains("timeout of PT0.3S has expired");
+            assertThat(upload.join()).contains("timeout of 300ms has expired");
         }
     }
 

@@ -19,6 +19,8 @@ class OtherDiscoveryClients implements SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(OtherDiscoveryClients.class);
     /** Spring Cloud's clients for static instances. Rollcall excludes their services automatically. */
     private static final List<String> SIMPLE_BEANS = List.of("simpleDiscoveryClient", "simpleReactiveDiscoveryClient");
+    /** Rollcall's clients, by name, because Spring Cloud Contract's stub runner replaces them with wrappers. */
+    private static final List<String> OWN_BEANS = List.of("rollcallDiscoveryClient", "rollcallReactiveDiscoveryClient");
     /** Prefixes of the classes that add no instances. An old starter reads the same registry as Rollcall. */
     private static final List<String> KNOWN_CLASSES = List.of(
             "io.rollcall.spring.cloud.RollcallDiscoveryClient",
@@ -49,7 +51,7 @@ class OtherDiscoveryClients implements SmartInitializingSingleton {
     List<String> names() {
         return Stream.of(DiscoveryClient.class, ReactiveDiscoveryClient.class)
                 .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
-                .filter(name -> !SIMPLE_BEANS.contains(name))
+                .filter(name -> !SIMPLE_BEANS.contains(name) && !OWN_BEANS.contains(name))
                 .filter(name -> KNOWN_CLASSES.stream().noneMatch(className(name)::startsWith))
                 .toList();
     }

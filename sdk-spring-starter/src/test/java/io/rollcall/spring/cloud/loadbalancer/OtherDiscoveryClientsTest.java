@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -55,6 +56,21 @@ class OtherDiscoveryClientsTest {
                 .run(context -> assertThat(
                                 context.getBean(OtherDiscoveryClients.class).names())
                         .containsExactly("inventory", "stubs"));
+    }
+
+    @Test
+    void ignoresOwnClientThatAnotherLibraryHasWrapped() {
+        BeanPostProcessor wrapper = new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                return bean instanceof DiscoveryClient && name.startsWith("rollcall") ? new Unreachable() : bean;
+            }
+        };
+
+        app.withBean(BeanPostProcessor.class, () -> wrapper)
+                .run(context -> assertThat(
+                                context.getBean(OtherDiscoveryClients.class).names())
+                        .isEmpty());
     }
 
     private static class Unreachable implements DiscoveryClient {

@@ -31,7 +31,7 @@ class BalancedServiceTest {
             assertThatThrownBy(() ->
                             BalancedService.ready(rollcall.service("bounded")).block())
                     .isInstanceOf(RegistryException.class)
-                    .hasMessageContaining("did not respond within PT0.3S, the timeout of the call");
+                    .hasMessageContaining("did not respond within 300ms, the timeout of the call");
             assertThatThrownBy(() -> BalancedService.ready(rollcall.service("orders"))
                             .contextWrite(served)
                             .block())

@@ -421,6 +421,21 @@ class PageBrowserTest {
     }
 
     @Test
+    void showsDefaultWeightAndKeepsSuffixOfVersionOnOneLine() {
+        register("orders", "o-1", "version", "1.4.0-SNAPSHOT");
+        open(registry);
+
+        eventually(() -> assertThat(browser.texts("td[data-name=weight]")).containsExactly("100"));
+        assertThat(browser.run("""
+                const version = document.querySelector('td[data-name=version] bdi').firstChild;
+                const suffix = document.createRange();
+                suffix.selectNodeContents(version);
+                suffix.setStart(version, '1.4.0-'.length);
+                return [...suffix.getClientRects()].filter(line => line.width > 0).length;
+                """)).isEqualTo(1L);
+    }
+
+    @Test
     void fitsPhoneScreen() {
         register("orders", "o".repeat(128), "version", "v".repeat(300), "note", "n".repeat(1_000));
         open(registry);
