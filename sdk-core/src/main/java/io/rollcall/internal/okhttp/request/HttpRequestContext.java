@@ -107,8 +107,15 @@ public record HttpRequestContext(
         if (added != null) {
             return added;
         }
-        List<String> values = request.headers(name);
-        return values.isEmpty() ? null : values.size() == 1 ? values.get(0) : String.join(",", values);
+        // Count first, because request.headers(name) would allocate a list for each call.
+        Headers headers = request.headers();
+        int count = 0;
+        for (int i = 0; i < headers.size(); i++) {
+            if (name.equalsIgnoreCase(headers.name(i))) {
+                count++;
+            }
+        }
+        return count > 1 ? String.join(",", headers.values(name)) : headers.get(name);
     }
 
     /** Returns the value that OkHttp will set for the header, or null if OkHttp leaves the header unchanged. */
