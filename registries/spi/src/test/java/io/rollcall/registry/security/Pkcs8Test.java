@@ -3,10 +3,13 @@ package io.rollcall.registry.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigInteger;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.PublicKey;
+import java.security.Signature;
 import java.security.interfaces.DSAPublicKey;
 import java.security.spec.RSAPrivateCrtKeySpec;
 import java.security.spec.RSAPublicKeySpec;
@@ -15,6 +18,7 @@ import java.util.Base64;
 import javax.crypto.interfaces.DHPublicKey;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class Pkcs8Test {
 
@@ -29,6 +33,22 @@ class Pkcs8Test {
                 .formatted(algorithm, Base64.getMimeEncoder().encodeToString(traditional), algorithm);
 
         assertThat(new PemFile("key", pem).key(pair.getPublic())).isEqualTo(pair.getPrivate());
+    }
+
+    /** Unlike the JDK, OpenSSL includes the public key, so its keys have more than 127 bytes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"prime256v1", "secp384r1", "secp521r1"})
+    void readsEcKeyThatOpenSslWrote(String curve) throws Exception {
+        PemFile file =
+                PemFile.read(Path.of(Pkcs8Test.class.getResource(curve + ".pem").toURI()));
+        PublicKey publicKey = file.certificates().get(0).getPublicKey();
+        Signature ecdsa = Signature.getInstance("SHA256withECDSA");
+
+        ecdsa.initSign(file.key(publicKey));
+        byte[] signature = ecdsa.sign();
+
+        ecdsa.initVerify(publicKey);
+        assertThat(ecdsa.verify(signature)).isTrue();
     }
 
     private static KeyPair generated(String algorithm, int size) throws GeneralSecurityException {
