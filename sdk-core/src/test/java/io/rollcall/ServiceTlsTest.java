@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
+import io.rollcall.call.AttemptSender;
+import io.rollcall.call.CallRequest;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.internal.okhttp.request.OnlyInstance;
 import io.rollcall.model.ServiceInstance;
@@ -13,6 +15,8 @@ import io.rollcall.registry.security.Tls;
 import io.rollcall.testing.Certificate;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.UnknownServiceException;
 import java.net.http.HttpClient;
@@ -225,6 +229,80 @@ class ServiceTlsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Rollcall.builder().expectedTlsName(name))
                 .withMessageStartingWith("expectedTlsName: \"" + name + "\" (expected: a DNS name");
+    }
+
+    @Test
+    void customClientGetsOnlySecureInstancesOfServiceWithExpectedName() throws Exception {
+        Rollcall rollcall = connect(
+                "Users=127.0.0.1:1,127.0.0.1:2?secure=true;billing=127.0.0.1:3;orders=127.0.0.1:4",
+                builder -> builder.expectedTlsName("users", "users")
+                        .expectedTlsName("billing", "billing")
+                        .defaultPolicy(policy -> policy.strategy("round-robin")));
+        CallRequest ping = CallRequest.idempotent("ping");
+        AttemptSender<Integer> port = attempt -> attempt.instance().port();
+
+        for (int i = 0; i < 4; i++) {
+            assertThat(rollcall.service("Users").call(ping, port)).isEqualTo(2);
+        }
+        assertThatThrownBy(() -> rollcall.service("billing").call(ping, port))
+                .hasMessageContaining("no eligible instance is registered as secure");
+        assertThat(rollcall.service("orders").call(ping, port)).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"users.v2", "Users.V2"})
+    void dottedHostWithExpectedNameIsAService(String registered) throws Exception {
+        Certificate certificate = Certificate.of("users");
+        Rollcall rollcall = connect(
+                registered + "=" + authority(secure(certificate)) + "?secure=true",
+                builder -> builder.expectedTlsName("users.v2", "users"));
+        Proxy proxy = new Proxy(
+                Proxy.Type.HTTP,
+                new InetSocketAddress(
+                        "127.0.0.1", cleartext().instance().build().port()));
+
+        assertThat(call(rollcall.httpClient(base(certificate).proxy(proxy).build()), "http://users.v2/"))
+                .isEqualTo("authenticated");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://users/?http://orders/, 307",
+        "http://users/?https://users/, 200",
+        "http://users/?http://users/, 200",
+        "https://users/?http://users/, 200",
+        "http://orders/?http://users/, 401"
+    })
+    void judgesRedirectByUpgradedUrls(String url, int status) throws Exception {
+        Certificate certificate = Certificate.of("users");
+        try (HttpInstance users = HttpInstance.secure("users", "u-1", certificate, ServiceTlsTest::redirectToQuery);
+                HttpInstance orders = HttpInstance.start("orders", "o-1", ServiceTlsTest::redirectToQuery)) {
+            Rollcall rollcall = connect(
+                    entry(users, "secure=true") + ";orders=" + authority(orders),
+                    builder -> builder.serviceTls(tls(certificate)).expectedTlsName("users", "users"));
+            HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                    .header("Authorization", "Bearer token")
+                    .build();
+            OkHttpClient strict =
+                    rollcall.httpClient().newBuilder().followSslRedirects(false).build();
+
+            assertThat(rollcall.javaHttpClient()
+                            .send(request, BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(status);
+            assertThat(call(strict, url)).isEqualTo(status == 307 ? "moved" : "arrived");
+        }
+    }
+
+    private static void redirectToQuery(HttpExchange exchange) throws IOException {
+        String target = exchange.getRequestURI().getQuery();
+        if (target == null) {
+            HttpInstance.answer(
+                    exchange, exchange.getRequestHeaders().containsKey("Authorization") ? 200 : 401, "arrived");
+        } else {
+            exchange.getResponseHeaders().set("Location", target);
+            HttpInstance.answer(exchange, 307, "moved");
+        }
     }
 
     private Rollcall connect(String entries, UnaryOperator<RollcallBuilder> settings) {

@@ -9,16 +9,19 @@ import java.util.function.Supplier;
  * that contain upper-case letters.
  *
  * @param declared the configured services
+ * @param withTlsName the services that have their own expected TLS name, in lowercase. The registry may spell them
+ *     differently.
  * @param followed the services that are currently watched
  * @param registered fetches the names from the registry, and blocks while doing so
  */
 public record ServiceNames(
         Collection<String> declared,
+        Collection<String> withTlsName,
         Supplier<? extends Collection<String>> followed,
         Supplier<? extends Collection<String>> registered) {
 
     /** Returns a source that contains only the given names. */
     public static ServiceNames declared(Collection<String> services) {
-        return new ServiceNames(services, List::of, List::of);
+        return new ServiceNames(services, List.of(), List::of, List::of);
     }
 }

@@ -130,7 +130,7 @@ class NamesInUrlsTest {
     private BalancedClients clients(PortInUrl port) {
         return new BalancedClients(
                 name -> balancers.computeIfAbsent(name, LoadBalancer::of),
-                new ServiceNames(List.of("UserService", "com.acme.Users"), () -> followed, () -> {
+                new ServiceNames(List.of("UserService", "com.acme.Users"), List.of(), () -> followed, () -> {
                     lookups.incrementAndGet();
                     if (registered.isEmpty()) {
                         throw new RegistryException(RegistryException.Kind.UNAVAILABLE, "down");
