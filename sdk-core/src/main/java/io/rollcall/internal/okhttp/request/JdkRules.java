@@ -1,6 +1,9 @@
 package io.rollcall.internal.okhttp.request;
 
+import java.util.concurrent.TimeUnit;
 import okhttp3.Request;
+import okhttp3.Response;
+import okhttp3.ResponseBody;
 
 /**
  * The tag of a request that follows the rules of the JDK's client instead of OkHttp's. Such a request has no read or
@@ -28,6 +31,18 @@ public enum JdkRules {
         return request.header(ACCEPT_ENCODING) == null
                 ? builder.header(ACCEPT_ENCODING, NO_ENCODING).build()
                 : request;
+    }
+
+    /** Gives a 204 or 304 response an empty body, whatever its headers say (RFC 9112, section 6.3). */
+    public static Response dropForbiddenBody(Response response) {
+        boolean mayHaveBody = response.code() != 204 && response.code() != 304;
+        if (mayHaveBody || response.body().contentLength() == 0) {
+            return response;
+        }
+        // Without a deadline, closing the response would try to read the body.
+        response.body().source().timeout().deadline(1, TimeUnit.NANOSECONDS);
+        response.close();
+        return response.newBuilder().body(ResponseBody.EMPTY).build();
     }
 
     /** Returns {@code request} without the placeholder header. Call this method in a network interceptor. */
