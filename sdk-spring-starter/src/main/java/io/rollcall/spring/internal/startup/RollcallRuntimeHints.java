@@ -16,7 +16,7 @@ import org.springframework.util.ClassUtils;
 /**
  * Registers the native image hints that Spring's AOT processing cannot infer. The hints cover the accessors of
  * {@link RollcallProperties} and the JDK proxies for {@code @RollcallBalanced} builders and clients. The hints also
- * cover the classes that the migration code looks up by name.
+ * cover the classes that the starter looks up by name.
  *
  * <p>Backends and strategies need no hints, because native images include {@code ServiceLoader} providers.
  */
@@ -42,6 +42,7 @@ final class RollcallRuntimeHints implements RuntimeHintsRegistrar {
                     .registerTypeIfPresent(classLoader, client.starterClass());
         }
         hints.reflection()
+                .registerTypeIfPresent(classLoader, "org.springframework.boot.http.client.InetAddressFilter")
                 .registerTypeIfPresent(classLoader, InetUtilsSettings.INET_UTILS)
                 .registerTypeIfPresent(classLoader, PropertyTranslation.DISCOVERY_CLIENT);
     }

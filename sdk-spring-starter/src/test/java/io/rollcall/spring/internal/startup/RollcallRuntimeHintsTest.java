@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
+import org.springframework.boot.http.client.InetAddressFilter;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -45,6 +46,12 @@ class RollcallRuntimeHintsTest {
                 .allSatisfy(
                         method -> assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(method))
                                 .accepts(hints));
+    }
+
+    @Test
+    void coversTheAddressFilter() {
+        assertThat(RuntimeHintsPredicates.reflection().onType(InetAddressFilter.class))
+                .accepts(hints);
     }
 
     @Test

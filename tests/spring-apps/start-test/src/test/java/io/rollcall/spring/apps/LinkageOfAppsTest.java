@@ -48,6 +48,8 @@ class LinkageOfAppsTest {
                     .hasSizeGreaterThan(3)
                     .allSatisfy(jar -> assertThat(linkage.missingIn(jar))
                             .as(jar.getFileName().toString())
+                            // Spring Boot 4.1 added the filter. ConfiguredClient checks whether it is present.
+                            .filteredOn(missing -> !missing.contains("InetAddressFilter"))
                             // This method was added in Resilience4j 2.3. MonotonicClock also works without it.
                             .allMatch(missing -> missing.contains("CircuitBreakerConfig$Builder.clock")));
             if (classPath.getResource("org/springframework/http/client/ClientHttpRequest.class") != null) {
