@@ -3,8 +3,10 @@ package io.rollcall.internal.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,6 +37,37 @@ class BodyRecorderTest {
                     out.write('b');
                 }),
                 broken);
+
+        assertThat(recorder.isRecorded()).isFalse();
+    }
+
+    @Test
+    void recordsHeldBackBodyEvenIfConnectionFails() throws IOException {
+        OutputStream closed = OutputStream.nullOutputStream();
+        closed.close();
+
+        assertThatIOException()
+                .isThrownBy(
+                        () -> recorder.writeAfterRecording(out -> out.write(new byte[BodyRecorder.MAX_BYTES]), closed));
+
+        assertThat(recorder.length()).hasValue(BodyRecorder.MAX_BYTES);
+    }
+
+    @Test
+    void passesHeldBackBodyOnAsSoonAsItIsTooLarge() throws IOException {
+        ByteArrayOutputStream sent = new ByteArrayOutputStream();
+
+        recorder.writeAfterRecording(
+                out -> {
+                    out.write(new byte[BodyRecorder.MAX_BYTES]);
+                    out.flush();
+                    assertThat(sent.size()).isZero();
+                    out.write(1);
+                    assertThat(sent.toByteArray())
+                            .hasSize(BodyRecorder.MAX_BYTES + 1)
+                            .endsWith(0, 1);
+                },
+                sent);
 
         assertThat(recorder.isRecorded()).isFalse();
     }

@@ -3,12 +3,14 @@ package io.rollcall.spring.internal.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import com.sun.management.ThreadMXBean;
 import io.rollcall.internal.call.BodyRecorder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
 import java.net.ConnectException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -62,6 +64,18 @@ class RequestContentTest {
         response.close();
 
         assertThatIOException().isThrownBy(() -> contents.get(0).send(this::library, late));
+    }
+
+    @Test
+    void largeArrayIsNotCopiedAsAWhole() throws IOException {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        byte[] bytes = new byte[16 * LIMIT];
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        SpooledBody.of(out -> out.write(bytes)).close();
+
+        // Each piece is copied once on its way to the file. Buffering the whole array would be a second copy.
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(2L * bytes.length);
     }
 
     @Test
