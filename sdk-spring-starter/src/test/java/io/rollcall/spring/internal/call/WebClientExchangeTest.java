@@ -3,22 +3,31 @@ package io.rollcall.spring.internal.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.Rollcall;
+import io.rollcall.http.RollcallHeaders;
 import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.io.buffer.DataBuffer;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
 import org.springframework.mock.http.client.reactive.MockClientHttpRequest;
+import org.springframework.mock.http.client.reactive.MockClientHttpResponse;
+import org.springframework.util.CollectionUtils;
 import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
+import org.springframework.web.reactive.function.client.ExchangeFunctions;
 import org.springframework.web.reactive.function.client.ExchangeStrategies;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -64,6 +73,34 @@ class WebClientExchangeTest {
                 .build();
 
         assertThat(execute(put, library)).isEqualTo("ok");
+    }
+
+    /** Jetty's connector has such headers with Spring Boot 3.5 and 4.1.0. */
+    @ParameterizedTest
+    @ValueSource(strings = {"X-Other", RollcallHeaders.REFUSED})
+    void acceptsResponseWithImmutableHeaders(String header) {
+        MockClientHttpResponse received = new MockClientHttpResponse(HttpStatus.CREATED) {
+            @Override
+            public HttpHeaders getHeaders() {
+                return new HttpHeaders(
+                        CollectionUtils.toMultiValueMap(Map.of(header, List.of("1"), "X-Kept", List.of("2"))));
+            }
+        };
+        received.setBody("stored");
+        ExchangeFunction library = ExchangeFunctions.create((method, url, writer) -> Mono.just(received));
+        ClientRequest post = ClientRequest.create(HttpMethod.POST, URI.create("http://users/"))
+                .build();
+
+        try (Rollcall rollcall = Rollcall.connect("static:users=127.0.0.1:1")) {
+            ResponseEntity<String> response = new WebClientExchange(
+                            BalancedService.of(rollcall.service("users")), (attempt, sent) -> sent, post, library)
+                    .execute(Context.empty())
+                    .flatMap(balanced -> balanced.toEntity(String.class))
+                    .block(SOON);
+
+            assertThat(response.getBody()).isEqualTo("stored");
+            assertThat(response.getHeaders().headerNames()).contains("X-Kept").doesNotContain(RollcallHeaders.REFUSED);
+        }
     }
 
     private static String execute(ClientRequest request, ExchangeFunction library) {
