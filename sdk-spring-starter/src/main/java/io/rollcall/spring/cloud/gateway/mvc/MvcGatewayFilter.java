@@ -15,9 +15,10 @@ final class MvcGatewayFilter extends OncePerRequestFilter {
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        MvcGatewayRequest tracked = new MvcGatewayRequest(request);
+        MvcGatewayRequest tracked = new MvcGatewayRequest(request, response);
         try {
             chain.doFilter(tracked, response);
+            tracked.requireCompleteResponse();
         } finally {
             tracked.end();
         }

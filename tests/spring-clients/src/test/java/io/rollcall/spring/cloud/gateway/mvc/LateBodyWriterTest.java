@@ -8,6 +8,13 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.TestApplication;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -17,31 +24,34 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cloud.gateway.server.mvc.filter.LoadBalancerFilterFunctions;
 import org.springframework.cloud.gateway.server.mvc.handler.GatewayRouterFunctions;
 import org.springframework.cloud.gateway.server.mvc.handler.HandlerFunctions;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.ServerResponse;
+import org.springframework.web.util.ContentCachingRequestWrapper;
 
 /** The JDK's client writes a request body on another thread, which can start after its attempt has timed out. */
 class LateBodyWriterTest {
     private static final String ROUTE = "spring.cloud.gateway.server.webmvc.routes[0]";
 
-    @Test
-    void retryNeverSendsTheRestOfABodyThatAnEarlierAttemptHasRead() throws Exception {
+    @ParameterizedTest
+    @ValueSource(classes = {LateFirstWriter.class, LateWriterOfSharedStream.class})
+    void retryNeverSendsTheRestOfABodyThatAnEarlierAttemptHasRead(Class<?> source) throws Exception {
         List<String> stored = new CopyOnWriteArrayList<>();
         try (MockRegistry registry = Fleet.registry();
                 Fleet users = Fleet.start(registry, "users");
-                ConfigurableApplicationContext gateway =
-                        gateway(registry, LateFirstWriter.class, "attempt-timeout=1s")) {
+                ConfigurableApplicationContext gateway = gateway(registry, source, "attempt-timeout=1s")) {
             for (int i = 0; i < 2; i++) {
                 users.add("1.0.0", exchange -> {
                     stored.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
@@ -58,11 +68,12 @@ class LateBodyWriterTest {
         }
     }
 
-    @Test
-    void filterCanReadTheBodyAfterARetry() throws Exception {
+    @ParameterizedTest
+    @ValueSource(classes = {Audit.class, SharedStream.class})
+    void retriesRefusedConnectionIfFilterReadsOrWrapsTheBody(Class<?> source) throws Exception {
         try (MockRegistry registry = Fleet.registry();
                 Fleet users = Fleet.start(registry, "users");
-                ConfigurableApplicationContext gateway = gateway(registry, Audit.class, "strategy=round-robin")) {
+                ConfigurableApplicationContext gateway = gateway(registry, source, "strategy=round-robin")) {
             users.add("1.0.0");
             users.add(
                     "1.0.0",
@@ -117,6 +128,19 @@ class LateBodyWriterTest {
                     .build();
         }
     }
+
+    /** Gives all attempts the same stream, as a logging filter after Rollcall's filter does. */
+    static class SharedStream implements Filter {
+        @Override
+        public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+                throws IOException, ServletException {
+            chain.doFilter(new ContentCachingRequestWrapper((HttpServletRequest) request, 100), response);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @Import({LateFirstWriter.class, SharedStream.class})
+    static class LateWriterOfSharedStream {}
 
     /** Runs the body writer of the first attempt just before that of the second attempt. */
     @Configuration(proxyBeanMethods = false)
