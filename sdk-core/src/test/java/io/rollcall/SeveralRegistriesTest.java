@@ -98,7 +98,7 @@ class SeveralRegistriesTest {
         }
     }
 
-    /** docs/guides/zones.md shows this code. */
+    /** docs/guides/routing.md shows this code. */
     @Test
     void usesOtherRegistryWhenRegionIsLost() throws IOException {
         try (HttpInstance far = HttpInstance.start("user-service", "u-2");

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks that every row in docs/project/tested-calls.md, and every gRPC fault in docs/project/tested-integrations.md,
+ * Checks that every row in tests/tested-calls.md, and every gRPC fault in tests/tested-integrations.md,
  * names tests that exist.
  */
 class CallsPageTest {
@@ -22,8 +22,8 @@ class CallsPageTest {
 
     @ParameterizedTest
     @CsvSource({
-        "project/tested-calls.md, ## Compared with plain OkHttp, 30",
-        "project/tested-integrations.md, ### Tested channel faults, 10"
+        "tests/tested-calls.md, ## Compared with plain OkHttp, 30",
+        "tests/tested-integrations.md, ### Tested channel faults, 10"
     })
     void everyRowNamesTestsThatExist(String page, String from, int least) throws IOException {
         List<String> rows = rows(page, from);
@@ -42,7 +42,7 @@ class CallsPageTest {
     }
 
     private static List<String> rows(String name, String from) throws IOException {
-        String page = Files.readString(ROOT.resolve("docs").resolve(name));
+        String page = Files.readString(ROOT.resolve(name));
         return page.substring(page.indexOf(from))
                 .lines()
                 .filter(line -> line.startsWith("| ") && !line.matches("(?i).*\\| (shown|tested) by \\|"))

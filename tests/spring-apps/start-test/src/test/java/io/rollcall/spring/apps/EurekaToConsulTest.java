@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the steps of docs/guides/changing-registries.md with real servers, while all applications call each other. */
+/** Runs the steps of docs/guides/migrating.md with real servers, while all applications call each other. */
 @Tag("slow")
 class EurekaToConsulTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
