@@ -7,8 +7,11 @@ import io.rollcall.Balancers;
 import io.rollcall.Fleet;
 import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.Route;
+import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.Outcome;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +27,21 @@ class OutlierThresholdsTest {
         service.status = instance -> instance == 0 && service.random.nextDouble() < failing ? 500 : 200;
 
         assertThat(service.traffic(20, 300).shareOf(0)).isBetween(minShare, maxShare);
+    }
+
+    /** The README makes these two claims. */
+    @ParameterizedTest
+    @CsvSource({"50, 0.2, 0, 0.02", "200, 0.2, 0, 0.01", "50, 0.05, 0.06, 0.11", "200, 0.05, 0.06, 0.11"})
+    void canaryLosesItsShareOnlyIfManyCallsFail(int callsPerSecond, double failing, double minShare, double maxShare) {
+        Route split = Route.split().add(90, Subset.version("1.x")).add(10, Subset.version("2.x"));
+        service = new SimulatedService(3, ServicePolicy.builder().route(split));
+        service.balancer.update(List.of(
+                Fleet.instance("i0").version("2.0.0").build(),
+                Fleet.instance("i1").version("1.4.0").build(),
+                Fleet.instance("i2").version("1.4.0").build()));
+        service.status = instance -> instance == 0 && service.random.nextDouble() < failing ? 500 : 200;
+
+        assertThat(service.traffic(callsPerSecond, 300).shareOf(0)).isBetween(minShare, maxShare);
     }
 
     @ParameterizedTest(name = "{1} ms instead of {0} ms")

@@ -13,6 +13,7 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -47,26 +48,93 @@ class ReadmeTest {
             }
 
             Path yaml = save("application.yaml", shown("yaml", "rollcall:"), registry);
-            try (ChildProcess app = ChildProcess.startJar(
-                    ROOT.resolve("tests/spring-apps/boot-4.1/target/app.jar"),
-                    List.of("-Drollcall.registry=" + registry.uri()),
-                    "--spring.config.additional-location=file:" + yaml,
-                    "--spring.application.name=order-service",
-                    "--server.port=0")) {
-                await("the application")
-                        .atMost(PATIENCE)
-                        .failFast(() -> assertThat(app.isAlive())
-                                .as(app.lines()::toString)
-                                .isTrue())
-                        .until(() -> !registry.instances("order-service").isEmpty());
-                RegisteredInstance own = registry.instances("order-service").get(0);
+            try (ChildProcess app = startOrderService(yaml, registry)) {
+                RegisteredInstance own = awaitRegistration(app, registry);
 
                 assertThat(own.metadata()).containsEntry("env", "prod");
-                URL order = new URL("http://" + own.ip() + ":" + own.port() + "/orders/7");
-                try (InputStream response = order.openStream()) {
-                    assertThat(response).asString(UTF_8).startsWith("an order of user 42, from port ");
-                }
+                assertThat(getOrder(own)).startsWith("an order of user 42, from port ");
             }
+        }
+    }
+
+    /** A split starts at a random position, so one run in ten explains a call to the canary instead. */
+    @Test
+    void canaryProgramPrintsShownExplanation() throws Exception {
+        String output = runCanary();
+        for (int run = 0; run < 10 && output.contains("here version 2.x"); run++) {
+            output = runCanary();
+        }
+
+        assertThat(maskVaryingParts(output))
+                .contains(maskVaryingParts(shown("text", "search:").strip()));
+    }
+
+    private String runCanary() throws Exception {
+        try (MockRegistry registry = MockRegistry.start();
+                ChildProcess canary = run("Canary.java", registry)) {
+            assertThat(canary.awaitExit()).as(canary.lines()::toString).isZero();
+            return String.join("\n", canary.lines());
+        }
+    }
+
+    /** The test application calls user-service, so the route is applied to that service. */
+    @Test
+    void canaryPropertiesSetWeightAndSplitCalls() throws Exception {
+        try (MockRegistry registry = MockRegistry.start();
+                ChildProcess stable = run("UserService.java", registry)) {
+            stable.awaitLine("user-service listens");
+            registry.upstream("user-service")
+                    .instances(1)
+                    .metadata("version", "2.0.0")
+                    .start();
+            await().atMost(PATIENCE)
+                    .until(() -> registry.instances("user-service").size() == 2);
+            Path yaml = save("application.yaml", shown("yaml", "split:").replace("search", "user-service"), registry);
+
+            try (ChildProcess app = startOrderService(yaml, registry)) {
+                RegisteredInstance own = awaitRegistration(app, registry);
+                List<String> orders = new ArrayList<>();
+                for (int i = 0; i < 100; i++) {
+                    orders.add(getOrder(own));
+                }
+
+                assertThat(own.metadata()).containsEntry("weight", "300").containsEntry("version", "1.4.0");
+                assertThat(orders)
+                        .filteredOn(order -> order.contains("from port"))
+                        .hasSizeBetween(80, 99);
+            }
+        }
+    }
+
+    /** Masks the snapshot's source and age, the randomly chosen instance, and symbols that depend on the console. */
+    private static String maskVaryingParts(String explanation) {
+        return explanation
+                .replaceAll("\\(pu(sh|ll), [\\d.]+ s old\\)", "(age)")
+                .replaceAll("(large|small) 127.0.0.1:\\d+", "instance")
+                .replaceAll("[→×]", "?");
+    }
+
+    private static ChildProcess startOrderService(Path yaml, MockRegistry registry) throws IOException {
+        return ChildProcess.startJar(
+                ROOT.resolve("tests/spring-apps/boot-4.1/target/app.jar"),
+                List.of("-Drollcall.registry=" + registry.uri()),
+                "--spring.config.additional-location=file:" + yaml,
+                "--spring.application.name=order-service",
+                "--server.port=0");
+    }
+
+    private static RegisteredInstance awaitRegistration(ChildProcess app, MockRegistry registry) {
+        await("the application")
+                .atMost(PATIENCE)
+                .failFast(() ->
+                        assertThat(app.isAlive()).as(app.lines()::toString).isTrue())
+                .until(() -> !registry.instances("order-service").isEmpty());
+        return registry.instances("order-service").get(0);
+    }
+
+    private static String getOrder(RegisteredInstance app) throws IOException {
+        try (InputStream response = new URL("http://" + app.ip() + ":" + app.port() + "/orders/7").openStream()) {
+            return new String(response.readAllBytes(), UTF_8);
         }
     }
 

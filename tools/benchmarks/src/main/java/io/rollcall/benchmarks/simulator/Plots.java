@@ -1,5 +1,6 @@
 package io.rollcall.benchmarks.simulator;
 
+import io.rollcall.benchmarks.simulator.matrix.FaultMatrix;
 import io.rollcall.benchmarks.simulator.scenario.Report;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +40,24 @@ final class Plots {
             String name = title.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-") + ".svg";
             files.add(Files.writeString(
                     folder.resolve(name), LineChart.of(title, chart.getKey().steps, chart.getValue())));
+            List<Double> enabled = chart.getValue().get("least-request");
+            List<Double> disabled = chart.getValue().get(FaultMatrix.WITHOUT_SCORES);
+            if (title.endsWith(FaultMatrix.CHART) && enabled != null && disabled != null) {
+                files.add(
+                        Files.writeString(folder.resolve("outlier-detection.svg"), drawReadmeChart(enabled, disabled)));
+            }
         }
         return files;
+    }
+
+    private static String drawReadmeChart(List<Double> enabled, List<Double> disabled) {
+        Map<String, List<Double>> lines = new LinkedHashMap<>();
+        lines.put("with outlier detection (Rollcall's default)", enabled);
+        lines.put("without outlier detection", disabled);
+        lines.replaceAll(
+                (label, shares) -> shares.stream().map(share -> 100 * share).toList());
+        return LineChart.of(
+                "Failed calls in %, while 2 of 3 instances return errors (simulation)",
+                "seconds since the errors started", lines);
     }
 }

@@ -16,6 +16,9 @@ public final class FaultMatrix {
     /** The default strategy with outlier detection disabled. */
     public static final String WITHOUT_SCORES = "without-scores";
 
+    /** The title of the chart of failed calls over time. */
+    public static final String CHART = "failed calls if 2 of 3 return 500";
+
     private FaultMatrix() {}
 
     /**
@@ -34,8 +37,7 @@ public final class FaultMatrix {
                         figures.add(Figure.of(situation.name + ": " + metric.label, play.figure(metric))
                                 .must(isDefault, goal)));
                 if (situation.name.equals(Situations.CHARTED)) {
-                    curves.add(
-                            new Report.Curve("failed calls if 2 of 3 return 500", "seconds", play.failuresOverTime()));
+                    curves.add(new Report.Curve(CHART, "seconds", play.failuresOverTime()));
                 }
             }
         }
