@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks that every row in tests/tested-calls.md, and every gRPC fault in tests/tested-integrations.md,
- * names tests that exist.
+ * Checks that every row in tests/tested-calls.md, and every gRPC fault in tests/tested-integrations.md, names tests
+ * that exist.
  */
 class CallsPageTest {
     private static final Path ROOT = Path.of("../..");
