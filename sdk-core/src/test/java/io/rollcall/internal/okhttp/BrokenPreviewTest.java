@@ -2,20 +2,28 @@ package io.rollcall.internal.okhttp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.rollcall.DiscoveredService;
+import io.rollcall.Rollcall;
+import io.rollcall.call.CallRequest;
 import io.rollcall.internal.call.shared.CallConfig;
 import io.rollcall.internal.call.shared.CircuitBreakers;
 import io.rollcall.loadbalancer.policy.Hedging;
 import io.rollcall.loadbalancer.policy.OutlierDetection;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.mock.net.HeldPort;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -98,6 +106,41 @@ class BrokenPreviewTest {
             for (int i = 0; i < 4; i++) {
                 assertThat(users.text(IN_LANE)).isEqualTo("u-1");
             }
+        }
+    }
+
+    @Test
+    void ejectsPreviewThatClosesEveryConnection() throws IOException {
+        try (TestedService users = service(CallRuntime.config(), policy -> policy)) {
+            putInLane(users, users.start(HttpInstance::breakOff));
+
+            for (int i = 0; i < 5; i++) {
+                assertThat(users.text(IN_LANE)).isEqualTo("u-1");
+            }
+
+            assertThat(users.ejections).containsExactly("u-2 no connection could be made");
+        }
+    }
+
+    @Test
+    void ejectsDeadPreviewIfOtherClientTimesOutWhileConnecting() throws IOException {
+        try (HeldPort dead = HeldPort.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                Rollcall rollcall = Rollcall.builder()
+                        .registry("static:users=127.0.0.1:1,127.0.0.1:" + dead.port() + "?lane=pr-1")
+                        .lookupTimeout(Duration.ofMinutes(1))
+                        .defaultPolicy(policy -> policy.laneHeader("x-lane").attemptTimeout(Duration.ofMillis(50)))
+                        .build()) {
+            DiscoveredService users = rollcall.service("users");
+
+            assertThatThrownBy(() -> users.callAsync(
+                                    CallRequest.http("GET", "/").and("x-lane", "pr-1"),
+                                    attempt -> new CompletableFuture<>())
+                            .get())
+                    .hasMessageContaining("lane pr-1");
+
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() ->
+                            users.choose(RequestContext.of("x-lane", "pr-1")).port() == 1);
         }
     }
 
