@@ -90,6 +90,18 @@ class LaneHealthTest {
         assertThat(service.balancer.explain(IN_LANE).toString()).containsPattern("i9 gets .* in slow start");
     }
 
+    @Test
+    void restoresShareOfOverloadedPreviewThatBecomesShared() {
+        register(3, FIRST, SECOND);
+        service.call(9, 50, 0.01, Outcome.SUCCESS);
+        service.call(8, 50, 0.01, Outcome.OVERLOADED);
+
+        register(3, Fleet.instance("i8").build());
+        service.traffic(50, 120);
+
+        assertThat(service.explanation()).doesNotContain("of its share");
+    }
+
     private void register(int shared, ServiceInstance... previews) {
         service.balancer.update(
                 Stream.concat(Fleet.of(shared).stream(), Stream.of(previews)).toList());
