@@ -51,6 +51,18 @@ class RareFailuresTest {
     }
 
     @Test
+    void movesNoCallsToInstanceThatTimesOutMoreOften() {
+        service = new SimulatedService(2, "round-robin");
+        service.timeLimit = 0.05;
+        service.status = instance -> {
+            int failure = instance == 0 ? 500 : SimulatedService.HANGS;
+            return service.random.nextDouble() < (instance == 0 ? 0.02 : 0.05) ? failure : 200;
+        };
+
+        assertThat(service.traffic(50, 300).shareOf(1)).isLessThan(0.55);
+    }
+
+    @Test
     void keepsSharesIfAllInstancesFailEqually() {
         service.status = instance -> service.random.nextDouble() < 0.03 ? 500 : 200;
 
