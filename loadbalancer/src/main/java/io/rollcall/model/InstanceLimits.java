@@ -35,14 +35,14 @@ final class InstanceLimits {
             legal = (c < 0x80 && Character.isLetterOrDigit(c)) || signs.indexOf(c) >= 0;
         }
         if (!legal) {
-            throw broken(field, value, rule);
+            throw invalidValue(field, value, rule);
         }
         return value;
     }
 
     static String host(String value) {
         if (!HostRule.isLegal(value)) {
-            throw broken(
+            throw invalidValue(
                     "host",
                     value,
                     "a host name or an IP address, without brackets or scope; no unspecified, multicast or broadcast"
@@ -53,14 +53,14 @@ final class InstanceLimits {
 
     static int port(String field, int value) {
         if (value < 1 || value > 65_535) {
-            throw broken(field, Integer.toString(value), "1 to 65535");
+            throw invalidValue(field, Integer.toString(value), "1 to 65535");
         }
         return value;
     }
 
     static int port(String field, String value) {
         if (!INTEGER.matcher(value).matches()) {
-            throw broken(field, value, "1 to 65535");
+            throw invalidValue(field, value, "1 to 65535");
         }
         return port(field, Integer.parseInt(value));
     }
@@ -68,32 +68,33 @@ final class InstanceLimits {
     static int weight(String value) {
         int weight = WEIGHT.matcher(value).matches() ? Integer.parseInt(value) : -1;
         if (weight < 0 || weight > MAX_WEIGHT) {
-            throw broken(Metadata.WEIGHT, value, "an integer from 0 to 10000");
+            throw invalidValue(Metadata.WEIGHT, value, "an integer from 0 to 10000");
         }
         return weight;
     }
 
     static long notNegative(String field, long value) {
         if (value < 0) {
-            throw broken(field, Long.toString(value), "at least 0");
+            throw invalidValue(field, Long.toString(value), "at least 0");
         }
         return value;
     }
 
     static void entry(String key, String value) {
         if (key.isEmpty() || key.length() > MAX_KEY || isNotText(key)) {
-            throw broken("metadata key", key, "1 to 128 characters, none a control character or half a surrogate pair");
+            throw invalidValue(
+                    "metadata key", key, "1 to 128 characters, none a control character or half a surrogate pair");
         }
         if (value.length() > MAX_VALUE || isNotText(value)) {
-            throw broken(
+            throw invalidValue(
                     "metadata." + key,
                     value,
                     "at most 1024 characters, none a control character or half a surrogate pair");
         }
     }
 
-    static IllegalArgumentException broken(String field, String value, String rule) {
-        return new IllegalArgumentException(field + ": " + shown(value) + " (expected: " + rule + ")");
+    static IllegalArgumentException invalidValue(String field, String value, String rule) {
+        return new IllegalArgumentException(field + ": " + displayText(value) + " (expected: " + rule + ")");
     }
 
     /** Returns whether the string has a control character or a lone surrogate, which UTF-8 cannot encode. */
@@ -112,7 +113,7 @@ final class InstanceLimits {
     }
 
     /** Truncates and sanitizes an untrusted value for use in a message. */
-    private static String shown(String value) {
+    private static String displayText(String value) {
         String cut = value.length() <= 64 ? value : value.substring(0, 64) + "…";
         return '"' + cut.replaceAll("[\\p{Cntrl}\\p{Cs}]", "?") + '"';
     }

@@ -65,7 +65,7 @@ class BackpressureTest {
     @Test
     void treatsRefusalsAsOverloadIfSuspectsStillServeCalls() {
         double share = averageShare(10, SERVING, ignored -> {
-            backpressure.note(0, true);
+            backpressure.recordHealthyResponse(0, true);
             return USUAL_SECONDS;
         });
 
@@ -74,13 +74,13 @@ class BackpressureTest {
 
     @Test
     void remembersTimeLimitUntilCallSucceedsAfterLongerWait() {
-        backpressure.noteGivenUp(400_000_000);
-        backpressure.noteSuccess(400_000_000);
+        backpressure.recordTimeout(400_000_000);
+        backpressure.recordSuccess(400_000_000);
         assertThat(averageShare(10, BROKEN, share -> 0.09)).isZero();
         assertThat(averageShare(600, BROKEN, share -> USUAL_SECONDS)).isZero();
         assertThat(averageShare(2, BROKEN, share -> 0.2)).isPositive();
 
-        backpressure.noteSuccess(401_000_000);
+        backpressure.recordSuccess(401_000_000);
         averageShare(10, BROKEN, share -> 0.2);
 
         assertThat(backpressure.minShare()).isZero();
@@ -88,7 +88,7 @@ class BackpressureTest {
 
     @Test
     void toleratesTimeLimitOfZero() {
-        backpressure.noteGivenUp(0);
+        backpressure.recordTimeout(0);
 
         assertThat(averageShare(10, BROKEN, share -> USUAL_SECONDS)).isZero();
     }
@@ -99,7 +99,7 @@ class BackpressureTest {
         for (int tick = 0; tick < seconds / TICK_SECONDS; tick++) {
             double now = latency.applyAsDouble(backpressure.minShare());
             for (int response = 0; response < 4; response++) {
-                backpressure.note((long) (now * 1e9), false);
+                backpressure.recordHealthyResponse((long) (now * 1e9), false);
             }
             backpressure.tick(true, suspects, now, TICK_SECONDS);
             sum += backpressure.minShare() * TICK_SECONDS;

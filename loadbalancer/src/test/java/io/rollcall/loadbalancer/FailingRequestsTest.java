@@ -197,7 +197,7 @@ class FailingRequestsTest {
         FailingRequests failing = new FailingRequests();
 
         for (int i = 0; i < 10_000; i++) {
-            failing.failed(request("GET /#/# ?id=# x-request-id=#", i), Outcome.OVERLOADED, time.nanoTime());
+            failing.recordFailedRetry(request("GET /#/# ?id=# x-request-id=#", i), Outcome.OVERLOADED, time.nanoTime());
         }
 
         assertThat(failing.streaks.size()).isLessThanOrEqualTo(1_024);

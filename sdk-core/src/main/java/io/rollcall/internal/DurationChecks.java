@@ -19,7 +19,7 @@ public final class DurationChecks {
      */
     public static Duration positive(String name, Duration value) {
         Objects.requireNonNull(value, name);
-        return checked(name, value, "> 0", !value.isNegative() && !value.isZero());
+        return requireValid(name, value, "> 0", !value.isNegative() && !value.isZero());
     }
 
     /**
@@ -29,10 +29,10 @@ public final class DurationChecks {
      */
     public static Duration notNegative(String name, Duration value) {
         Objects.requireNonNull(value, name);
-        return checked(name, value, ">= 0", !value.isNegative());
+        return requireValid(name, value, ">= 0", !value.isNegative());
     }
 
-    private static Duration checked(String name, Duration value, String rule, boolean legal) {
+    private static Duration requireValid(String name, Duration value, String rule, boolean legal) {
         boolean tooLong = value.compareTo(MAX) > 0;
         if (!legal || tooLong) {
             throw new IllegalArgumentException(

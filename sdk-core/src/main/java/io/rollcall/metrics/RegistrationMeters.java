@@ -17,7 +17,7 @@ final class RegistrationMeters {
                 "rollcall.registration.registered",
                 "1 if the instance is registered or draining, otherwise 0",
                 this,
-                RegistrationMeters::registered);
+                RegistrationMeters::registeredGaugeValue);
         meters.gauge(
                 "rollcall.registration.healthy",
                 "1 if all health checks of the instance are up or it has no checks, otherwise 0",
@@ -25,7 +25,7 @@ final class RegistrationMeters {
                 own -> own.healthy ? 1 : 0);
     }
 
-    private int registered() {
+    private int registeredGaugeValue() {
         return switch (registration.state()) {
             case REGISTERED, DRAINING -> 1;
             case REGISTERING, LOST, CLOSED, ABANDONED, SUPERSEDED -> 0;

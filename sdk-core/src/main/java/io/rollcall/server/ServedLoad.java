@@ -19,7 +19,7 @@ final class ServedLoad {
     private @Nullable String report;
 
     /** Records a completed request that took {@code taken} seconds. */
-    synchronized void served(double taken, boolean failed) {
+    synchronized void recordRequest(double taken, boolean failed) {
         busy += taken;
         requests++;
         errors += failed ? 1 : 0;
@@ -32,9 +32,9 @@ final class ServedLoad {
     synchronized @Nullable String report(double now, int limit) {
         double seconds = now - began;
         if (seconds >= 1) {
-            report = "TEXT rps_fractional=" + rounded(requests / seconds)
-                    + (limit == 0 ? "" : ", application_utilization=" + rounded(busy / seconds / limit))
-                    + ", eps=" + rounded(errors / seconds);
+            report = "TEXT rps_fractional=" + roundToThousandths(requests / seconds)
+                    + (limit == 0 ? "" : ", application_utilization=" + roundToThousandths(busy / seconds / limit))
+                    + ", eps=" + roundToThousandths(errors / seconds);
             began = now;
             busy = 0;
             requests = 0;
@@ -43,7 +43,7 @@ final class ServedLoad {
         return report;
     }
 
-    private static double rounded(double value) {
+    private static double roundToThousandths(double value) {
         return Math.round(value * 1_000) / 1_000.0;
     }
 }

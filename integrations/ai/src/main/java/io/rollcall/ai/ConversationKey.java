@@ -124,7 +124,7 @@ final class ConversationKey extends OutputStream {
         }
         if (i < end) {
             isText = false;
-            ended(word.readUtf8());
+            onStringEnd(word.readUtf8());
         }
         return i;
     }
@@ -140,7 +140,7 @@ final class ConversationKey extends OutputStream {
         return depth == 3 && name.equals("role") && MESSAGES.contains(field);
     }
 
-    private void ended(String text) throws IOException {
+    private void onStringEnd(String text) throws IOException {
         if (isName) {
             name = text;
             field = depth == 1 ? name : field;

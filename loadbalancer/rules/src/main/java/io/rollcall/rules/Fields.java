@@ -113,7 +113,7 @@ final class Fields {
     }
 
     private String pathOf(String key) {
-        String step = SIMPLE.matcher(key).matches() ? key : "[" + Problems.quoted(key) + "]";
+        String step = SIMPLE.matcher(key).matches() ? key : "[" + Problems.quote(key) + "]";
         return owner.path().isEmpty() || step.startsWith("[") ? owner.path() + step : owner.path() + "." + step;
     }
 }

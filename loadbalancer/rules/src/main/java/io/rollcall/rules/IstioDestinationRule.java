@@ -42,9 +42,9 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
                 "name",
                 name -> name.text(text -> {
                     Value labels = fields.get("labels");
-                    Subset subset = labels == null ? Subset.all() : labelled(labels);
+                    Subset subset = labels == null ? Subset.all() : subsetWithLabels(labels);
                     if (service.subsets().putIfAbsent(text, subset) != null) {
-                        name.expected("a unique name for each subset");
+                        name.reportExpected("a unique name for each subset");
                     }
                 }));
         fields.get("labels");
@@ -54,13 +54,13 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
     static void everywhere(Value exportTo) {
         exportTo.items(100, namespace -> {
             if (!namespace.isText("*")) {
-                namespace.expected("*; rules apply to every caller that loads them");
+                namespace.reportExpected("*; rules apply to every caller that loads them");
             }
         });
     }
 
     /** Converts labels to a subset of the instances whose metadata matches all labels. */
-    private static Subset labelled(Value labels) {
+    private static Subset subsetWithLabels(Value labels) {
         Subset[] all = {Subset.all()};
         if (!labels.isEmptyMapping()) {
             labels.entries(

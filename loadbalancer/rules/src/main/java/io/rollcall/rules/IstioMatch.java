@@ -37,7 +37,7 @@ final class IstioMatch {
                         "ignoreUriCase",
                         v -> v.flag(flag -> {
                             if (flag) {
-                                v.expected("false; paths are case-sensitive, so use a regex with (?i) instead");
+                                v.reportExpected("false; paths are case-sensitive, so use a regex with (?i) instead");
                             }
                         }))
                 .read("uri", v -> text(RequestMatch.path(), v, consumer))
@@ -95,7 +95,7 @@ final class IstioMatch {
                     .filter(fields::has)
                     .count();
             if (stated != 1) {
-                test.expected("one of exact, prefix, regex");
+                test.reportExpected("one of exact, prefix, regex");
             }
             reader.accept(fields);
         });

@@ -33,7 +33,8 @@ final class IstioStrategy {
             case "LEAST_REQUEST", "LEAST_CONN", "UNSPECIFIED" -> to.strategy(Strategies.leastRequest());
             case "ROUND_ROBIN" -> to.strategy(Strategies.smoothWeightedRoundRobin());
             case "RANDOM" -> to.strategy(Strategies.random());
-            default -> value.expected("LEAST_REQUEST, ROUND_ROBIN, RANDOM or LEAST_CONN; others are not supported");
+            default ->
+                value.reportExpected("LEAST_REQUEST, ROUND_ROBIN, RANDOM or LEAST_CONN; others are not supported");
         }
     }
 

@@ -77,7 +77,7 @@ record IstioTraffic(CallerIdentity caller) {
     /** Accepts only the zone label, because failover by other labels is not supported. */
     private static void onlyZones(Value label) {
         if (!label.isText("topology.kubernetes.io/zone")) {
-            label.expected("topology.kubernetes.io/zone; an order by other labels is not supported");
+            label.reportExpected("topology.kubernetes.io/zone; an order by other labels is not supported");
         }
     }
 
@@ -91,17 +91,17 @@ record IstioTraffic(CallerIdentity caller) {
         value.fields(fields -> {
             fields.refuse("consecutiveErrors", "Istio removed it; use consecutive5xxErrors")
                     .read("maxEjectionPercent", v -> v.integer(0, 100, p -> detection.maxEjected(p / 100.0)))
-                    .read("splitExternalLocalOriginErrors", v -> v.flag(split -> v.ignored(SCORE)))
-                    .read("interval", v -> v.duration(time -> v.ignored(SCORE)))
-                    .read("baseEjectionTime", v -> v.duration(time -> v.ignored(SCORE)))
-                    .read("minHealthPercent", v -> v.integer(0, 100, percent -> v.ignored(SCORE)));
+                    .read("splitExternalLocalOriginErrors", v -> v.flag(split -> v.warnIgnored(SCORE)))
+                    .read("interval", v -> v.duration(time -> v.warnIgnored(SCORE)))
+                    .read("baseEjectionTime", v -> v.duration(time -> v.warnIgnored(SCORE)))
+                    .read("minHealthPercent", v -> v.integer(0, 100, percent -> v.warnIgnored(SCORE)));
             for (String key : THRESHOLDS) {
                 fields.read(
                         key,
                         v -> v.integer(0, MAX, count -> {
                             thresholds.put(key, count);
                             if (count > 0) {
-                                v.ignored(SCORE);
+                                v.warnIgnored(SCORE);
                             }
                         }));
             }

@@ -46,7 +46,7 @@ final class MatchReader {
 
     private static void tests(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
         if (test.isEmptyMapping()) {
-            test.expected("one of is, prefix, regex, in, notIn, present, absent");
+            test.reportExpected("one of is, prefix, regex, in, notIn, present, absent");
         }
         test.fields(fields -> fields.read("is", v -> v.textOrEmpty(text -> consumer.accept(attribute.is(text))))
                 .read("prefix", v -> v.text(text -> consumer.accept(attribute.prefix(text))))
@@ -62,7 +62,7 @@ final class MatchReader {
             try {
                 consumer.accept(LinearRegex.of(pattern));
             } catch (IllegalArgumentException e) {
-                value.expected(String.valueOf(e.getMessage()));
+                value.reportExpected(String.valueOf(e.getMessage()));
             }
         });
     }
@@ -73,7 +73,7 @@ final class MatchReader {
                 1_000,
                 item -> item.textOrEmpty(text -> {
                     if (texts.contains(text)) {
-                        item.expected("no duplicate values");
+                        item.reportExpected("no duplicate values");
                     } else {
                         texts.add(text);
                     }
@@ -86,7 +86,7 @@ final class MatchReader {
             if (flag) {
                 then.run();
             } else {
-                value.expected("true, or omit the key");
+                value.reportExpected("true, or omit the key");
             }
         });
     }

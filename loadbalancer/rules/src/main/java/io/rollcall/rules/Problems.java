@@ -51,7 +51,7 @@ final class Problems {
      *
      * @throws RuleException if at least one problem was reported
      */
-    void refuseAny() {
+    void requireNone() {
         if (!list.isEmpty()) {
             list.sort(Comparator.comparingInt(RuleProblem::line).thenComparingInt(RuleProblem::column));
             throw new RuleException(list, left);
@@ -59,7 +59,7 @@ final class Problems {
     }
 
     /** Quotes, truncates and sanitizes an untrusted string for use in a message. */
-    static String quoted(String text) {
+    static String quote(String text) {
         return '"' + printable(text) + '"';
     }
 

@@ -16,7 +16,7 @@ final class RetryReader {
 
     private RetryReader() {}
 
-    static void retry(Value value, ServicePolicy.Builder policy) {
+    static void readRetry(Value value, ServicePolicy.Builder policy) {
         if (value.isText("off")) {
             policy.retry(RetryPolicy.disabled());
             return;
@@ -25,15 +25,15 @@ final class RetryReader {
                 value.fields(fields -> fields.read("attempts", v -> v.integer(1, MAX_ATTEMPTS, retry::attempts))
                         .read("budget", v -> v.share(retry::budget))
                         .read("minPerSecond", v -> v.integer(0, MAX_PER_SECOND, retry::minPerSecond))
-                        .read("onStatus", v -> statuses(v, retry))
+                        .read("onStatus", v -> readStatuses(v, retry))
                         .read("onTimeout", v -> v.flag(retry::onTimeout))
                         .read("nonIdempotentOnTooManyRequests", v -> v.flag(retry::nonIdempotentOnTooManyRequests))
-                        .read("backoff", v -> backoff(v, retry))
+                        .read("backoff", v -> readBackoff(v, retry))
                         .read("maxRetryAfter", v -> v.duration(retry::maxRetryAfter))));
     }
 
     /** Reads the backoff. As in Envoy, the maximum delay defaults to ten times the base delay. */
-    private static void backoff(Value value, RetryPolicy.Builder retry) {
+    private static void readBackoff(Value value, RetryPolicy.Builder retry) {
         Duration[] base = {RetryPolicy.defaults().backoffBase()};
         @Nullable Duration[] max = {null};
         value.unlessProblem(
@@ -47,13 +47,13 @@ final class RetryReader {
         return base.multipliedBy(10);
     }
 
-    private static void statuses(Value value, RetryPolicy.Builder retry) {
+    private static void readStatuses(Value value, RetryPolicy.Builder retry) {
         List<Integer> statuses = new ArrayList<>();
         value.items(MAX_STATUSES, item -> item.integer(400, 599, statuses::add));
         retry.onStatus(statuses.stream().mapToInt(status -> status).toArray());
     }
 
-    static void hedging(Value value, ServicePolicy.Builder policy) {
+    static void readHedging(Value value, ServicePolicy.Builder policy) {
         if (value.isText("off")) {
             policy.hedging(Hedging.disabled());
             return;

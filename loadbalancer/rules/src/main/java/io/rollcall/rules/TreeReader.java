@@ -87,7 +87,7 @@ final class TreeReader {
             throw new ReadAbortedException(place, "nested too deep (expected: at most " + MAX_DEPTH + " levels)");
         }
         if (event instanceof AliasEvent alias) {
-            return aliased(alias, place);
+            return resolveAlias(alias, place);
         }
         int before = values;
         Tree tree = event instanceof ScalarEvent scalar
@@ -98,12 +98,12 @@ final class TreeReader {
     }
 
     private Tree scalar(ScalarEvent event, Place place) {
-        refuseTag(event.getTag(), place);
+        rejectTag(event.getTag(), place);
         return new Scalar(event.getValue(), event.isPlain(), place);
     }
 
     private Tree collection(CollectionStartEvent event, Place place, int depth) {
-        refuseTag(event.getTag(), place);
+        rejectTag(event.getTag(), place);
         return event.getEventId() == Event.ID.SequenceStart ? sequence(place, depth) : mapping(place, depth);
     }
 
@@ -133,7 +133,7 @@ final class TreeReader {
      * Resolves a YAML alias. An alias cannot create a cycle, because an anchor is registered only after its whole value
      * has been read.
      */
-    private Tree aliased(AliasEvent alias, Place place) {
+    private Tree resolveAlias(AliasEvent alias, Place place) {
         Anchored anchored = anchors.get(alias.getAlias());
         if (anchored == null) {
             throw new ReadAbortedException(
@@ -143,8 +143,8 @@ final class TreeReader {
         return anchored.tree;
     }
 
-    private void refuseTag(Optional<String> tag, Place place) {
-        tag.ifPresent(name -> problems.add(place, "", "tag " + Problems.quoted(name) + " (expected: no tag)"));
+    private void rejectTag(Optional<String> tag, Place place) {
+        tag.ifPresent(name -> problems.add(place, "", "tag " + Problems.quote(name) + " (expected: no tag)"));
     }
 
     private void count(int more, Place place) {

@@ -43,7 +43,7 @@ final class PolicyChecks {
     }
 
     /** Checks that the upper bound is not less than the lower bound. */
-    static void ordered(String leastName, Duration least, String mostName, Duration most) {
+    static void requireOrdered(String leastName, Duration least, String mostName, Duration most) {
         notTooLong(mostName, check(most.compareTo(least) >= 0, mostName, most, leastName + " " + least + " or more"));
     }
 

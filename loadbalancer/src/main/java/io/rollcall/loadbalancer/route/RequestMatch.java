@@ -102,10 +102,10 @@ public final class RequestMatch {
 
         @Override
         public String toString() {
-            return grouped(one) + " and " + grouped(other);
+            return formatOperand(one) + " and " + formatOperand(other);
         }
 
-        private static String grouped(Condition condition) {
+        private static String formatOperand(Condition condition) {
             return condition instanceof Either ? "(" + condition + ")" : condition.toString();
         }
     }

@@ -39,7 +39,7 @@ final class BoundedLoad {
         this.total = sum(all);
     }
 
-    static double checked(double factor) {
+    static double requireValidFactor(double factor) {
         if (!(factor > 1 && factor <= MAX_FACTOR)) {
             throw new IllegalArgumentException("boundedLoad: " + factor + " (expected: above 1, at most 100)");
         }

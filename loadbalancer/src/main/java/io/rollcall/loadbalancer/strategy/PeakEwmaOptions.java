@@ -23,7 +23,7 @@ public final class PeakEwmaOptions {
      * @throws IllegalArgumentException if {@code decay} is not positive, or is longer than one hour
      */
     public PeakEwmaOptions decay(Duration decay) {
-        this.decay = checked("decay", decay);
+        this.decay = requireInRange("decay", decay);
         return this;
     }
 
@@ -33,7 +33,7 @@ public final class PeakEwmaOptions {
      * @throws IllegalArgumentException if {@code initial} is not positive, or is longer than one hour
      */
     public PeakEwmaOptions initial(Duration initial) {
-        this.initial = checked("initial", initial);
+        this.initial = requireInRange("initial", initial);
         return this;
     }
 
@@ -47,7 +47,7 @@ public final class PeakEwmaOptions {
         return this;
     }
 
-    private static Duration checked(String name, Duration value) {
+    private static Duration requireInRange(String name, Duration value) {
         if (value.isNegative() || value.isZero() || value.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException(
                     name + ": " + value + " (expected: above PT0S, at most " + LONGEST + ")");

@@ -137,7 +137,7 @@ public final class Strategies {
      * @throws IllegalArgumentException if {@code boundedLoad} is 1 or less, or greater than 100
      */
     public static Strategy rendezvous(double boundedLoad) {
-        return new Rendezvous(BoundedLoad.checked(boundedLoad));
+        return new Rendezvous(BoundedLoad.requireValidFactor(boundedLoad));
     }
 
     /**
@@ -151,7 +151,7 @@ public final class Strategies {
         if (colon >= 0) {
             return provider(name, name.substring(0, colon)).create(name);
         }
-        Map<String, Strategy> known = known();
+        Map<String, Strategy> known = loadAll();
         Strategy found = known.get(name);
         if (found == null) {
             throw new IllegalArgumentException("strategy: \"" + name + "\" (expected: one of " + known.keySet() + ")");
@@ -171,11 +171,11 @@ public final class Strategies {
 
     /** Returns a new sorted set of the names that {@link #named(String)} accepts, excluding names with a scheme. */
     public static SortedSet<String> names() {
-        return new TreeSet<>(known().keySet());
+        return new TreeSet<>(loadAll().keySet());
     }
 
     /** Returns all strategies by name. A built-in strategy takes precedence over a custom strategy of the same name. */
-    private static Map<String, Strategy> known() {
+    private static Map<String, Strategy> loadAll() {
         Map<String, Strategy> known = new TreeMap<>();
         ServiceLoader.load(Strategy.class).forEach(custom -> known.put(custom.name(), custom));
         builtIn().forEach(strategy -> known.put(strategy.name(), strategy));

@@ -106,7 +106,7 @@ final class GuestMemory implements Memory {
      * Writes the current load or latency into the cell at {@code address}, and returns the value. If the address is not
      * a load or latency cell, returns {@link #UNREAD}.
      */
-    private long filled(int address) {
+    private long fillLiveCell(int address) {
         int offset = address - live;
         if (offset < 0 || offset >= liveBytes) {
             return UNREAD;
@@ -166,7 +166,7 @@ final class GuestMemory implements Memory {
             reach(address, 8);
             bits = (long) LONGS.get(bytes, address);
         }
-        return bits == UNREAD ? filled(address) : bits;
+        return bits == UNREAD ? fillLiveCell(address) : bits;
     }
 
     @Override

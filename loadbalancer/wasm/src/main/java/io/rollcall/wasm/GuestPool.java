@@ -42,10 +42,10 @@ final class GuestPool {
      *
      * @throws ModuleException if a call to the module fails
      */
-    List<Candidate> kept(Task task) throws ModuleException {
+    List<Candidate> filterCandidates(Task task) throws ModuleException {
         GuestSlot place = borrow();
         try {
-            return (place == null ? new GuestSlot() : place).kept(task);
+            return (place == null ? new GuestSlot() : place).filterCandidates(task);
         } catch (StackOverflowError e) {
             throw new ModuleException("rc_update: its calls nest too deeply");
         } finally {
@@ -119,8 +119,8 @@ final class GuestPool {
             LENT.setRelease(this, 0);
         }
 
-        List<Candidate> kept(Task task) throws ModuleException {
-            Guest ready = prepared(task);
+        List<Candidate> filterCandidates(Task task) throws ModuleException {
+            Guest ready = prepareGuest(task);
             CandidateTable table = task.table();
             boolean filters = task.module().exports().filters();
             List<Candidate> kept = new ArrayList<>();
@@ -138,7 +138,7 @@ final class GuestPool {
             Guest ready = guest;
             try {
                 if (ready == null || !ready.has(table)) {
-                    ready = prepared(task);
+                    ready = prepareGuest(task);
                 }
                 int row = ready.pick(random, key);
                 if (row >= ABSTAINS && row < table.size()) {
@@ -157,7 +157,7 @@ final class GuestPool {
             return ABSTAINS;
         }
 
-        private Guest prepared(Task task) throws ModuleException {
+        private Guest prepareGuest(Task task) throws ModuleException {
             Guest ready = guest;
             if (ready == null || ready.module() != task.module()) {
                 guest = null;

@@ -77,14 +77,14 @@ final class InstructionMetering {
                     sections,
                     SectionId.FUNCTION,
                     number(bytes(), parsed.typeSection().typeCount()));
-            append(sections, SectionId.CODE, sized(body.toByteArray()));
+            append(sections, SectionId.CODE, prefixWithSize(body.toByteArray()));
         }
         return added;
     }
 
     /** Writes a global with the initial value 1,000,000, which is the budget for the module's start function. */
     private static ByteArrayOutputStream variable() {
-        return with(signed(bytes(I32, 1, 0x41), 1_000_000), 0x0b);
+        return with(writeSigned(bytes(I32, 1, 0x41), 1_000_000), 0x0b);
     }
 
     /** Appends one entry to the section with the given id. */
@@ -113,7 +113,7 @@ final class InstructionMetering {
     }
 
     /** Writes a non-negative number in signed LEB128 encoding. */
-    private static ByteArrayOutputStream signed(ByteArrayOutputStream to, int value) {
+    private static ByteArrayOutputStream writeSigned(ByteArrayOutputStream to, int value) {
         int rest = value;
         for (; rest >= 0x40; rest >>>= 7) {
             to.write(rest & 0x7f | 0x80);
@@ -122,7 +122,7 @@ final class InstructionMetering {
         return to;
     }
 
-    private static ByteArrayOutputStream sized(byte[] body) {
+    private static ByteArrayOutputStream prefixWithSize(byte[] body) {
         ByteArrayOutputStream sized = number(bytes(), body.length);
         sized.writeBytes(body);
         return sized;
@@ -138,10 +138,10 @@ final class InstructionMetering {
             this.parsed = parsed;
             this.budget = budget;
             for (int i = 0; i < parsed.codeSection().functionBodyCount(); i++) {
-                note(parsed.codeSection().getFunctionBody(i).instructions());
+                recordCalledFunctions(parsed.codeSection().getFunctionBody(i).instructions());
             }
             for (Element element : parsed.elementSection().elements()) {
-                element.initializers().forEach(this::note);
+                element.initializers().forEach(this::recordCalledFunctions);
             }
         }
 
@@ -149,7 +149,7 @@ final class InstructionMetering {
          * Records which functions the module itself calls. All other functions are called only by the host, so they
          * cannot recurse and need no call charge.
          */
-        private void note(List<? extends Instruction> instructions) {
+        private void recordCalledFunctions(List<? extends Instruction> instructions) {
             for (Instruction instruction : instructions) {
                 if (instruction.opcode() == OpCode.CALL || instruction.opcode() == OpCode.REF_FUNC) {
                     called.add((int) instruction.operand(0));
@@ -165,12 +165,13 @@ final class InstructionMetering {
                 int length = reader.length();
                 int begin = reader.position();
                 reader.part(length);
-                all.writeBytes(sized(counted(section, begin, begin + length, i)).toByteArray());
+                all.writeBytes(prefixWithSize(meterFunction(section, begin, begin + length, i))
+                        .toByteArray());
             }
             return all.toByteArray();
         }
 
-        private byte[] counted(byte[] section, int begin, int end, int function) throws ModuleException {
+        private byte[] meterFunction(byte[] section, int begin, int end, int function) throws ModuleException {
             FunctionBody code = parsed.codeSection().getFunctionBody(function);
             List<AnnotatedInstruction> instructions = code.instructions();
             // Chicory's instruction addresses are relative to the whole file, not to this section.
@@ -203,7 +204,7 @@ final class InstructionMetering {
             number(body, (int) locals.number() + 1).writeBytes(locals.rest());
             with(body, 2, I32);
             if (called.contains(function) || straight > BULK) {
-                payFor(signed(with(bytes(), 0x41), once), body);
+                payFor(writeSigned(with(bytes(), 0x41), once), body);
             }
             for (var addition : additions.entrySet()) {
                 int at = addition.getKey() - shift;
@@ -250,7 +251,7 @@ final class InstructionMetering {
          */
         private void payForBulk(OpCode opcode, int length, ByteArrayOutputStream body) {
             if (opcode == OpCode.MEMORY_GROW) {
-                payFor(signed(bytes(0x41), BULK), body);
+                payFor(writeSigned(bytes(0x41), BULK), body);
             } else {
                 number(with(body, 0x22), length);
                 payFor(with(number(bytes(0x20), length), 0x41, 3, 0x76), body);
@@ -260,9 +261,9 @@ final class InstructionMetering {
         /** Emits {@code if ((counter += price) > CHUNK) { budget -= counter; counter = 0 }}, with a budget check. */
         private ByteArrayOutputStream count(int price, int counter) {
             ByteArrayOutputStream body = number(bytes(0x20), counter);
-            signed(with(body, 0x41), price).write(0x6a);
+            writeSigned(with(body, 0x41), price).write(0x6a);
             number(with(body, 0x22), counter);
-            with(signed(with(body, 0x41), CHUNK), 0x4a, 0x04, 0x40);
+            with(writeSigned(with(body, 0x41), CHUNK), 0x4a, 0x04, 0x40);
             payFor(number(bytes(0x20), counter), body);
             number(with(body, 0x41, 0, 0x21), counter).write(0x0b);
             return body;

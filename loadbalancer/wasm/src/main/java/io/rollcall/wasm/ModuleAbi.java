@@ -44,8 +44,8 @@ final class ModuleAbi {
             }
             memory |= export.exportType() == ExternalType.MEMORY;
         }
-        int version = required(VERSION_NAME, NOTHING, INT);
-        int update = required(UPDATE, INT, INT);
+        int version = requireFunction(VERSION_NAME, NOTHING, INT);
+        int update = requireFunction(UPDATE, INT, INT);
         int ready = function(READY, NOTHING, NOTHING);
         int filter = function(FILTER, INT, INT);
         int pick = function(PICK, List.of(ValType.I64, ValType.I64), INT);
@@ -81,7 +81,7 @@ final class ModuleAbi {
         return abi.exports;
     }
 
-    private int required(String name, List<ValType> parameters, List<ValType> results) {
+    private int requireFunction(String name, List<ValType> parameters, List<ValType> results) {
         if (!functions.containsKey(name)) {
             problems.add(
                     "exports: no " + name + " (expected: " + signature(parameters, results) + "). Next: export it");

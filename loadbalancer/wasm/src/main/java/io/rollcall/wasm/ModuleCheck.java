@@ -71,7 +71,7 @@ public record ModuleCheck(Path file, List<String> problems, double pickNanos, do
 
     private static List<String> refusals(Path file) {
         try {
-            StrategyModule.interpreted(ModuleFile.content(file));
+            StrategyModule.loadInterpreted(ModuleFile.content(file));
             return List.of();
         } catch (ModuleException e) {
             return e.problems();

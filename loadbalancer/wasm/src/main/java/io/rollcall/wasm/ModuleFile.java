@@ -121,8 +121,9 @@ final class ModuleFile {
         settled = seen;
         try {
             byte[] content = content();
-            module = Uninterrupted.run(() ->
-                    source.interpreted() ? StrategyModule.interpreted(content) : StrategyModule.compiled(content));
+            module = Uninterrupted.run(() -> source.interpreted()
+                    ? StrategyModule.loadInterpreted(content)
+                    : StrategyModule.loadCompiled(content));
             refusal = null;
             followers().forEach(ChangeListener::refresh);
         } catch (ModuleException e) {

@@ -34,7 +34,7 @@ final class StrategyModule {
     }
 
     /** Loads a module and compiles it to Java bytecode. */
-    static StrategyModule compiled(byte[] file) throws ModuleException {
+    static StrategyModule loadCompiled(byte[] file) throws ModuleException {
         checkSize(file);
         ParsedModule parsed = ParsedModule.of(file);
         try {
@@ -52,7 +52,7 @@ final class StrategyModule {
     }
 
     /** Loads a module for the interpreter, which is 20 to 80 times slower but does not define classes at run time. */
-    static StrategyModule interpreted(byte[] file) throws ModuleException {
+    static StrategyModule loadInterpreted(byte[] file) throws ModuleException {
         checkSize(file);
         return new StrategyModule(ParsedModule.of(file), InterpreterMachine::new);
     }

@@ -90,7 +90,7 @@ final class WasmPicker implements Picker, ModuleFile.ChangeListener {
 
     private Choice choice(StrategyModule module) throws ModuleException {
         GuestPool.Task all = task(module, candidates.list());
-        List<Candidate> kept = guests.kept(all);
+        List<Candidate> kept = guests.filterCandidates(all);
         boolean picks = module.exports().picks() && kept.size() > 1;
         if (kept.size() == all.table().size()) {
             return new Choice(picks ? all : null, OTHERWISE.compile(candidates));

@@ -60,7 +60,7 @@ class BrokenModulesTest {
             byte[] half = Arrays.copyOf(whole, length);
             assertThatExceptionOfType(ModuleException.class)
                     .as("%d bytes", length)
-                    .isThrownBy(() -> StrategyModule.compiled(half));
+                    .isThrownBy(() -> StrategyModule.loadCompiled(half));
         }
     }
 
@@ -78,7 +78,7 @@ class BrokenModulesTest {
     void startsInstanceOnInterruptedThread() throws Exception {
         byte[] file = Files.readAllBytes(Path.of("src/test/modules/ring.wasm"));
 
-        for (StrategyModule module : List.of(StrategyModule.interpreted(file), StrategyModule.compiled(file))) {
+        for (StrategyModule module : List.of(StrategyModule.loadInterpreted(file), StrategyModule.loadCompiled(file))) {
             Thread.currentThread().interrupt();
             try {
                 module.start();

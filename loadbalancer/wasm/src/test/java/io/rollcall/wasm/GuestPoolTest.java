@@ -109,7 +109,7 @@ class GuestPoolTest {
     }
 
     private static GuestPool.Task task() throws Exception {
-        StrategyModule module = StrategyModule.compiled(Files.readAllBytes(Path.of("samples/p2c.wasm")));
+        StrategyModule module = StrategyModule.loadCompiled(Files.readAllBytes(Path.of("samples/p2c.wasm")));
         List<Candidate> candidates =
                 Fleets.of(10).stream().<Candidate>map(Idle::new).toList();
         ServiceInstance caller = ServiceInstance.named("caller").port(1).build();

@@ -64,15 +64,15 @@ record RegistryClient(URI registry, Map<String, String> headers) {
 
     /** Parses JSON, treating single quotes as double quotes. */
     static JsonNode json(String text) {
-        return JSON.readTree(quoted(text));
+        return JSON.readTree(toDoubleQuotes(text));
     }
 
-    private static String quoted(String text) {
+    private static String toDoubleQuotes(String text) {
         return text.replace('\'', '"');
     }
 
     Answer register(String instance) {
-        return send("POST", "/services/register", quoted(instance));
+        return send("POST", "/services/register", toDoubleQuotes(instance));
     }
 
     Answer get(String path, String... further) {
@@ -80,7 +80,7 @@ record RegistryClient(URI registry, Map<String, String> headers) {
     }
 
     Answer put(String path, String body) {
-        return send("PUT", path, quoted(body));
+        return send("PUT", path, toDoubleQuotes(body));
     }
 
     Answer delete(String path) {

@@ -278,7 +278,7 @@ public final class TcpProxy implements AutoCloseable {
             SocketChannel client = server == null ? null : server.accept();
             if (client != null) {
                 ProxiedConnection connection = new ProxiedConnection(
-                        client, target, selector, this::requested, bytes::add, connections::remove);
+                        client, target, selector, this::recordRequest, bytes::add, connections::remove);
                 connections.add(connection);
                 connection.setStalled(stalled);
             }
@@ -287,7 +287,7 @@ public final class TcpProxy implements AutoCloseable {
         }
     }
 
-    private void requested(int size) {
+    private void recordRequest(int size) {
         requests.increment();
         bytes.add(size);
     }
@@ -320,7 +320,7 @@ public final class TcpProxy implements AutoCloseable {
                 held = HeldPort.at(address);
             }
         } catch (IOException e) {
-            throw taken(e);
+            throw portInUse(e);
         }
     }
 
@@ -337,11 +337,11 @@ public final class TcpProxy implements AutoCloseable {
         try {
             return listen(address);
         } catch (IOException e) {
-            throw taken(e);
+            throw portInUse(e);
         }
     }
 
-    private UncheckedIOException taken(IOException e) {
+    private UncheckedIOException portInUse(IOException e) {
         return new UncheckedIOException(address + ": another process has bound this port", e);
     }
 

@@ -29,7 +29,7 @@ final class AclToken implements Interceptor {
     /** Returns the current token, or null to use the anonymous token. */
     @Nullable
     String current() {
-        return RegistryFailures.authorized(credentials::token);
+        return RegistryFailures.readCredentials(credentials::token);
     }
 
     Request.Builder addTo(Request.Builder request) {
@@ -45,7 +45,7 @@ final class AclToken implements Interceptor {
                         response.code(), response.peekBody(MAX_REFUSAL).string())) {
             return response;
         }
-        Request renewed = renewed(chain.request());
+        Request renewed = withRotatedToken(chain.request());
         if (renewed == null) {
             return response;
         }
@@ -54,7 +54,7 @@ final class AclToken implements Interceptor {
     }
 
     /** Returns the request with a rotated token, or null if the token is unchanged or the token source fails. */
-    private @Nullable Request renewed(Request refused) {
+    private @Nullable Request withRotatedToken(Request refused) {
         String used = refused.header(HEADER);
         try {
             boolean isAnother = credentials.renewedAfter(used == null ? null : "Bearer " + used);

@@ -48,12 +48,12 @@ final class QueryLimit {
      * half this number. The old limit may be far above the number of running queries, so halving that limit might not
      * close any connection.
      */
-    synchronized void running(int queries) {
+    synchronized void recordRunningQueries(int queries) {
         running = queries;
     }
 
     /** Halves the limit after the agent has rejected a connection. */
-    synchronized void rejected() {
+    synchronized void onConnectionRejected() {
         if (time.nanoTime() - loweredNanos < BURST_NANOS) {
             return;
         }

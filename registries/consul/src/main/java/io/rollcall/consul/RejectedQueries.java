@@ -22,11 +22,11 @@ final class RejectedQueries {
     private String last = "";
 
     /** Records the number of queried services. Call this method before the first query. */
-    synchronized void among(int services) {
+    synchronized void setServiceCount(int services) {
         onlyService = services == 1;
     }
 
-    synchronized void answered(String service) {
+    synchronized void recordResponse(String service) {
         answered = true;
         if (!last.equals(service)) {
             last = "";

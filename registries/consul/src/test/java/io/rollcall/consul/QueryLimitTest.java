@@ -12,32 +12,32 @@ class QueryLimitTest {
 
     @Test
     void halvesOncePerBurstOfRejections() {
-        limit.rejected();
-        limit.rejected();
+        limit.onConnectionRejected();
+        limit.onConnectionRejected();
         assertThat(limit.get()).isEqualTo(25);
 
         time.advance(Duration.ofSeconds(10));
-        limit.rejected();
+        limit.onConnectionRejected();
 
         assertThat(limit.get()).isEqualTo(12);
     }
 
     @Test
     void halvesRunningQueriesButKeepsOne() {
-        limit.running(10);
-        limit.rejected();
+        limit.recordRunningQueries(10);
+        limit.onConnectionRejected();
         assertThat(limit.get()).isEqualTo(5);
 
         time.advance(Duration.ofSeconds(10));
-        limit.running(1);
-        limit.rejected();
+        limit.recordRunningQueries(1);
+        limit.onConnectionRejected();
 
         assertThat(limit.get()).isEqualTo(1);
     }
 
     @Test
     void risesSlowlyUpToConfiguredLimit() {
-        limit.rejected();
+        limit.onConnectionRejected();
 
         time.advance(Duration.ofMinutes(1));
         assertThat(limit.get()).isEqualTo(27);

@@ -1,6 +1,6 @@
 package io.rollcall.etcd;
 
-import static io.rollcall.registry.support.RegistryFailures.named;
+import static io.rollcall.registry.support.RegistryFailures.describeInstance;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Lease;
@@ -55,7 +55,7 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
     }
 
     Lease register(ServiceInstance instance) {
-        String operation = "registering " + named(instance);
+        String operation = "registering " + describeInstance(instance);
         Granted lease = lease(operation);
         change(operation, instance, registered -> put(instance, lease.id));
         Duration actual = Duration.ofSeconds(lease.seconds);
@@ -66,7 +66,7 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
 
     /** Renews and returns the lease of this process. Requests a new lease if there is no valid lease. */
     private synchronized Granted lease(String operation) {
-        long seconds = own == 0 ? 0 : renewed(operation, own);
+        long seconds = own == 0 ? 0 : renewLease(operation, own);
         if (seconds < 1) {
             JsonNode granted =
                     gateway.call(operation, "lease/grant", Json.newObject().put("TTL", Long.toString(ttl.toSeconds())));
@@ -83,7 +83,7 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
      * Renews a lease and returns its TTL in seconds. Returns 0 for an expired lease, because etcd then sends a
      * successful response without a TTL.
      */
-    private long renewed(String operation, long lease) {
+    private long renewLease(String operation, long lease) {
         JsonNode renewed =
                 gateway.call(operation, "lease/keepalive", Json.newObject().put("ID", Long.toString(lease)));
         return Ranges.number(renewed.path("result"), "TTL");
@@ -95,7 +95,7 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
         String operation = "renewing leases";
         long lease = own();
         Set<String> kept = new HashSet<>();
-        if (renewed(operation, lease) > 0) {
+        if (renewLease(operation, lease) > 0) {
             ObjectNode query = Json.newObject().put("ID", Long.toString(lease)).put("keys", true);
             gateway.call(operation, "lease/timetolive", query)
                     .path("keys")
@@ -115,7 +115,10 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
     public boolean end(ServiceInstance abandoned) {
         try {
             long lease = own();
-            change("removing " + named(abandoned), abandoned, now -> now.lease == lease ? delete(abandoned) : null);
+            change(
+                    "removing " + describeInstance(abandoned),
+                    abandoned,
+                    now -> now.lease == lease ? delete(abandoned) : null);
             return true;
         } catch (RegistryException e) {
             return !e.kind().isTransient();
@@ -127,13 +130,13 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
     }
 
     void renew(ServiceInstance instance) {
-        String operation = "renewing " + named(instance);
+        String operation = "renewing " + describeInstance(instance);
         byte[] value = Entry.write(instance);
-        Registered registered = registered(operation, instance);
+        Registered registered = fetchRegistration(operation, instance);
         if (registered.lease == 0 || Entry.generation(registered.value) < instance.generation()) {
             throw gateway.failures().failed(Kind.NOT_FOUND, operation, "the instance is not registered");
         }
-        if (renewed(operation, registered.lease) < 1) {
+        if (renewLease(operation, registered.lease) < 1) {
             throw gateway.failures().failed(Kind.NOT_FOUND, operation, "the lease has expired");
         }
         if (!Arrays.equals(registered.value, value)) {
@@ -143,7 +146,7 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
 
     void deregister(ServiceInstance instance) {
         change(
-                "deregistering " + named(instance),
+                "deregistering " + describeInstance(instance),
                 instance,
                 registered -> registered.isNothing() ? null : delete(instance));
     }
@@ -161,7 +164,7 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
      */
     private void change(String operation, ServiceInstance instance, Function<Registered, @Nullable ObjectNode> change) {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            Registered registered = registered(operation, instance);
+            Registered registered = fetchRegistration(operation, instance);
             ObjectNode write = change.apply(registered);
             if (write == null || isApplied(operation, instance, registered, write)) {
                 return;
@@ -188,7 +191,7 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
         ObjectNode put = Json.newObject();
         put.putObject("request_put")
                 .put("key", keys.of(instance))
-                .put("value", Keys.encoded(Entry.write(instance)))
+                .put("value", Keys.encodeBase64(Entry.write(instance)))
                 .put("lease", Long.toString(lease));
         return put;
     }
@@ -198,13 +201,13 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
      *
      * @throws io.rollcall.registry.RegistryException of kind CONFLICT if a newer generation is registered
      */
-    private Registered registered(String operation, ServiceInstance instance) {
+    private Registered fetchRegistration(String operation, ServiceInstance instance) {
         JsonNode response = gateway.call(operation, "kv/range", Json.newObject().put("key", keys.of(instance)));
         JsonNode entry = response.path("kvs").path(0);
         if (entry.isMissingNode()) {
             return Registered.NOTHING;
         }
-        byte[] value = Keys.decoded(entry.path("value").stringValue(""));
+        byte[] value = Keys.decodeBase64(entry.path("value").stringValue(""));
         long generation = Entry.generation(value);
         if (generation > instance.generation()) {
             throw gateway.failures().superseded(operation, generation, instance.generation());

@@ -39,7 +39,7 @@ final class KeyValue {
     ServiceInstance instance(String service, Keys keys) {
         ServiceInstance known = instance;
         if (known == null) {
-            known = Entry.read(service, keys.idOf(key), Keys.decoded(value));
+            known = Entry.read(service, keys.idOf(key), Keys.decodeBase64(value));
             instance = known;
             value = "";
         }

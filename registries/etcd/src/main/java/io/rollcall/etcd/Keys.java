@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 record Keys(String prefix) {
     /** Returns the key of an instance. */
     String of(ServiceInstance instance) {
-        return encoded((prefix + instance.service() + "/" + instance.id()).getBytes(UTF_8));
+        return encodeBase64((prefix + instance.service() + "/" + instance.id()).getBytes(UTF_8));
     }
 
     /** Returns the key range that covers all instances of {@code service}. */
@@ -46,7 +46,7 @@ record Keys(String prefix) {
     private static ObjectNode range(String start, String last) {
         byte[] end = last.getBytes(UTF_8);
         end[end.length - 1]++;
-        return Json.newObject().put("key", encoded(start.getBytes(UTF_8))).put("range_end", encoded(end));
+        return Json.newObject().put("key", encodeBase64(start.getBytes(UTF_8))).put("range_end", encodeBase64(end));
     }
 
     /** Returns the name of the service that a key belongs to. */
@@ -63,16 +63,16 @@ record Keys(String prefix) {
     }
 
     private String rest(String key) {
-        byte[] whole = decoded(key);
+        byte[] whole = decodeBase64(key);
         int skipped = Math.min(whole.length, prefix.length());
         return new String(Arrays.copyOfRange(whole, skipped, whole.length), UTF_8);
     }
 
-    static String encoded(byte[] bytes) {
+    static String encodeBase64(byte[] bytes) {
         return Base64.getEncoder().encodeToString(bytes);
     }
 
-    static byte[] decoded(String text) {
+    static byte[] decodeBase64(String text) {
         return Base64.getDecoder().decode(text);
     }
 }

@@ -192,7 +192,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
         JsonNode entry = call("kv/range", "{\"key\":\"" + encoded(key) + "\"}")
                 .path("kvs")
                 .path(0);
-        return new String(Keys.decoded(entry.path("value").asString("")), UTF_8);
+        return new String(Keys.decodeBase64(entry.path("value").asString("")), UTF_8);
     }
 
     /** Returns the number of keys that start with {@code prefix}, which must end with a slash. */
@@ -223,7 +223,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
     }
 
     static String encoded(String text) {
-        return Keys.encoded(text.getBytes(UTF_8));
+        return Keys.encodeBase64(text.getBytes(UTF_8));
     }
 
     JsonNode call(String path, String body) {

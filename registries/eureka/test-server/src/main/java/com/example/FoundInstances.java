@@ -18,7 +18,7 @@ class FoundInstances {
     }
 
     @GetMapping("/found/{service}")
-    List<URI> found(@PathVariable String service) {
+    List<URI> findInstances(@PathVariable String service) {
         return discovery.getInstances(service).stream()
                 .map(ServiceInstance::getUri)
                 .toList();

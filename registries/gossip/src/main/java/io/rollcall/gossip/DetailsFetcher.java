@@ -126,7 +126,7 @@ final class DetailsFetcher {
             if (revision != null) {
                 running++;
                 wire.request(
-                        member.address(), new User(new byte[] {TYPE}), answer -> answered(member, revision, answer));
+                        member.address(), new User(new byte[] {TYPE}), answer -> onResponse(member, revision, answer));
             }
         }
         if (running == 0) {
@@ -136,7 +136,7 @@ final class DetailsFetcher {
         }
     }
 
-    private void answered(Member member, String revision, @Nullable Message answer) {
+    private void onResponse(Member member, String revision, @Nullable Message answer) {
         running--;
         if (revision.equals(revisions.get(member.name()))) {
             List<Announcement> announced = read(member, answer);

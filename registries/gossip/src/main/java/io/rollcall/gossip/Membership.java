@@ -63,7 +63,7 @@ final class Membership {
     }
 
     Member self() {
-        return Objects.requireNonNull(all.named(name));
+        return Objects.requireNonNull(all.findByName(name));
     }
 
     /**
@@ -81,7 +81,7 @@ final class Membership {
 
     @Nullable
     Member get(String name) {
-        return all.named(name);
+        return all.findByName(name);
     }
 
     /** Sets the metadata of this member and queues an alive message. */
@@ -120,7 +120,7 @@ final class Membership {
     }
 
     void alive(Alive update) {
-        Member member = all.named(update.node());
+        Member member = all.findByName(update.node());
         if (member != null && skips(update.incarnation(), member)) {
             return;
         }
@@ -184,7 +184,7 @@ final class Membership {
     }
 
     void accuse(Accusation update) {
-        Member member = all.named(update.node());
+        Member member = all.findByName(update.node());
         if (member == null
                 || !member.isHere()
                 || update.incarnation() < member.incarnation()
@@ -217,10 +217,10 @@ final class Membership {
     }
 
     private void decideLater(String suspect, Suspicion suspicion) {
-        Member member = Objects.requireNonNull(all.named(suspect));
+        Member member = Objects.requireNonNull(all.findByName(suspect));
         Duration passed = Duration.ofNanos(wire.nanoTime() - member.since());
         wire.schedule(suspicion.length().minus(passed), () -> {
-            Member now = all.named(suspect);
+            Member now = all.findByName(suspect);
             if (now != null && now.suspicion() == suspicion) {
                 accuse(new Accusation(Status.DEAD, now.incarnation(), suspect, name));
             }
@@ -277,7 +277,7 @@ final class Membership {
         }
         long before = wire.nanoTime() - timing.gossipToDead().toNanos();
         List<Member> gone = absent.stream()
-                .map(each -> Objects.requireNonNull(all.named(each)))
+                .map(each -> Objects.requireNonNull(all.findByName(each)))
                 .filter(member -> member.since() - before < 0)
                 .toList();
         gone.forEach(member -> {

@@ -147,7 +147,7 @@ final class Prober {
         helpers.forEach(helper -> sender.accept(helper.address(), List.of(request)));
         wire.request(target.address(), ping(number, target.name()), answer -> {
             if (answer instanceof Ack) {
-                acknowledged(number);
+                onAck(number);
             }
         });
     }
@@ -172,14 +172,14 @@ final class Prober {
     }
 
     /** Acknowledges a ping that is addressed to this member. */
-    void pinged(Ping ping, InetSocketAddress from) {
+    void onPing(Ping ping, InetSocketAddress from) {
         if (ping.node().isEmpty() || ping.node().equals(self().name())) {
             sender.accept(ping.source().getPort() == 0 ? from : ping.source(), List.of(new Ack(ping.seqNo())));
         }
     }
 
     /** Pings a member on behalf of another member. */
-    void asked(IndirectPing request, InetSocketAddress from) {
+    void onIndirectPing(IndirectPing request, InetSocketAddress from) {
         InetSocketAddress asker = request.source().getPort() == 0 ? from : request.source();
         long number = numbers++;
         relayed.put(number, () -> sender.accept(asker, List.of(new Ack(request.seqNo()))));
@@ -191,7 +191,7 @@ final class Prober {
         });
     }
 
-    void acknowledged(long number) {
+    void onAck(long number) {
         Probe probe = probes.get(number);
         if (probe != null) {
             probe.answered = true;
@@ -202,7 +202,7 @@ final class Prober {
         }
     }
 
-    void notAcknowledged(long number) {
+    void onNack(long number) {
         Probe probe = probes.get(number);
         if (probe != null) {
             probe.missingNacks--;

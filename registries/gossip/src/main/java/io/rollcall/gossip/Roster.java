@@ -18,7 +18,7 @@ class Roster extends AbstractList<Member> implements RandomAccess {
     private final Map<String, Integer> places = new HashMap<>();
 
     @Nullable
-    Member named(String name) {
+    Member findByName(String name) {
         Integer place = places.get(name);
         return place == null ? null : members.get(place);
     }

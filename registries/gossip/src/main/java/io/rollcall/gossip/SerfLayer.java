@@ -77,7 +77,7 @@ final class SerfLayer {
     void announce(boolean leaves) {
         clock++;
         isLeaving = leaves;
-        note(name, clock, leaves);
+        recordIntent(name, clock, leaves);
         spread("intent of " + name, intent(leaves ? LEAVE : JOIN, name, clock));
     }
 
@@ -93,7 +93,7 @@ final class SerfLayer {
      * Records a join or leave announcement, and returns whether it is new. An announcement with an implausibly high
      * Lamport time is ignored. If it were accepted, all later announcements of that member would look outdated.
      */
-    private boolean note(String member, long time, boolean leaves) {
+    private boolean recordIntent(String member, long time, boolean leaves) {
         Intent before = intents.get(member);
         if (time - clock > MAX_CLOCK_JUMP || (before != null && time <= before.time)) {
             return false;
@@ -110,7 +110,7 @@ final class SerfLayer {
             case LEAVE, JOIN -> {
                 Struct intent = Struct.read(in);
                 String member = intent.text("Node");
-                if (note(member, intent.time("LTime"), type == LEAVE)) {
+                if (recordIntent(member, intent.time("LTime"), type == LEAVE)) {
                     spread("intent of " + member, content);
                     refuteForcedLeave();
                 }
@@ -235,7 +235,7 @@ final class SerfLayer {
         if (all.fields().get("StatusLTimes") instanceof Map<?, ?> times) {
             times.forEach((member, time) -> {
                 if (time instanceof Long number) {
-                    note((String) member, number, left.contains(member));
+                    recordIntent((String) member, number, left.contains(member));
                 }
             });
         }

@@ -113,7 +113,7 @@ final class Sockets implements Wire, AutoCloseable {
     private void serve(BiConsumer<InetSocketAddress, byte[]> receiver, Function<Message, @Nullable Message> answering) {
         try {
             while (selector.isOpen()) {
-                selector.select(key -> guarded(() -> {
+                selector.select(key -> runAndLogFailure(() -> {
                     if (key.attachment() instanceof Exchange exchange) {
                         exchange.proceed();
                     } else if (key.isValid() && key.isAcceptable()) {
@@ -123,7 +123,7 @@ final class Sockets implements Wire, AutoCloseable {
                     }
                 }));
                 for (Runnable task = tasks.poll(); task != null && selector.isOpen(); task = tasks.poll()) {
-                    guarded(task);
+                    runAndLogFailure(task);
                 }
             }
         } catch (IOException e) {
@@ -135,7 +135,7 @@ final class Sockets implements Wire, AutoCloseable {
      * Runs a task and logs any failure, including an Error. If the event loop died, the cluster would declare this
      * member dead.
      */
-    private static void guarded(Runnable task) {
+    private static void runAndLogFailure(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {

@@ -36,7 +36,7 @@ final class SharedRoster extends Roster {
 
     @Override
     @Nullable
-    Member named(String name) {
+    Member findByName(String name) {
         int place = place(name);
         return place == NONE ? null : get(place);
     }

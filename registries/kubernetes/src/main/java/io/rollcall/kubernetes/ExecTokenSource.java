@@ -50,7 +50,7 @@ final class ExecTokenSource implements Supplier<String> {
     }
 
     /** Discards the token after the API server has rejected it. */
-    synchronized void refused() {
+    synchronized void discardToken() {
         token = "";
     }
 

@@ -37,12 +37,12 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
                 files.entry("cluster", String.valueOf(chosen.text("cluster"))),
                 user == null ? Kubeconfig.nothing() : files.entry("user", user),
                 chosen.text("namespace"));
-        refuse(access.cluster, UNSUPPORTED_IN_CLUSTER);
-        refuse(access.user, UNSUPPORTED_IN_USER);
+        rejectUnsupported(access.cluster, UNSUPPORTED_IN_CLUSTER);
+        rejectUnsupported(access.user, UNSUPPORTED_IN_USER);
         return access;
     }
 
-    private static void refuse(Entry entry, List<String> unsupported) {
+    private static void rejectUnsupported(Entry entry, List<String> unsupported) {
         for (String field : unsupported) {
             if (!entry.content().path(field).isMissingNode() && !"false".equals(entry.text(field))) {
                 throw Kubeconfig.unusable("kubeconfig", field + " is not supported", Kubeconfig.PROXY);
@@ -81,13 +81,13 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
             return Credentials.none();
         }
         ExecTokenSource issued = new ExecTokenSource(user, context.clock());
-        return Credentials.token(issued, issued::refused);
+        return Credentials.token(issued, issued::discardToken);
     }
 
     private Tls tls() {
         Tls.Builder tls = Tls.builder();
         Path authority = cluster.file("certificate-authority");
-        String authorityData = decoded(cluster, "certificate-authority-data");
+        String authorityData = decodeField(cluster, "certificate-authority-data");
         if (authorityData != null) {
             tls.trustPem(authorityData);
         } else if (authority != null) {
@@ -95,8 +95,8 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
         }
         Path certificate = user.file("client-certificate");
         Path key = user.file("client-key");
-        String certificateData = decoded(user, "client-certificate-data");
-        String keyData = decoded(user, "client-key-data");
+        String certificateData = decodeField(user, "client-certificate-data");
+        String keyData = decodeField(user, "client-key-data");
         if (certificateData != null && keyData != null) {
             tls.identityPem(certificateData, keyData);
         } else if (certificate != null && key != null) {
@@ -105,7 +105,7 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
         return tls.build();
     }
 
-    private static @Nullable String decoded(Entry entry, String field) {
+    private static @Nullable String decodeField(Entry entry, String field) {
         String data = entry.text(field);
         try {
             return data == null ? null : new String(Base64.getMimeDecoder().decode(data), StandardCharsets.ISO_8859_1);

@@ -60,7 +60,7 @@ record NamespaceServices(String label, String namespace, Set<String> services) {
     }
 
     /** Returns the name that callers use for the Kubernetes Service {@code name}. */
-    String named(String name) {
+    String qualifyName(String name) {
         return namespace.isEmpty() ? name : name + "." + namespace;
     }
 
@@ -72,7 +72,7 @@ record NamespaceServices(String label, String namespace, Set<String> services) {
     String labels() {
         String names = services.stream()
                 .map(service ->
-                        service.substring(0, service.length() - named("").length()))
+                        service.substring(0, service.length() - qualifyName("").length()))
                 .filter(NamespaceServices::isName)
                 .collect(Collectors.joining(","));
         if (names.isEmpty() && !services.isEmpty()) {

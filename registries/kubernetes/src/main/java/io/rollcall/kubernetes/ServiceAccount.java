@@ -22,7 +22,7 @@ record ServiceAccount(Map<String, String> environment, Path folder) {
     private static final String HOST = "KUBERNETES_SERVICE_HOST";
 
     /** Returns the service account of this pod. */
-    static ServiceAccount mounted() {
+    static ServiceAccount ofThisPod() {
         return new ServiceAccount(System.getenv(), Path.of("/var/run/secrets/kubernetes.io/serviceaccount"));
     }
 

@@ -94,7 +94,7 @@ record NacosUrl(
     }
 
     HttpUrl.Builder service(String segments, String service) {
-        GroupedName grouped = grouped(service);
+        GroupedName grouped = groupedName(service);
         return path(segments)
                 .addQueryParameter("namespaceId", namespace)
                 .addQueryParameter("groupName", grouped.group())
@@ -102,7 +102,7 @@ record NacosUrl(
     }
 
     /** Returns the Nacos group and name for the service name that callers use. */
-    GroupedName grouped(String service) {
+    GroupedName groupedName(String service) {
         return GroupedName.of(service, group);
     }
 

@@ -31,15 +31,15 @@ record Node(String id, byte[] data, int version, long owner, long zxid) {
             return of(id, found.getData(), found.getStat());
         }
         boolean isDenied = ((OpResult.ErrorResult) read).getErr() == Code.NOAUTH.intValue();
-        return isDenied ? hidden(id) : missing(id);
+        return isDenied ? ofHidden(id) : ofMissing(id);
     }
 
-    static Node missing(String id) {
+    static Node ofMissing(String id) {
         return new Node(id, NO_DATA, MISSING, 0, MISSING);
     }
 
     /** Returns a placeholder for a node that this user has no permission to read. */
-    static Node hidden(String id) {
+    static Node ofHidden(String id) {
         return new Node(id, NO_DATA, HIDDEN, 0, HIDDEN);
     }
 

@@ -1,6 +1,6 @@
 package io.rollcall.zookeeper;
 
-import static io.rollcall.registry.support.RegistryFailures.named;
+import static io.rollcall.registry.support.RegistryFailures.describeInstance;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Lease;
@@ -55,11 +55,11 @@ final class Registrations {
     }
 
     Lease register(ServiceInstance instance) {
-        String operation = "registering " + named(instance);
+        String operation = "registering " + describeInstance(instance);
         refuseBesideDubbo(operation, url.root() + "/" + instance.service());
         byte[] data = ZookeeperEntry.write(instance, url.isForCurator());
-        Session session =
-                change(operation, instance, (owner, node, generation) -> written(owner, node, instance, data));
+        Session session = change(
+                operation, instance, (owner, node, generation) -> operationsToWrite(owner, node, instance, data));
         Duration ttl = session.timeout();
         return new Lease(ttl, ttl.dividedBy(HEARTBEATS_PER_TTL));
     }
@@ -92,20 +92,20 @@ final class Registrations {
     }
 
     void renew(ServiceInstance instance) {
-        String operation = "renewing " + named(instance);
+        String operation = "renewing " + describeInstance(instance);
         byte[] data = ZookeeperEntry.write(instance, url.isForCurator());
         change(operation, instance, (session, node, generation) -> {
             if (generation < instance.generation()) {
                 throw sessions.failures().failed(Kind.NOT_FOUND, operation, "the instance is not registered");
             }
             boolean isCurrent = node.owner() == session.id() && Arrays.equals(node.data(), data);
-            return isCurrent ? List.of() : written(session, node, instance, data);
+            return isCurrent ? List.of() : operationsToWrite(session, node, instance, data);
         });
     }
 
     void deregister(ServiceInstance instance) {
         change(
-                "deregistering " + named(instance),
+                "deregistering " + describeInstance(instance),
                 instance,
                 (session, node, generation) ->
                         node.isMissing() ? List.of() : List.of(Op.delete(path(instance), node.version())));
@@ -162,7 +162,7 @@ final class Registrations {
         }
     }
 
-    private List<Op> written(Session session, Node node, ServiceInstance instance, byte[] data) {
+    private List<Op> operationsToWrite(Session session, Node node, ServiceInstance instance, byte[] data) {
         String path = path(instance);
         if (!node.isMissing() && node.owner() == session.id()) {
             return List.of(Op.setData(path, data, node.version()));
@@ -183,6 +183,6 @@ final class Registrations {
     }
 
     private String path(ServiceInstance instance) {
-        return url.root() + "/" + named(instance);
+        return url.root() + "/" + describeInstance(instance);
     }
 }

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * throws an exception, the exception is logged and the remaining subscribers are still notified.
  *
  * <p><em>Concurrency:</em> this class is thread-safe, and its monitor guards the queue. The caller's lock determines
- * the order of {@link #refreshed} calls. One thread at a time delivers the changes in that order, without holding the
+ * the order of {@link #queueChange} calls. One thread at a time delivers the changes in that order, without holding the
  * caller's lock.
  */
 final class ChangeNotifier {
@@ -57,7 +57,7 @@ final class ChangeNotifier {
     }
 
     /** Queues a snapshot replacement for delivery. The two snapshots may have the same instances. */
-    synchronized void refreshed(ServiceSnapshot before, ServiceSnapshot after) {
+    synchronized void queueChange(ServiceSnapshot before, ServiceSnapshot after) {
         changes.add(new Change(before, after));
     }
 

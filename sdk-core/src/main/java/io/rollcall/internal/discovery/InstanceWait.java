@@ -21,10 +21,10 @@ public final class InstanceWait {
             offer(service.balancer().snapshot(), count, enough);
             return enough.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw missing(service.balancer().snapshot(), count, "after " + DurationFormat.of(timeout), e);
+            throw tooFewInstances(service.balancer().snapshot(), count, "after " + DurationFormat.of(timeout), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw missing(service.balancer().snapshot(), count, "when interrupted", e);
+            throw tooFewInstances(service.balancer().snapshot(), count, "when interrupted", e);
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }
@@ -42,7 +42,7 @@ public final class InstanceWait {
                 .count();
     }
 
-    private static RegistryException missing(ServiceSnapshot last, int count, String when, Exception cause) {
+    private static RegistryException tooFewInstances(ServiceSnapshot last, int count, String when, Exception cause) {
         return new RegistryException(
                 RegistryException.Kind.TIMEOUT,
                 last.service() + ": " + up(last) + " of " + count + " instances were up " + when + "; known: "

@@ -54,7 +54,7 @@ final class PausedViews {
      * Records that a fetch has completed. If no caller was waiting for this fetch, the view stays paused, and the next
      * caller still triggers a refresh.
      */
-    synchronized void fetched(RegistryView view) {
+    synchronized void onFetchEnd(RegistryView view) {
         if (refreshing) {
             remove(view);
         }

@@ -50,7 +50,7 @@ public final class HealthMonitor implements AutoCloseable {
         this.scheduler = scheduler;
         checks.forEach((name, check) ->
                 this.checks.add(new PeriodicCheck(name, check, config, scheduler, executor, this::combine)));
-        this.health = combined();
+        this.health = combinedHealth();
     }
 
     /**
@@ -93,7 +93,7 @@ public final class HealthMonitor implements AutoCloseable {
                 return;
             }
             before = health;
-            after = combined();
+            after = combinedHealth();
             health = after;
         }
         if (before.status() != after.status()) {
@@ -110,7 +110,7 @@ public final class HealthMonitor implements AutoCloseable {
         changed.run();
     }
 
-    private Health combined() {
+    private Health combinedHealth() {
         Health combined = Health.UNCHECKED;
         for (PeriodicCheck check : checks) {
             combined = combined.and(check.health());

@@ -28,14 +28,15 @@ public final class JdkRequestBuilder {
      *     segments, or the method does not allow a body
      */
     public JdkRequestBuilder(String method, URI uri, @Nullable RequestBody body) {
-        request.url(checked(uri).toString()).method(method, body == null && NEEDS_BODY.contains(method) ? EMPTY : body);
+        request.url(requireNoDotSegments(uri).toString())
+                .method(method, body == null && NEEDS_BODY.contains(method) ? EMPTY : body);
     }
 
     /**
      * Rejects paths with dot segments. OkHttp would normalize them and request a different path than the application
      * specified.
      */
-    private static URI checked(URI uri) {
+    private static URI requireNoDotSegments(URI uri) {
         String path = uri.getRawPath();
         if (path != null
                 && (path.contains("/.") || path.contains("/%2"))
@@ -70,6 +71,6 @@ public final class JdkRequestBuilder {
      * @param context the routing attributes and the hash key, or null if there are none
      */
     public Request build(@Nullable RequestContext context) {
-        return JdkRules.tagged(context == null ? request : request.tag(RequestContext.class, context));
+        return JdkRules.buildTaggedRequest(context == null ? request : request.tag(RequestContext.class, context));
     }
 }

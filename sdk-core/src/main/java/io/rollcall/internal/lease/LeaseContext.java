@@ -38,7 +38,7 @@ record LeaseContext(
     @Nullable
     ScheduledFuture<?> after(long nanos, Runnable task) {
         try {
-            return runtime.scheduler().schedule(guarded(task), Math.max(0, nanos), TimeUnit.NANOSECONDS);
+            return runtime.scheduler().schedule(withFailureLogging(task), Math.max(0, nanos), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             LOG.warn(
                     "The scheduler was shut down before the registrations on it were closed. Next: close Rollcall first.");
@@ -47,7 +47,7 @@ record LeaseContext(
     }
 
     /** Wraps {@code task} to catch and log all exceptions, because an exception would cancel a periodic task. */
-    static Runnable guarded(Runnable task) {
+    static Runnable withFailureLogging(Runnable task) {
         return () -> {
             try {
                 task.run();

@@ -47,8 +47,8 @@ record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
      */
     LeaseResult sendTo(RegistryBackend backend, long sentAt, RegistrationLog log) {
         try {
-            Lease granted = granted(backend);
-            return new LeaseResult(this, granted == null ? null : bounded(granted, log), null, sentAt);
+            Lease granted = callBackend(backend);
+            return new LeaseResult(this, granted == null ? null : clampLease(granted, log), null, sentAt);
         } catch (Throwable e) {
             return new LeaseResult(this, null, failure(e), sentAt);
         }
@@ -60,7 +60,7 @@ record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
      * @throws RegistryException if the request fails, or with kind {@code NOT_FOUND} if a renewed instance is not
      *     listed
      */
-    private @Nullable Lease granted(RegistryBackend backend) {
+    private @Nullable Lease callBackend(RegistryBackend backend) {
         return switch (kind) {
             case REGISTER -> backend.register(instance);
             case RENEW -> renew(backend);
@@ -76,10 +76,10 @@ record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
         };
     }
 
-    private static Lease bounded(Lease granted, RegistrationLog log) {
+    private static Lease clampLease(Lease granted, RegistrationLog log) {
         Lease clamped = LeaseBounds.clamp(granted);
         if (!clamped.equals(granted)) {
-            log.clamped(granted, clamped);
+            log.logClampedLease(granted, clamped);
         }
         return clamped;
     }

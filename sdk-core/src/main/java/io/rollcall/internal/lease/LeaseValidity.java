@@ -19,7 +19,7 @@ final class LeaseValidity {
     private int heartbeats;
 
     /** Records that the registry acknowledged a registration sent at {@code sentAt}. */
-    void registered(Lease granted, long sentAt) {
+    void recordRegistration(Lease granted, long sentAt) {
         heartbeats = 0;
         confirm(granted, sentAt);
     }
@@ -28,7 +28,7 @@ final class LeaseValidity {
      * Records that the registry acknowledged a renewal. If {@code granted} is null, the previous TTL and heartbeat
      * interval still apply.
      */
-    void renewed(@Nullable Lease granted, long sentAt) {
+    void recordRenewal(@Nullable Lease granted, long sentAt) {
         heartbeats++;
         confirm(granted == null ? lease : granted, sentAt);
     }
@@ -41,12 +41,12 @@ final class LeaseValidity {
     }
 
     /** Records that a failed registration request may still have reached the registry. */
-    void maybeRegistered() {
+    void markMaybeRegistered() {
         maybeRegistered = true;
     }
 
     /** Marks the lease as lost, because the registry does not know the instance or the registration has ended. */
-    void lost() {
+    void markLost() {
         valid = false;
     }
 

@@ -61,7 +61,7 @@ final class RegistrationEvents {
     void publish() {
         completeFutures();
         for (Runnable next = begin(); next != null; next = next()) {
-            LeaseContext.guarded(next).run();
+            LeaseContext.withFailureLogging(next).run();
         }
     }
 
@@ -78,7 +78,7 @@ final class RegistrationEvents {
             waiting.complete(null);
         }
         if (reached.isTerminal() && over.complete(reached)) {
-            log.over(reached);
+            log.logEnd(reached);
             waiting.completeExceptionally(log.isOver(reached));
         }
     }

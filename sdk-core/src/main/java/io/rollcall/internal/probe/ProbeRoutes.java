@@ -59,7 +59,8 @@ record ProbeRoutes(ProcessRegistrations process, SchedulerLiveness pulse, Execut
         } else {
             LOG.info("Draining, requested by POST /drain");
             process.drain()
-                    .whenCompleteAsync((drained, failure) -> drained(exchange, Boolean.TRUE.equals(drained)), threads);
+                    .whenCompleteAsync(
+                            (drained, failure) -> sendDrainResult(exchange, Boolean.TRUE.equals(drained)), threads);
         }
     }
 
@@ -73,7 +74,7 @@ record ProbeRoutes(ProcessRegistrations process, SchedulerLiveness pulse, Execut
                 && !exchange.getRequestHeaders().containsKey("Origin");
     }
 
-    private static void drained(HttpExchange exchange, boolean acknowledged) {
+    private static void sendDrainResult(HttpExchange exchange, boolean acknowledged) {
         ProbeResponse reply = acknowledged
                 ? ProbeResponse.of(ProbeResponse.OK, "drained", true)
                 : ProbeResponse.error(ProbeResponse.UNAVAILABLE, "the registry did not acknowledge DRAINING in time");

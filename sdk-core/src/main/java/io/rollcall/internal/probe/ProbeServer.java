@@ -60,7 +60,7 @@ public final class ProbeServer implements AutoCloseable {
         this.threads = new ThreadPoolExecutor(
                 THREADS, THREADS, IDLE.toSeconds(), TimeUnit.SECONDS, new ArrayBlockingQueue<>(BACKLOG), threadFactory);
         threads.allowCoreThreadTimeOut(true);
-        server.setExecutor(task -> threads.execute(() -> bounded(task)));
+        server.setExecutor(task -> threads.execute(() -> runWithTimeout(task)));
         server.createContext("/", new ProbeRoutes(process, pulse, threads));
         listen();
     }
@@ -83,7 +83,7 @@ public final class ProbeServer implements AutoCloseable {
     }
 
     /** Runs an exchange with a timeout. The timeout interrupts the thread, which closes the connection. */
-    private void bounded(Runnable exchange) {
+    private void runWithTimeout(Runnable exchange) {
         Thread reader = Thread.currentThread();
         ScheduledFuture<?> limit;
         try {

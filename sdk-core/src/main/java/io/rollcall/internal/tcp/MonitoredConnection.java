@@ -81,18 +81,18 @@ public final class MonitoredConnection {
     }
 
     /** Records that a call has started to use the connection. */
-    public void acquired() {
+    public void onAcquired() {
         calls.incrementAndGet();
         used = true;
     }
 
     /** Records that {@code only} is about to be sent. Call this method only if no other call shares the connection. */
-    public void sending(WaitingRequest only) {
+    public void onRequestStart(WaitingRequest only) {
         request = only;
     }
 
     /** Records that the headers of a response have arrived. On a shared connection, this method has no effect. */
-    public void responded(WaitingRequest answered) {
+    public void onResponse(WaitingRequest answered) {
         if (request == answered) {
             request = null;
             acknowledgedWrites = writes.get();
@@ -100,7 +100,7 @@ public final class MonitoredConnection {
     }
 
     /** Records that a call no longer uses the connection. */
-    public void released(WaitingRequest done) {
+    public void onReleased(WaitingRequest done) {
         if (request == done) {
             request = null;
         }
@@ -108,7 +108,7 @@ public final class MonitoredConnection {
     }
 
     /** Records a write. Call this method before and after writing, because a write can block. */
-    public void writing(long nowNanos) {
+    public void onWrite(long nowNanos) {
         if (writes.get() == acknowledgedWrites) {
             quietSinceNanos = nowNanos;
         }
@@ -123,7 +123,7 @@ public final class MonitoredConnection {
      *
      * @throws IOException if the connection was aborted first, so that the data must not be used
      */
-    public void received(long nowNanos) throws IOException {
+    public void onRead(long nowNanos) throws IOException {
         quietSinceNanos = nowNanos;
         if (!used) {
             acknowledgedWrites = writes.get(); // During the TLS handshake, both sides take turns.
@@ -155,8 +155,8 @@ public final class MonitoredConnection {
     }
 
     /** Records that the socket was closed. */
-    public void closed() {
-        monitor.closed(this);
+    public void onClosed() {
+        monitor.stopMonitoring(this);
     }
 
     Endpoints endpoints() {

@@ -100,9 +100,9 @@ class AllowedNetworksTest {
         InetAddress good = InetAddress.getByName("10.0.0.1");
         InetAddress bad = InetAddress.getByName("169.254.169.254");
 
-        assertThat(DEFAULT.allowed("a", List.of(bad, good, bad))).containsExactly(good);
-        assertThat(DEFAULT.allowed("a", List.of())).isEmpty();
-        assertThatThrownBy(() -> DEFAULT.allowed("a.example", List.of(bad)))
+        assertThat(DEFAULT.filterAddresses("a", List.of(bad, good, bad))).containsExactly(good);
+        assertThat(DEFAULT.filterAddresses("a", List.of())).isEmpty();
+        assertThatThrownBy(() -> DEFAULT.filterAddresses("a.example", List.of(bad)))
                 .isInstanceOf(UnknownHostException.class)
                 .hasMessage("host: \"a.example\", which is at 169.254.169.254 (expected: no link-local address, unless"
                         + " allowedNetworks names its network). Next: correct the name's address, or add that"
@@ -161,7 +161,7 @@ class AllowedNetworksTest {
 
     private static boolean isAllowed(AllowedNetworks networks, InetAddress address) {
         try {
-            return networks.allowed("name.example", List.of(address)).equals(List.of(address));
+            return networks.filterAddresses("name.example", List.of(address)).equals(List.of(address));
         } catch (UnknownHostException e) {
             return false;
         }

@@ -133,7 +133,7 @@ final class DiscoveryFixture implements AutoCloseable {
                 .randomness(Randomness.seeded(1))
                 .clock(time)
                 .policy(policies.getOrDefault(service, ServicePolicy.defaults()))
-                .onConnectionRefused(instance -> discovery.refused(instance))
+                .onConnectionRefused(instance -> discovery.onConnectionRefused(instance))
                 .build();
     }
 

@@ -33,7 +33,7 @@ class RegistryLossTest {
         registry.pushes("incarnation-2", 0);
 
         assertThat(ids(users)).containsExactly("a");
-        assertThat(users.retained()).extracting(ServiceInstance::id).containsExactly("a");
+        assertThat(users.retainedInstances()).extracting(ServiceInstance::id).containsExactly("a");
         assertThat(users.balancer().choose().id()).isEqualTo("a");
     }
 
@@ -57,7 +57,7 @@ class RegistryLossTest {
         fixture.advance(Duration.ofSeconds(6));
 
         assertThat(registry.fetches).hasSizeGreaterThan(1);
-        assertThat(users.retained()).hasSize(2);
+        assertThat(users.retainedInstances()).hasSize(2);
     }
 
     @Test
@@ -74,7 +74,7 @@ class RegistryLossTest {
         fixture.advance(BEYOND);
 
         assertThat(ids(users)).isEmpty();
-        assertThat(users.retained()).isEmpty();
+        assertThat(users.retainedInstances()).isEmpty();
     }
 
     @Test
@@ -102,7 +102,7 @@ class RegistryLossTest {
         fixture.advance(Duration.ofHours(1));
 
         assertThat(ids(users)).containsExactly("a", "b");
-        assertThat(users.retained()).hasSize(2);
+        assertThat(users.retainedInstances()).hasSize(2);
     }
 
     @Test
@@ -191,7 +191,7 @@ class RegistryLossTest {
         registry.pushes("incarnation-2", 1, instance("b").version("2.0").build());
 
         assertThat(ids(users)).containsExactly("a", "b", "c");
-        assertThat(users.retained()).extracting(ServiceInstance::id).containsExactly("a", "c");
+        assertThat(users.retainedInstances()).extracting(ServiceInstance::id).containsExactly("a", "c");
         assertThat(users.balancer().snapshot().instances())
                 .filteredOn(i -> i.id().equals("b"))
                 .extracting(ServiceInstance::version)
@@ -263,7 +263,7 @@ class RegistryLossTest {
         expires(5, List.of("a", "b", "c", "d"));
 
         assertThat(ids(users)).containsExactly("a", "b", "c", "d");
-        assertThat(users.retained()).hasSize(4);
+        assertThat(users.retainedInstances()).hasSize(4);
     }
 
     @Test

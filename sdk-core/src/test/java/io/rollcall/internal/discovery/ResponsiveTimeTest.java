@@ -12,30 +12,30 @@ class ResponsiveTimeTest {
 
     @Test
     void advancesBetweenResponses() {
-        time.responded(BEGIN);
-        time.responded(BEGIN + 10);
+        time.onResponse(BEGIN);
+        time.onResponse(BEGIN + 10);
 
         assertThat(time.at(BEGIN + 14)).isEqualTo(14);
     }
 
     @Test
     void stopsAfterAFailureUntilTheNextResponse() {
-        time.responded(BEGIN);
-        time.responded(BEGIN + 3);
-        time.failed();
+        time.onResponse(BEGIN);
+        time.onResponse(BEGIN + 3);
+        time.onFailure();
 
         assertThat(time.at(BEGIN + 8)).isEqualTo(3);
-        time.responded(BEGIN + 100);
+        time.onResponse(BEGIN + 100);
         assertThat(time.at(BEGIN + 102)).isEqualTo(5);
     }
 
     /** Simulates a suspended process, whose clock advances while it sends no requests. */
     @Test
     void doesNotCountGaps() {
-        time.responded(BEGIN);
+        time.onResponse(BEGIN);
 
         assertThat(time.at(BEGIN + 1_000)).isZero();
-        time.responded(BEGIN + 1_000);
+        time.onResponse(BEGIN + 1_000);
         assertThat(time.at(BEGIN + 1_001)).isOne();
     }
 }

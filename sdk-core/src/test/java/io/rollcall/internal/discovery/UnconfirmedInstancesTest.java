@@ -46,7 +46,7 @@ class UnconfirmedInstancesTest {
         call(users, "b", Outcome.CONNECTION_REFUSED);
 
         assertThat(ids(users)).containsExactly("a", "c", "d");
-        assertThat(users.retained()).extracting(ServiceInstance::id).containsExactly("a", "c");
+        assertThat(users.retainedInstances()).extracting(ServiceInstance::id).containsExactly("a", "c");
         assertThat(users.balancer().snapshot().unconfirmed())
                 .isEqualTo(new UnconfirmedInstances(Set.of("a", "c"), Set.of(), Set.of("b")));
     }
@@ -175,14 +175,14 @@ class UnconfirmedInstancesTest {
     @Tag("F36")
     void lateRefusalChangesNothing() {
         CachedService users = followedWith(up("a"), up("b"), up("c"));
-        fixture.discovery.refused(up("b"));
+        fixture.discovery.onConnectionRefused(up("b"));
         suspect(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
         assertThat(ids(users)).containsExactly("a", "b", "c");
-        fixture.discovery.refused(up("b"));
+        fixture.discovery.onConnectionRefused(up("b"));
         fixture.time.runDue();
         int events = fixture.events.size();
 
-        fixture.discovery.refused(up("b"));
+        fixture.discovery.onConnectionRefused(up("b"));
         fixture.time.runDue();
 
         assertThat(ids(users)).containsExactly("a", "c");
@@ -225,11 +225,11 @@ class UnconfirmedInstancesTest {
         suspect(4, Set.of("a", "b", "c", "d"), down("a"), down("b"), down("c"), down("d"));
 
         assertThat(statuses(users).values()).hasSize(4).containsOnly(InstanceStatus.UP);
-        assertThat(users.retained()).hasSize(4);
+        assertThat(users.retainedInstances()).hasSize(4);
 
         suspect(5, Set.of("a"), down("a"), up("b"), up("c"), up("d"));
         assertThat(statuses(users)).containsEntry("a", InstanceStatus.DOWN);
-        assertThat(users.retained()).isEmpty();
+        assertThat(users.retainedInstances()).isEmpty();
     }
 
     @Test
@@ -259,7 +259,7 @@ class UnconfirmedInstancesTest {
         suspect(4, Set.of("a", "b"), down("a"), down("b"));
 
         assertThat(statuses(users).values()).hasSize(2).containsOnly(InstanceStatus.DOWN);
-        assertThat(users.retained()).isEmpty();
+        assertThat(users.retainedInstances()).isEmpty();
     }
 
     @Test
@@ -370,7 +370,7 @@ class UnconfirmedInstancesTest {
 
         suspect(3, Set.of("b", "c"), down("b"), down("c"), up("d"));
 
-        assertThat(users.retained()).extracting(ServiceInstance::id).containsExactly("b", "c");
+        assertThat(users.retainedInstances()).extracting(ServiceInstance::id).containsExactly("b", "c");
     }
 
     private CachedService followedWith(ServiceInstance... instances) {

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LogThreadTest {
-    private final LogThread log = new LogThread(SdkThreads.named("log-test"));
+    private final LogThread log = new LogThread(SdkThreads.newFactory("log-test"));
     private final List<Integer> written = new CopyOnWriteArrayList<>();
 
     @Test

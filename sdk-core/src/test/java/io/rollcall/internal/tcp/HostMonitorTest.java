@@ -26,7 +26,7 @@ class HostMonitorTest {
     private final HostMonitor monitor = new HostMonitor(CallRuntime.virtual(time), Runnable::run, table);
     private final ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
     private final Socket socket = new Socket(server.getInetAddress(), server.getLocalPort());
-    private final MonitoredConnection connection = monitor.connected(socket);
+    private final MonitoredConnection connection = monitor.startMonitoring(socket);
     private final List<BooleanSupplier> offers = new ArrayList<>();
     private final WaitingRequest request = offers::add;
 
@@ -64,7 +64,7 @@ class HostMonitorTest {
 
         assertThat(offers.get(0).getAsBoolean()).isTrue();
         assertThat(socket.isClosed()).isTrue();
-        assertThatThrownBy(() -> connection.received(time.nanoTime())).hasMessageContaining("stopped acknowledging");
+        assertThatThrownBy(() -> connection.onRead(time.nanoTime())).hasMessageContaining("stopped acknowledging");
     }
 
     @Test
@@ -72,7 +72,7 @@ class HostMonitorTest {
         send(100, 3);
         seconds(2);
 
-        connection.received(time.nanoTime());
+        connection.onRead(time.nanoTime());
 
         assertThat(offers.get(0).getAsBoolean()).isFalse();
         assertThat(socket.isClosed()).isFalse();
@@ -83,9 +83,9 @@ class HostMonitorTest {
         for (int i = 0; i < 20; i++) {
             send(0, 0);
             time.advance(Duration.ofMillis(1_900));
-            connection.received(time.nanoTime());
-            connection.responded(request);
-            connection.released(request);
+            connection.onRead(time.nanoTime());
+            connection.onResponse(request);
+            connection.onReleased(request);
         }
         seconds(1);
 
@@ -129,7 +129,7 @@ class HostMonitorTest {
     @Test
     void doesNotTakeEarlierDataAsAcknowledgment() throws IOException {
         send(100, 3);
-        connection.received(time.nanoTime()); // For example, a TLS session ticket was already on its way.
+        connection.onRead(time.nanoTime()); // For example, a TLS session ticket was already on its way.
 
         seconds(30);
 
@@ -139,7 +139,7 @@ class HostMonitorTest {
     @Test
     void givesUpUnacknowledgedTlsHandshake() {
         row(500, 3);
-        connection.writing(time.nanoTime());
+        connection.onWrite(time.nanoTime());
 
         seconds(30);
 
@@ -205,7 +205,7 @@ class HostMonitorTest {
         seconds(60);
 
         try (Socket second = new Socket(server.getInetAddress(), server.getLocalPort())) {
-            monitor.connected(second).writing(time.nanoTime());
+            monitor.startMonitoring(second).onWrite(time.nanoTime());
             seconds(60);
             assertThat(second.getKeepAlive()).isTrue();
         }
@@ -240,7 +240,7 @@ class HostMonitorTest {
     @Test
     void leavesSocketAloneIfDisabled() throws IOException {
         try (Socket second = new Socket(server.getInetAddress(), server.getLocalPort())) {
-            assertThat(new HostMonitor(CallRuntime.virtual(time), Runnable::run, null).connected(second))
+            assertThat(new HostMonitor(CallRuntime.virtual(time), Runnable::run, null).startMonitoring(second))
                     .isNull();
             assertThat(second.getKeepAlive()).isFalse();
         }
@@ -250,16 +250,16 @@ class HostMonitorTest {
     void findsConnectionByAddressesUntilItIsClosed() {
         assertThat(monitor.find(socket)).isSameAs(connection);
 
-        connection.closed();
+        connection.onClosed();
 
         assertThat(monitor.find(socket)).isNull();
     }
 
     private void send(long queuedBytes, int retransmissions) {
         row(queuedBytes, retransmissions);
-        connection.acquired();
-        connection.sending(request);
-        connection.writing(time.nanoTime());
+        connection.onAcquired();
+        connection.onRequestStart(request);
+        connection.onWrite(time.nanoTime());
     }
 
     private void row(long queuedBytes, int retransmissions) {

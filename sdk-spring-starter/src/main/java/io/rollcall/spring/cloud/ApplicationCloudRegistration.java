@@ -42,13 +42,13 @@ class ApplicationCloudRegistration implements Registration, AutoServiceRegistrat
         return changed.metadata(metadata).build();
     }
 
-    private Optional<CloudInstance> known() {
+    private Optional<CloudInstance> findInstance() {
         return registration.instance().map(CloudInstance::new);
     }
 
     @Override
     public @Nullable String getInstanceId() {
-        return known().map(CloudInstance::getInstanceId).orElse(null);
+        return findInstance().map(CloudInstance::getInstanceId).orElse(null);
     }
 
     @Override
@@ -59,18 +59,18 @@ class ApplicationCloudRegistration implements Registration, AutoServiceRegistrat
     /** Returns the host. An auto-detected host is empty until the registration has started. */
     @Override
     public String getHost() {
-        return known().map(CloudInstance::getHost).orElse("");
+        return findInstance().map(CloudInstance::getHost).orElse("");
     }
 
     /** Returns the port, or 0 if the web server has not started. */
     @Override
     public int getPort() {
-        return known().map(CloudInstance::getPort).orElse(0);
+        return findInstance().map(CloudInstance::getPort).orElse(0);
     }
 
     @Override
     public boolean isSecure() {
-        return known().map(CloudInstance::isSecure).orElse(false);
+        return findInstance().map(CloudInstance::isSecure).orElse(false);
     }
 
     @Override
@@ -80,7 +80,8 @@ class ApplicationCloudRegistration implements Registration, AutoServiceRegistrat
 
     @Override
     public URI getUri() {
-        return known().map(CloudInstance::getUri)
+        return findInstance()
+                .map(CloudInstance::getUri)
                 .orElseThrow(() -> new IllegalStateException(
                         getServiceId() + " has no address yet. Next: wait for InstanceRegisteredEvent."));
     }
@@ -94,7 +95,7 @@ class ApplicationCloudRegistration implements Registration, AutoServiceRegistrat
         Map<String, String> changeable = starting;
         return changeable != null
                 ? changeable
-                : known().map(CloudInstance::getMetadata).orElse(Map.of());
+                : findInstance().map(CloudInstance::getMetadata).orElse(Map.of());
     }
 
     @Override

@@ -38,7 +38,7 @@ record BalancedWebCalls(BalancedCalls calls, Predicate<URI> balanced)
     }
 
     @Override
-    public void libraryChanged(WebClient.Builder builder, Object library) {
+    public void onLibraryChange(WebClient.Builder builder, Object library) {
         builder.filters(filters -> filters.remove(this));
         if (!BalancedCalls.isMock(library)) {
             builder.filter(this);
@@ -57,11 +57,14 @@ record BalancedWebCalls(BalancedCalls calls, Predicate<URI> balanced)
         return service.isEmpty()
                 ? next.exchange(request)
                 : Mono.deferContextual(context -> new WebClientExchange(
-                                service.get(), this::customized, WebClientExchange.withHeaders(context, request), next)
+                                service.get(),
+                                this::applyCustomizers,
+                                WebClientExchange.withHeaders(context, request),
+                                next)
                         .execute(context));
     }
 
-    private ClientRequest customized(SpringAttempt attempt, ClientRequest request) {
+    private ClientRequest applyCustomizers(SpringAttempt attempt, ClientRequest request) {
         return calls.hasCustomizers()
                 ? ClientRequest.from(request)
                         .headers(headers ->

@@ -61,7 +61,7 @@ final class ClientBundles {
         String name = nameOf(bundle);
         return name == null
                 ? sockets.computeIfAbsent(bundle, unnamed -> Sockets.of(SslBundleTls.of(bundle)))
-                : sockets.computeIfAbsent(name, named -> Sockets.of(SslBundleTls.following(name, bundles)));
+                : sockets.computeIfAbsent(name, named -> Sockets.of(SslBundleTls.watchBundle(name, bundles)));
     }
 
     /** Returns the name under which {@code bundle} is registered, or null if the application has created it itself. */

@@ -20,11 +20,11 @@ final class Baggage {
                 .map(entry -> entry.split(";", 2)[0].split("=", 2))
                 .filter(entry -> entry.length == 2 && entry[0].strip().equalsIgnoreCase(name))
                 .findFirst()
-                .map(entry -> decoded(entry[1].strip()))
+                .map(entry -> percentDecode(entry[1].strip()))
                 .orElse(null);
     }
 
-    private static @Nullable String decoded(String value) {
+    private static @Nullable String percentDecode(String value) {
         try {
             return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {

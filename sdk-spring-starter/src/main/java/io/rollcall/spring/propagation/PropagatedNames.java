@@ -53,24 +53,24 @@ record PropagatedNames(List<String> names) implements PropagatedHeaders.Names {
      * @throws InvalidSettingException if a name is invalid or the header must not be propagated
      */
     PropagatedNames {
-        names = names.stream().map(PropagatedNames::checked).distinct().toList();
+        names = names.stream().map(PropagatedNames::requireValidName).distinct().toList();
         if (names.size() > MAX_NAMES) {
-            throw refused(names.size() + " names", "at most " + MAX_NAMES);
+            throw invalidSetting(names.size() + " names", "at most " + MAX_NAMES);
         }
     }
 
-    private static String checked(String name) {
+    private static String requireValidName(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         if (!NAME.matcher(name).matches()) {
-            throw refused("\"" + name + "\"", "the name of a header, such as x-canary");
+            throw invalidSetting("\"" + name + "\"", "the name of a header, such as x-canary");
         }
         if (NEVER.contains(lower)) {
-            throw refused("\"" + name + "\"", "no header that describes one message or connection");
+            throw invalidSetting("\"" + name + "\"", "no header that describes one message or connection");
         }
         return lower;
     }
 
-    private static InvalidSettingException refused(String value, String rule) {
+    private static InvalidSettingException invalidSetting(String value, String rule) {
         return new InvalidSettingException(PROPERTY, value + " (expected: " + rule + ")", "Correct " + PROPERTY + ".");
     }
 
@@ -78,9 +78,9 @@ record PropagatedNames(List<String> names) implements PropagatedHeaders.Names {
     public PropagatedHeaders of(Function<String, @Nullable List<String>> request) {
         Map<String, String> headers = new LinkedHashMap<>();
         for (String name : names) {
-            String value = joined(request.apply(name));
+            String value = joinValues(request.apply(name));
             if (value == null) {
-                value = Baggage.entry(joined(request.apply(Baggage.HEADER)), name);
+                value = Baggage.entry(joinValues(request.apply(Baggage.HEADER)), name);
             }
             if (value != null) {
                 put(name, value, headers);
@@ -89,7 +89,7 @@ record PropagatedNames(List<String> names) implements PropagatedHeaders.Names {
         return headers.isEmpty() ? PropagatedHeaders.NONE : new PropagatedHeaders(headers);
     }
 
-    private static @Nullable String joined(@Nullable List<String> values) {
+    private static @Nullable String joinValues(@Nullable List<String> values) {
         return values == null || values.isEmpty() ? null : String.join(",", values);
     }
 

@@ -192,12 +192,12 @@ class DevRegistryTest {
     }
 
     private static MockRegistry registry(ApplicationContext context) {
-        return context.getBean(EmbeddedRegistry.class).started().orElseThrow();
+        return context.getBean(EmbeddedRegistry.class).runningRegistry().orElseThrow();
     }
 
     private static boolean isStarted(ApplicationContext context) {
         return context.getBeanProvider(EmbeddedRegistry.class).stream()
-                .anyMatch(registry -> registry.started().isPresent());
+                .anyMatch(registry -> registry.runningRegistry().isPresent());
     }
 
     private static FailureAnalysis analysis(AssertableApplicationContext context) {

@@ -30,7 +30,7 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Fleet here = Fleet.in(registry.builder());
-        Fleet there = Fleet.in(registry.trusted(Rollcall.builder().registry(other)));
+        Fleet there = Fleet.in(registry.addTrustedCertificate(Rollcall.builder().registry(other)));
         if (here.registry.equals(there.registry)) {
             throw new IllegalArgumentException(
                     "URL: " + there.registry + " (expected: another registry than --registry)");

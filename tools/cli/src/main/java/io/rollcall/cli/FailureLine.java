@@ -30,7 +30,7 @@ final class FailureLine {
             print(command, withNextStep(e, command), e, debug);
             return ExitCode.USAGE;
         }
-        print(command, isExplained(e) ? String.valueOf(e.getMessage()) : unexpected(e), e, debug);
+        print(command, isExplained(e) ? String.valueOf(e.getMessage()) : describeUnexpected(e), e, debug);
         return ExitCode.SOFTWARE;
     }
 
@@ -42,7 +42,7 @@ final class FailureLine {
                 || e instanceof RuleException;
     }
 
-    private static String unexpected(Exception e) {
+    private static String describeUnexpected(Exception e) {
         return "unexpected " + e.getClass().getSimpleName() + ": " + e.getMessage()
                 + ". Next: run the command again with --debug";
     }

@@ -50,7 +50,7 @@ final class GossipCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         URI fleet = URI.create("gossip://" + (join.matches("[^?]+.*") ? join : "/" + join));
-        try (Termination termination = Termination.expected();
+        try (Termination termination = Termination.installHook();
                 FleetMembers members = FleetMembers.join(fleet)) {
             LiveDisplay display = new LiveDisplay(output.out());
             boolean isLive = Ansi.AUTO.enabled() && !output.json();

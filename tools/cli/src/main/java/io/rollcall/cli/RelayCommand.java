@@ -60,7 +60,7 @@ final class RelayCommand implements Runnable {
     @Override
     public void run() {
         LogLevel.oneLineEach();
-        try (Termination termination = Termination.expected();
+        try (Termination termination = Termination.installHook();
                 Relay relay = start()) {
             output.print(
                     new RegistryCommand.Started(
@@ -90,7 +90,7 @@ final class RelayCommand implements Runnable {
 
     private RollcallBuilder connectionTo(String relay) {
         RollcallBuilder connection = Rollcall.builder().registry(relay.replaceAll("/$", "") + "/relayed");
-        upstream.trusted(connection);
+        upstream.addTrustedCertificate(connection);
         return siteTokenFile == null ? connection : connection.registryTokenFile(siteTokenFile);
     }
 }

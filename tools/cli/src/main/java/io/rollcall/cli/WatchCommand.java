@@ -33,7 +33,7 @@ final class WatchCommand extends ReadingCommand implements Runnable {
 
     @Override
     public void run() {
-        try (Termination termination = Termination.expected();
+        try (Termination termination = Termination.installHook();
                 Rollcall rollcall = registry.connect()) {
             DiscoveredService discovered = rollcall.service(service);
             discovered.snapshot(); // Fail early if the registry is down.

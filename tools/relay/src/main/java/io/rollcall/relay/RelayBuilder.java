@@ -86,7 +86,7 @@ public final class RelayBuilder {
     }
 
     /** Builds a connection that has no shutdown hook and closes without delay. */
-    static Rollcall connected(RollcallBuilder connection) {
+    static Rollcall buildConnection(RollcallBuilder connection) {
         return connection
                 .closeOnShutdown(false)
                 .drainDelay(Duration.ZERO)

@@ -24,8 +24,8 @@ class SiteServiceTest {
             .refreshCallers(false)
             .ttl(Duration.ofHours(1))
             .start();
-    private final Rollcall connection =
-            RelayBuilder.connected(Rollcall.builder().registry(upstream.uri().toString()));
+    private final Rollcall connection = RelayBuilder.buildConnection(
+            Rollcall.builder().registry(upstream.uri().toString()));
     private final Forwarding above = new Forwarding(connection, service -> true);
     private final SiteService service = new SiteService("till", Set.of());
 

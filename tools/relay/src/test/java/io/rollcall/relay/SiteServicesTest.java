@@ -21,8 +21,8 @@ class SiteServicesTest {
     private final MockRegistry site =
             MockRegistry.builder().refreshCallers(false).start();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
-    private final Rollcall connection =
-            RelayBuilder.connected(Rollcall.builder().registry(upstream.uri().toString()));
+    private final Rollcall connection = RelayBuilder.buildConnection(
+            Rollcall.builder().registry(upstream.uri().toString()));
     private final AtomicInteger asked = new AtomicInteger();
     private final AtomicBoolean fails = new AtomicBoolean();
     private final Forwarding above = new Forwarding(connection, service -> {

@@ -123,18 +123,18 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
                 if (!now.equals(seen) || begun != session) {
                     seen = now;
                     session = begun;
-                    tools = listed();
+                    tools = listTools();
                     failures = 0;
                     first.completeOnTimeout(null, 1, TimeUnit.SECONDS);
                 }
             } catch (RuntimeException | Error e) { // A malformed response can cause a StackOverflowError.
                 seen = null;
-                failed(e);
+                onListingFailure(e);
             }
             asked.complete(null);
         }
 
-        private void failed(Throwable e) {
+        private void onListingFailure(Throwable e) {
             if (++failures == 2) { // Ignore the first failure, which may only mean that the session expired.
                 tools = List.of();
                 String cause = NestedExceptionUtils.getMostSpecificCause(e).toString();
@@ -145,7 +145,7 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
             }
         }
 
-        private List<ToolCallback> listed() {
+        private List<ToolCallback> listTools() {
             // Keyed by name, because a request fails if two tools have the same name.
             Map<String, ToolCallback> listed = new LinkedHashMap<>();
             int characters = 0;

@@ -56,7 +56,7 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
      */
     record Session(ServiceInstance instance, String id, Request begin, Set<Call> calls) {
 
-        static @Nullable Session begun(Request begin, Response response) {
+        static @Nullable Session fromResponse(Request begin, Response response) {
             String id = response.header(ID);
             ServiceInstance instance = response.request().tag(ServiceInstance.class);
             return id == null || instance == null
@@ -92,7 +92,7 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
         String service = request.url().host() + " ";
         if (request.header(ID) == null) {
             Response response = timed.proceed(request);
-            Session begun = Session.begun(request, response);
+            Session begun = Session.fromResponse(request, response);
             if (begun != null) {
                 sessions.put(service + begun.id(), begun);
             }
@@ -101,11 +101,11 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
         String name = service + request.header(ID);
         Session session = ends ? sessions.remove(name) : sessions.get(name);
         if (session == null) {
-            return unknown(name, null, request);
+            return respondSessionLost(name, null, request);
         }
         try {
             if (!ends && leaves(session.instance())) {
-                session = moved(name, session, chain);
+                session = moveSession(name, session, chain);
             }
             if (request.method().equals("POST")) {
                 session.calls().removeIf(this::isOver);
@@ -119,12 +119,13 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
             response.close();
             // If the session's instance has left, the 404 came from a different instance. Open a replacement session
             // on an instance that is up, and retry.
-            return ends || !leaves(session.instance()) ? unknown(name, session, request) : intercept(chain);
+            return ends || !leaves(session.instance()) ? respondSessionLost(name, session, request) : intercept(chain);
         } catch (IOException e) {
             if (e instanceof InterruptedIOException || chain.call().isCanceled()) {
                 throw e;
             }
-            return unknown(name, session, request); // Discard the session, because its next call would fail too.
+            return respondSessionLost(
+                    name, session, request); // Discard the session, because its next call would fail too.
         }
     }
 
@@ -143,7 +144,7 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
         return !up.isEmpty() && !up.contains(instance.id());
     }
 
-    private Session moved(String name, Session last, Chain chain) throws IOException {
+    private Session moveSession(String name, Session last, Chain chain) throws IOException {
         synchronized (last) {
             Session next = sessions.getOrDefault(name, last);
             if (next != last) {
@@ -154,7 +155,7 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
             Request.Builder begin = last.begin().newBuilder();
             chain.request().headers("Authorization").forEach(latest -> begin.header("Authorization", latest));
             try (Response response = chain.proceed(begin.build())) {
-                next = Session.begun(begin.build(), response);
+                next = Session.fromResponse(begin.build(), response);
             }
             if (next == null) {
                 throw new IOException("Failed to move the MCP session: the new instance returned no session ID.");
@@ -194,7 +195,7 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
      * its running calls and start a new session. Only the first POST of a lost session therefore gets a 404, so that
      * the client restarts only once. The request for the notification stream gets a 405, which the client tolerates.
      */
-    private Response unknown(String name, @Nullable Session session, Request request) throws IOException {
+    private Response respondSessionLost(String name, @Nullable Session session, Request request) throws IOException {
         if (request.method().equals("POST")) {
             if (session == null || !sessions.remove(name, session)) {
                 throw new IOException("The MCP session was lost with its instance; a new session is being started.");

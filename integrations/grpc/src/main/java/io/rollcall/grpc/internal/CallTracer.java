@@ -40,7 +40,7 @@ final class CallTracer extends ClientStreamTracer {
 
     @Override
     public void outboundHeaders() {
-        silentSince = connection.sent();
+        silentSince = connection.recordCallSent();
         sent = true;
     }
 
@@ -51,22 +51,22 @@ final class CallTracer extends ClientStreamTracer {
 
     @Override
     public void inboundWireSize(long bytes) {
-        connection.dataReceived();
+        connection.recordDataReceived();
         selection.transferred(bytes);
     }
 
     @Override
     public void inboundHeaders() {
-        connection.dataReceived();
-        call.answered(this);
+        connection.recordDataReceived();
+        call.onResponse(this);
         responded = true;
         selection.responded(Outcome.SUCCESS);
     }
 
     @Override
     public void inboundTrailers(Metadata received) {
-        connection.dataReceived();
-        call.answered(this);
+        connection.recordDataReceived();
+        call.onResponse(this);
         trailers = received;
         LoadHeaders.report(name -> MetadataValues.get(received, name), selection);
     }
@@ -74,27 +74,28 @@ final class CallTracer extends ClientStreamTracer {
     @Override
     public void streamClosed(Status status) {
         Metadata received = trailers;
-        Outcome outcome = received != null ? stated(status.getCode(), received) : unanswered(status.getCode());
+        Outcome outcome =
+                received != null ? outcomeOfStatus(status.getCode(), received) : outcomeWithoutStatus(status.getCode());
         if (outcome == Outcome.CONNECTION_ERROR) {
             call.setLane(null); // The preview may be dead, so a retry may use the shared instances.
-            connection.balancer.broken(selection);
+            connection.balancer.reportClosedConnection(selection);
             return;
         }
         selection.complete(outcome);
         if (sent && !responded && received == null) {
-            connection.unanswered(silentSince, outcome == Outcome.TIMEOUT);
+            connection.onUnansweredCall(silentSince, outcome == Outcome.TIMEOUT);
         }
     }
 
     /** Returns the outcome for a status that the instance sent. */
-    private Outcome stated(Status.Code code, Metadata received) {
+    private Outcome outcomeOfStatus(Status.Code code, Metadata received) {
         Duration pause = pushback(received);
         return switch (code) {
-            case RESOURCE_EXHAUSTED -> overloaded(pause);
-            case UNAVAILABLE -> pause == null ? Outcome.GATEWAY_ERROR : overloaded(pause);
-            case DEADLINE_EXCEEDED -> tooLate();
+            case RESOURCE_EXHAUSTED -> reportOverload(pause);
+            case UNAVAILABLE -> pause == null ? Outcome.GATEWAY_ERROR : reportOverload(pause);
+            case DEADLINE_EXCEEDED -> outcomeAfterDeadline();
             case UNKNOWN, INTERNAL, DATA_LOSS, UNIMPLEMENTED -> Outcome.SERVER_ERROR;
-            case CANCELLED -> unanswered(code);
+            case CANCELLED -> outcomeWithoutStatus(code);
             case OK -> Outcome.SUCCESS;
             default -> Outcome.CLIENT_ERROR; // A client error, like HTTP 4xx.
         };
@@ -104,12 +105,12 @@ final class CallTracer extends ClientStreamTracer {
      * Returns the outcome of an attempt that received no final status from the instance. The status CANCELLED is
      * ambiguous. It can mean an expired deadline, a cancellation by the caller, or a server shutdown.
      */
-    private Outcome unanswered(Status.Code code) {
+    private Outcome outcomeWithoutStatus(Status.Code code) {
         if (!sent) {
             return Outcome.CANCELLED;
         }
         if (deadline != null && deadline.isExpired()) {
-            return tooLate();
+            return outcomeAfterDeadline();
         }
         boolean isBroken =
                 code == Status.Code.CANCELLED || code == Status.Code.UNAVAILABLE || code == Status.Code.INTERNAL;
@@ -120,11 +121,11 @@ final class CallTracer extends ClientStreamTracer {
      * Returns the outcome of a call whose deadline has expired. A stream may normally run until its deadline. The
      * expiry is therefore not a failure if the instance has already responded.
      */
-    private Outcome tooLate() {
+    private Outcome outcomeAfterDeadline() {
         return responded || call.hasShortDeadline() ? Outcome.CANCELLED : Outcome.TIMEOUT;
     }
 
-    private Outcome overloaded(@Nullable Duration pause) {
+    private Outcome reportOverload(@Nullable Duration pause) {
         if (pause != null) {
             selection.reportRetryAfter(pause);
         }

@@ -143,7 +143,7 @@ final class Connection extends ClientStreamTracer.Factory {
         if (current == null) {
             Subchannel created = helper.createSubchannel(
                     CreateSubchannelArgs.newBuilder().setAddresses(address).build());
-            created.start(now -> changed(created, now));
+            created.start(now -> onStateChange(created, now));
             subchannel = created;
             hasFailed = false;
             current = created;
@@ -152,7 +152,7 @@ final class Connection extends ClientStreamTracer.Factory {
         state = ConnectivityState.CONNECTING;
         current.requestConnection();
         schedule(balancer::publish, CONNECT_WAIT_MILLIS);
-        schedule(this::late, RECONNECT_DELAY_MILLIS);
+        schedule(this::onSlowConnect, RECONNECT_DELAY_MILLIS);
     }
 
     private void schedule(Runnable step, long millis) {
@@ -164,14 +164,14 @@ final class Connection extends ClientStreamTracer.Factory {
      * Stops calls from waiting for this connection if it is still not established. A frozen process can accept a TCP
      * connection and then never respond.
      */
-    private void late() {
+    private void onSlowConnect() {
         if (state == ConnectivityState.CONNECTING) {
             late = true;
             balancer.publish();
         }
     }
 
-    private void changed(Subchannel from, ConnectivityStateInfo now) {
+    private void onStateChange(Subchannel from, ConnectivityStateInfo now) {
         if (from != subchannel) {
             return;
         }
@@ -223,7 +223,7 @@ final class Connection extends ClientStreamTracer.Factory {
      * Records that a call was sent. Returns the time at which the connection started waiting for a response. Any thread
      * may call this method.
      */
-    long sent() {
+    long recordCallSent() {
         long since = unansweredSinceNanos;
         if (since == 0) {
             since = TIME.nanoTime();
@@ -233,7 +233,7 @@ final class Connection extends ClientStreamTracer.Factory {
     }
 
     /** Records that data has arrived. Any thread may call this method. */
-    void dataReceived() {
+    void recordDataReceived() {
         unansweredSinceNanos = 0;
     }
 
@@ -242,11 +242,11 @@ final class Connection extends ClientStreamTracer.Factory {
      * connection may be half-open. New calls then use a new connection, while running calls continue on the old
      * connection. Any thread may call this method.
      *
-     * @param since the result of {@link #sent}
+     * @param since the result of {@link #recordCallSent}
      * @param late whether the call exceeded its deadline. If true, the connection is considered unresponsive even after
      *     less than one second.
      */
-    void unanswered(long since, boolean late) {
+    void onUnansweredCall(long since, boolean late) {
         helper.getSynchronizationContext().execute(() -> {
             long now = TIME.nanoTime();
             boolean isLong = late || now - since >= UNRESPONSIVE_NANOS;

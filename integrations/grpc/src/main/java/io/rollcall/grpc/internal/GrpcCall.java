@@ -146,7 +146,7 @@ public final class GrpcCall implements RequestContext {
     }
 
     /** Records that {@code attempt} got a response. gRPC then cancels the call's other attempts. */
-    void answered(CallTracer attempt) {
+    void onResponse(CallTracer attempt) {
         if (answered == null) {
             answered = attempt;
         }

@@ -158,7 +158,7 @@ final class InstanceBalancer extends LoadBalancer {
      * is not counted against the instance. gRPC may fail the calls just before it shuts down this balancer. The report
      * is therefore delayed until any pending shutdown has run. Any thread may call this method.
      */
-    void broken(Selection call) {
+    void reportClosedConnection(Selection call) {
         SynchronizationContext context = helper.getSynchronizationContext();
         context.execute(
                 () -> context.execute(() -> call.complete(isShutDown ? Outcome.CANCELLED : Outcome.CONNECTION_ERROR)));

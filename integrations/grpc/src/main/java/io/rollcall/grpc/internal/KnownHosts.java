@@ -90,12 +90,12 @@ class KnownHosts {
             running.add(host);
             lookups.execute(() -> {
                 List<InetAddress> found = ask(host);
-                context.execute(() -> found(host, found));
+                context.execute(() -> onLookupResult(host, found));
             });
         }
     }
 
-    private void found(String host, List<InetAddress> now) {
+    private void onLookupResult(String host, List<InetAddress> now) {
         running.remove(host);
         List<InetAddress> before = known.get(host);
         // Compare as sets, because DNS often returns the same addresses in a different order.

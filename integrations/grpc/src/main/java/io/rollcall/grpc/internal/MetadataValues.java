@@ -35,7 +35,7 @@ public final class MetadataValues {
         }
         Metadata.Key<String> key = key(name);
         Iterable<String> values = key == null ? null : metadata.getAll(key);
-        return values == null ? null : joined(values.iterator());
+        return values == null ? null : joinValues(values.iterator());
     }
 
     /** Adds a string value. Does nothing if {@code name} is not a valid key for ASCII metadata. */
@@ -55,7 +55,7 @@ public final class MetadataValues {
         return key;
     }
 
-    private static String joined(Iterator<String> values) {
+    private static String joinValues(Iterator<String> values) {
         String first = values.next();
         if (!values.hasNext()) {
             return first;

@@ -40,7 +40,7 @@ final class GrpcServerPort implements ListeningPorts {
 
     /** Records the server's port. An in-process server has no port and is ignored. */
     @EventListener
-    void started(GrpcServerStartedEvent event) {
+    void onServerStarted(GrpcServerStartedEvent event) {
         if (event.getPort() > 0) {
             port = event.getPort();
         }
@@ -51,7 +51,7 @@ final class GrpcServerPort implements ListeningPorts {
      * Boot stops the gRPC server before other beans.
      */
     @EventListener
-    void stopping(GrpcServerShutdownEvent event) {
+    void onServerShutdown(GrpcServerShutdownEvent event) {
         if (event.getServer().getPort() > 0) {
             registration.ifAvailable(RollcallRegistration::stop);
         }

@@ -50,7 +50,7 @@ public final class LatencyAverage extends LatencyCell {
                 return;
             }
         }
-        move(bounded, kept(now, decayNanos));
+        move(bounded, decayWeight(now, decayNanos));
     }
 
     /**
@@ -68,7 +68,7 @@ public final class LatencyAverage extends LatencyCell {
     /** Decays the average by the time since the last sample. */
     public void decay(long now, double decayNanos) {
         if (nanos() != UNKNOWN) {
-            move(MIN_NANOS, kept(now, decayNanos));
+            move(MIN_NANOS, decayWeight(now, decayNanos));
         }
     }
 
@@ -85,12 +85,12 @@ public final class LatencyAverage extends LatencyCell {
      * Returns the weight that the old average keeps, which is e^(−Δt/τ). Δt is the time since the last sample, and τ is
      * {@code decayNanos}. For small exponents, a Taylor series is faster than {@code Math.exp}.
      */
-    private double kept(long now, double decayNanos) {
-        double x = elapsed(now) / decayNanos;
+    private double decayWeight(long now, double decayNanos) {
+        double x = advanceTimestamp(now) / decayNanos;
         return x < 1e-3 ? 1 - x + x * x / 2 : Math.exp(-x);
     }
 
-    private long elapsed(long now) {
+    private long advanceTimestamp(long now) {
         long last = (long) STAMP.getVolatile(this);
         while (now - last > 0) {
             if (STAMP.compareAndSet(this, last, now)) {

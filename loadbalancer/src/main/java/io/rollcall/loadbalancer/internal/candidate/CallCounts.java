@@ -59,18 +59,18 @@ public abstract class CallCounts extends LeadingPadding {
         return reported == NOT_REPORTED ? own : Math.max(own, (int) (reported >>> 32) + own - (int) reported);
     }
 
-    public void began() {
+    public void recordStart() {
         add(1);
     }
 
     /** Counts an in-flight call as completed. */
-    public final void ended(Outcome outcome) {
+    public final void recordCompletion(Outcome outcome) {
         add(isAccepted(outcome) ? ONE_ENDED : ONE_LEFT);
         countResponse(outcome);
     }
 
     /** Counts a call as completed, but leaves the in-flight count unchanged because the response body is still open. */
-    public final void responded(Outcome outcome) {
+    public final void recordResponse(Outcome outcome) {
         if (isAccepted(outcome)) {
             add(ONE_RESPONDED);
         }
@@ -89,7 +89,7 @@ public abstract class CallCounts extends LeadingPadding {
 
     /** Returns the number of responses with any status, modulo 2^32. */
     public final int responses() {
-        return (int) ended() + correction;
+        return (int) completedCalls() + correction;
     }
 
     /** Returns whether a call was cancelled after the instance's last response. */
@@ -108,11 +108,11 @@ public abstract class CallCounts extends LeadingPadding {
     }
 
     /** Returns the number of completed calls, modulo 2^32. */
-    public final long ended() {
+    public final long completedCalls() {
         return (long) CALLS.getOpaque(this) >>> 32;
     }
 
-    public final void reported(int requestsInFlight, long now) {
+    public final void recordReportedInFlight(int requestsInFlight, long now) {
         reportedAt = now;
         report = (long) requestsInFlight << 32 | inFlight();
     }

@@ -21,7 +21,7 @@ public final class EarnedShare {
     }
 
     /** Records a response. {@code fast} is true if its latency was comparable to that of established instances. */
-    public void note(boolean fast) {
+    public void recordResponse(boolean fast) {
         credit.addAndGet(fast ? 1 : -1);
     }
 

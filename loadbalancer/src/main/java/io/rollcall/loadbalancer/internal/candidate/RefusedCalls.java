@@ -30,7 +30,7 @@ public final class RefusedCalls {
     private long acceptedAtRejection;
     private long seenAcceptingAt;
 
-    public synchronized void refused() {
+    public synchronized void recordRejection() {
         counted++;
     }
 
@@ -74,7 +74,7 @@ public final class RefusedCalls {
         acceptedBefore = accepted;
         counted = 0;
         while (latest.calls() > REMEMBERED) {
-            latest = latest.halved();
+            latest = latest.halveCounts();
         }
         return latest;
     }
@@ -90,7 +90,7 @@ public final class RefusedCalls {
      * still reduced.
      */
     public synchronized boolean fade() {
-        latest = share == 0 ? latest : latest.halved();
+        latest = share == 0 ? latest : latest.halveCounts();
         return share < 1 || latest.refused() + counted > 0;
     }
 
@@ -123,7 +123,7 @@ public final class RefusedCalls {
             return new Window(calls - part.calls, refused - part.refused);
         }
 
-        Window halved() {
+        Window halveCounts() {
             return new Window(calls / 2, refused / 2);
         }
 

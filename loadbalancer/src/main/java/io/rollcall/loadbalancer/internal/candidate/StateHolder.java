@@ -14,10 +14,10 @@ final class StateHolder {
     /** Returns the held object. If it is missing or has another type, {@code initial} creates a replacement. */
     public <T> T of(Class<T> type, Supplier<T> initial) {
         Object known = held;
-        return type.isInstance(known) ? type.cast(known) : made(type, initial);
+        return type.isInstance(known) ? type.cast(known) : getOrCreate(type, initial);
     }
 
-    private synchronized <T> T made(Class<T> type, Supplier<T> initial) {
+    private synchronized <T> T getOrCreate(Class<T> type, Supplier<T> initial) {
         Object known = held;
         if (type.isInstance(known)) {
             return type.cast(known);

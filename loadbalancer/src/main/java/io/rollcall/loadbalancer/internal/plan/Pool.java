@@ -28,18 +28,18 @@ public record Pool(PoolKey key, Scope scope, List<TrackedCandidate> candidates, 
     }
 
     public TrackedCandidate pick(RequestContext request) {
-        return tag.checked(picker.pick(request));
+        return tag.requireMember(picker.pick(request));
     }
 
     /** Returns the candidate that the next {@link #pick} would return. */
     public TrackedCandidate peek(RequestContext request) {
-        return tag.checked(picker.peek(request));
+        return tag.requireMember(picker.peek(request));
     }
 
     /** Picks another candidate for a retry, or returns null if the strategy leaves the choice to the balancer. */
     @Nullable
     TrackedCandidate pickOther(RequestContext request, Predicate<Candidate> tried) {
         Candidate other = picker.pickOther(request, tried);
-        return other == null ? null : tag.checked(other);
+        return other == null ? null : tag.requireMember(other);
     }
 }

@@ -18,14 +18,14 @@ public record RouteScopes(int number, Route route, Pipeline pipeline) {
     }
 
     public Scope of(Destination destination) {
-        return confined(List.of(destination.subset()));
+        return confineScope(List.of(destination.subset()));
     }
 
     Scope ofFallbacks() {
-        return confined(destinations().stream().map(Destination::subset).toList());
+        return confineScope(destinations().stream().map(Destination::subset).toList());
     }
 
-    private Scope confined(List<Subset> destinations) {
+    private Scope confineScope(List<Subset> destinations) {
         if (!route.isStrict()) {
             return pipeline.lenient(number);
         }

@@ -77,7 +77,7 @@ class RetryBudgetTest {
 
     private static void calls(RetryBudget budget, int count) {
         for (int i = 0; i < count; i++) {
-            budget.called();
+            budget.recordCall();
         }
     }
 

@@ -47,13 +47,13 @@ public final class Expectation {
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - start >= duration.toNanos()
                     || Thread.currentThread().isInterrupted()) {
-                throw errors.apply(waited(duration) + failure.get());
+                throw errors.apply(describeWait(duration) + failure.get());
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
-    private static String waited(Duration duration) {
+    private static String describeWait(Duration duration) {
         return duration.isZero() ? "" : "Waited " + duration.toMillis() + " ms. ";
     }
 }

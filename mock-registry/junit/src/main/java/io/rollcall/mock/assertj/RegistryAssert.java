@@ -42,10 +42,10 @@ public final class RegistryAssert extends AbstractAssert<RegistryAssert, MockReg
         isNotNull();
         return new Expectation(
                 this::error,
-                () -> times.matches(matching(pattern).size()),
+                () -> times.matches(matchingRequests(pattern).size()),
                 () -> "Expected " + times + " × " + pattern + ", but there "
-                        + (matching(pattern).size() == 1 ? "was " : "were ")
-                        + matching(pattern).size() + ".\n"
+                        + (matchingRequests(pattern).size() == 1 ? "was " : "were ")
+                        + matchingRequests(pattern).size() + ".\n"
                         + table(pattern));
     }
 
@@ -64,7 +64,7 @@ public final class RegistryAssert extends AbstractAssert<RegistryAssert, MockReg
         return failure("%n%s", message);
     }
 
-    private List<RecordedRequest> matching(RequestPattern pattern) {
+    private List<RecordedRequest> matchingRequests(RequestPattern pattern) {
         return actual.requests(pattern);
     }
 

@@ -101,16 +101,16 @@ public final class ServiceAssert {
     }
 
     private Expectation expectation() {
-        return new Expectation(errors, () -> times.matches(counted(registry.instances(service))), this::failure);
+        return new Expectation(errors, () -> times.matches(countMatches(registry.instances(service))), this::failure);
     }
 
-    private int counted(List<RegisteredInstance> instances) {
+    private int countMatches(List<RegisteredInstance> instances) {
         return (int) instances.stream().filter(filter).count();
     }
 
     private String failure() {
         List<RegisteredInstance> instances = registry.instances(service);
-        int counted = counted(instances);
+        int counted = countMatches(instances);
         return "Expected " + times + " × instance of " + service + properties + ", but there "
                 + (counted == 1 ? "was " : "were ") + counted + ".\n"
                 + table(instances);

@@ -26,7 +26,7 @@ final class TextTable {
         for (List<String> row : shown) {
             StringBuilder line = new StringBuilder("  ");
             for (int column = 0; column < row.size(); column++) {
-                line.append(padded(cell(row, column), width(shown, column))).append("  ");
+                line.append(padRight(cell(row, column), width(shown, column))).append("  ");
             }
             text.append(line.toString().stripTrailing()).append('\n');
         }
@@ -45,7 +45,7 @@ final class TextTable {
         return text.length() <= MAX_CELL ? text : text.substring(0, MAX_CELL - 1) + "…";
     }
 
-    private static String padded(String text, int width) {
+    private static String padRight(String text, int width) {
         return text + " ".repeat(width - text.length());
     }
 }

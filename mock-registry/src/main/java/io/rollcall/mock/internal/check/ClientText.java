@@ -9,7 +9,7 @@ public final class ClientText {
     private ClientText() {}
 
     /** Makes a client's string safe to display by truncating it to {@code length} and replacing control characters. */
-    public static String shown(String text, int length) {
+    public static String displayText(String text, int length) {
         String start = text.length() <= length ? text : text.substring(0, length) + "…";
         return start.replaceAll("[\\p{Cntrl}\\p{Cs}]", "?");
     }
@@ -20,7 +20,7 @@ public final class ClientText {
      *
      * @throws CharacterCodingException if the bytes are not valid UTF-8
      */
-    public static String decoded(byte[] bytes) throws CharacterCodingException {
+    public static String decodeUtf8(byte[] bytes) throws CharacterCodingException {
         return StandardCharsets.UTF_8
                 .newDecoder()
                 .decode(ByteBuffer.wrap(bytes))

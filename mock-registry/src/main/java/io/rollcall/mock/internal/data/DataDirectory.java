@@ -44,7 +44,7 @@ public final class DataDirectory implements AutoCloseable {
             Files.createDirectories(directory);
             FileChannel lock =
                     FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            if (!locked(lock)) {
+            if (!tryLock(lock)) {
                 lock.close();
                 throw new IllegalArgumentException("data directory: another registry uses " + directory
                         + " (expected: one registry for each directory)");
@@ -60,7 +60,7 @@ public final class DataDirectory implements AutoCloseable {
      * Tries to lock the file. A crash leaves no stale lock, because the operating system releases the lock when the
      * process exits.
      */
-    private static boolean locked(FileChannel file) throws IOException {
+    private static boolean tryLock(FileChannel file) throws IOException {
         try {
             return file.tryLock() != null;
         } catch (OverlappingFileLockException inThisProcess) {
@@ -77,18 +77,18 @@ public final class DataDirectory implements AutoCloseable {
                 return RegistryData.of(List.of());
             }
             if (Files.isDirectory(file)) {
-                return damaged("it is a folder");
+                return recoverFromDamage("it is a folder");
             }
             RegistryData read = JSON.readValue(Files.readAllBytes(file), RegistryData.class);
-            return read == null ? damaged("it is null") : read;
+            return read == null ? recoverFromDamage("it is null") : read;
         } catch (JacksonException e) {
-            return damaged(e.getOriginalMessage());
+            return recoverFromDamage(e.getOriginalMessage());
         } catch (IOException e) {
             throw new UncheckedIOException("data directory: " + file + " cannot be read", e);
         }
     }
 
-    private RegistryData damaged(String reason) {
+    private RegistryData recoverFromDamage(String reason) {
         Path kept = setAside();
         LOG.log(
                 Level.WARNING,

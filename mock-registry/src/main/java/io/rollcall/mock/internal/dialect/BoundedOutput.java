@@ -44,7 +44,7 @@ public final class BoundedOutput extends ByteArrayOutputStream {
     }
 
     /** Returns the written bytes without copying them. */
-    public synchronized ByteBuffer written() {
+    public synchronized ByteBuffer asByteBuffer() {
         return ByteBuffer.wrap(buf, 0, count);
     }
 }

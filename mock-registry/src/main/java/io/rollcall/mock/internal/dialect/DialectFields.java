@@ -47,7 +47,7 @@ public record DialectFields(String prefix) {
     }
 
     /** Returns a copy of the instance with the given status and modified metadata. */
-    public static RegisteredInstance changed(
+    public static RegisteredInstance copyWith(
             RegisteredInstance instance, RegisteredStatus status, Consumer<Map<String, String>> change) {
         Map<String, String> metadata = new HashMap<>(instance.metadata());
         change.accept(metadata);

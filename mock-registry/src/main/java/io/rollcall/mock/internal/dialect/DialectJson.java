@@ -48,7 +48,7 @@ public final class DialectJson {
     /** Parses JSON, and returns an empty result if the input is malformed. */
     public static Optional<JsonNode> parse(byte[] text) {
         try {
-            return Optional.of(MAPPER.readTree(ClientText.decoded(text)));
+            return Optional.of(MAPPER.readTree(ClientText.decodeUtf8(text)));
         } catch (JacksonException | CharacterCodingException notJson) {
             return Optional.empty();
         }

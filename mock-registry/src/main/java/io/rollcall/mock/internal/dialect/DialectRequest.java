@@ -28,8 +28,8 @@ public record DialectRequest(
     }
 
     /** Returns a path parameter, truncated and sanitized for use in a message. */
-    public String shown(String name) {
-        return ClientText.shown(path(name), MAX_DISPLAY_LENGTH);
+    public String pathForDisplay(String name) {
+        return ClientText.displayText(path(name), MAX_DISPLAY_LENGTH);
     }
 
     /** Returns the first value of a query parameter, or null if the parameter is absent. */
@@ -55,7 +55,7 @@ public record DialectRequest(
      *
      * @throws RejectedRequestException if the parameter is absent or empty
      */
-    public String required(String name) {
+    public String requireQuery(String name) {
         String value = query(name);
         if (value == null || value.isEmpty()) {
             throw RejectedRequestException.invalid(name, value, "a parameter that is not empty");

@@ -45,7 +45,7 @@ public record Reply(
     }
 
     /** Returns a copy of this reply whose body is serialized to bytes, so that several clients can share the body. */
-    public Reply written() {
+    public Reply withSerializedBody() {
         if (list == null) {
             return this;
         }

@@ -51,7 +51,7 @@ public final class CrossOriginCheck {
         return new ProblemException(
                 Kind.FOREIGN_PAGE,
                 header,
-                ProblemDetail.shown(value),
+                ProblemDetail.displayText(value),
                 rule,
                 "Send the request from a non-browser client, or from the registry's web UI.");
     }

@@ -27,7 +27,7 @@ public record ErrorHandler(Responder responder) {
         } catch (RejectedRequestException refused) {
             responder.problem(exchange, ProblemDetail.of(refused));
         } catch (Throwable failure) {
-            failed(exchange, failure);
+            failRequest(exchange, failure);
         }
     }
 
@@ -35,7 +35,7 @@ public record ErrorHandler(Responder responder) {
      * Fails only the current request, even after an {@link Error}. The I/O thread must survive because it also serves
      * other connections.
      */
-    private void failed(HttpServerExchange exchange, Throwable failure) {
+    private void failRequest(HttpServerExchange exchange, Throwable failure) {
         if (!exchange.getConnection().isOpen()) {
             // Undertow throws an exception if a handler continues after the connection has closed.
             LOG.log(Level.DEBUG, "The client closed the connection", failure);

@@ -32,7 +32,7 @@ public final class HostPolicy {
      * @param names host names without ports, or {@link #ANY} to allow every name
      */
     public HostPolicy(Collection<String> names) {
-        this.names = names.stream().map(HostPolicy::normalized).collect(Collectors.toCollection(TreeSet::new));
+        this.names = names.stream().map(HostPolicy::normalizeHost).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** @throws ProblemException if the request names a host that is not allowed */
@@ -45,14 +45,14 @@ public final class HostPolicy {
         throw new ProblemException(
                 Kind.UNKNOWN_HOST,
                 "Host",
-                ProblemDetail.shown(String.join(", ", hosts)),
+                ProblemDetail.displayText(String.join(", ", hosts)),
                 "an IP address, localhost or an allowed host",
                 "Call the registry by its IP address, or allow this name with --allowed-host"
                         + " (in Java: allowedHosts).");
     }
 
     private boolean isAllowed(String header) {
-        String host = normalized(PORT.matcher(header).replaceFirst(""));
+        String host = normalizeHost(PORT.matcher(header).replaceFirst(""));
         return IPV4.matcher(host).matches()
                 || IPV6.matcher(host).matches()
                 || host.equals("localhost")
@@ -61,7 +61,7 @@ public final class HostPolicy {
                 || names.contains(ANY);
     }
 
-    private static String normalized(String name) {
+    private static String normalizeHost(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         return lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
     }

@@ -42,7 +42,7 @@ public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadl
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         StreamSourceChannel channel = exchange.isRequestComplete() ? null : exchange.getRequestChannel();
         if (channel == null || read(exchange, channel, body)) {
-            received(exchange, body, handler);
+            onBodyReceived(exchange, body, handler);
             return;
         }
         deadlines.awaitBody(
@@ -67,7 +67,7 @@ public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadl
                         // response. Stop reading in that case.
                         channel.suspendReads();
                     } else if (read(exchange, channel, body)) {
-                        received(exchange, body, handler);
+                        onBodyReceived(exchange, body, handler);
                     } else {
                         channel.resumeReads();
                     }
@@ -105,9 +105,9 @@ public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadl
         }
     }
 
-    private void received(HttpServerExchange exchange, ByteArrayOutputStream body, BodyHandler handler)
+    private void onBodyReceived(HttpServerExchange exchange, ByteArrayOutputStream body, BodyHandler handler)
             throws Exception {
-        gate.serving(exchange);
+        gate.markServing(exchange);
         handler.handle(exchange, body.toByteArray());
     }
 
@@ -117,7 +117,7 @@ public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadl
             throw new ProblemException(
                     Kind.UNSUPPORTED_MEDIA_TYPE,
                     "Content-Type",
-                    type == null ? "missing" : ProblemDetail.shown(type),
+                    type == null ? "missing" : ProblemDetail.displayText(type),
                     "application/json",
                     "Send the body as JSON, with Content-Type: application/json.");
         }

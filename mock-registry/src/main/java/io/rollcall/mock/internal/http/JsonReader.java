@@ -48,7 +48,7 @@ public final class JsonReader {
     public RegistrationRequest registration(byte[] body) {
         JsonNode json = object(body);
         RegistrationRequest.Builder builder = RegistrationRequest.of(
-                        required(json, "serviceName"), required(json, "ip"), port(json))
+                        requireText(json, "serviceName"), requireText(json, "ip"), port(json))
                 .id(text(json, "instanceId"))
                 .secure(flag(json, "secure"))
                 .timestamp(number(json, "timestamp"));
@@ -85,8 +85,8 @@ public final class JsonReader {
         for (JsonNode json : listed) {
             Long generation = number(json, "generation");
             members.add(new HeartbeatGroups.Member(
-                    InstanceValidator.service("serviceName", required(json, "serviceName")),
-                    InstanceValidator.id("instanceId", required(json, "instanceId")),
+                    InstanceValidator.service("serviceName", requireText(json, "serviceName")),
+                    InstanceValidator.id("instanceId", requireText(json, "instanceId")),
                     generation == null ? InstanceStore.ANY_GENERATION : generation));
         }
         return List.copyOf(members);
@@ -105,20 +105,20 @@ public final class JsonReader {
 
     private JsonNode object(byte[] body) {
         JsonNode json;
-        try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), ClientText.decoded(body))) {
+        try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), ClientText.decodeUtf8(body))) {
             json = JsonTree.read(parser);
         } catch (CharacterCodingException notUtf8) {
-            throw malformed("is not in UTF-8");
+            throw malformedBody("is not in UTF-8");
         } catch (JacksonException notJson) {
-            throw malformed(shortened(notJson.getOriginalMessage()) + at(notJson));
+            throw malformedBody(shortenMessage(notJson.getOriginalMessage()) + at(notJson));
         }
         if (!json.isObject()) {
-            throw malformed(json.isMissingNode() ? "is empty" : "is " + json.getNodeType());
+            throw malformedBody(json.isMissingNode() ? "is empty" : "is " + json.getNodeType());
         }
         return json;
     }
 
-    private static ProblemException malformed(String what) {
+    private static ProblemException malformedBody(String what) {
         return new ProblemException(
                 Kind.MALFORMED_JSON,
                 "body: " + what + " (expected: one JSON object, each field once, at most " + MAX_DEPTH
@@ -131,12 +131,12 @@ public final class JsonReader {
         return where == null ? "" : " at line " + where.getLineNr() + ", column " + where.getColumnNr();
     }
 
-    private static String shortened(@Nullable String message) {
+    private static String shortenMessage(@Nullable String message) {
         String line = String.valueOf(message).replaceAll("[\\p{Cntrl}\\p{Cs}]+", " ");
         return line.length() <= MAX_DISPLAY_LENGTH ? line : line.substring(0, MAX_DISPLAY_LENGTH) + "…";
     }
 
-    private static String required(JsonNode json, String field) {
+    private static String requireText(JsonNode json, String field) {
         String text = text(json, field);
         if (text == null) {
             throw RejectedRequestException.invalid(field, null, "a string");

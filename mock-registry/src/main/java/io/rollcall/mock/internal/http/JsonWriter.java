@@ -168,7 +168,7 @@ public record JsonWriter(String incarnation) {
     }
 
     /** Serializes the instances that a batched heartbeat could not renew. */
-    public Consumer<OutputStream> refused(List<HeartbeatGroups.Member> members) {
+    public Consumer<OutputStream> rejectedRenewals(List<HeartbeatGroups.Member> members) {
         return object(json -> objects(json, "refused", members, member -> {
             json.writeStringProperty("serviceName", member.serviceName());
             json.writeStringProperty("instanceId", member.id());

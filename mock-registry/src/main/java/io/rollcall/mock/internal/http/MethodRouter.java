@@ -45,7 +45,7 @@ public final class MethodRouter implements HttpHandler {
         return new ProblemException(
                 Kind.METHOD_NOT_ALLOWED,
                 "method",
-                ProblemDetail.shown(exchange.getRequestMethod().toString()),
+                ProblemDetail.displayText(exchange.getRequestMethod().toString()),
                 allowed,
                 "Use a method from the Allow header.");
     }

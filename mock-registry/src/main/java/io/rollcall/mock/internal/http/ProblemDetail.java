@@ -75,8 +75,8 @@ public record ProblemDetail(
     }
 
     /** Truncates and sanitizes a client's string for use in an error response. */
-    public static String shown(String value) {
-        return ClientText.shown(value, MAX_DISPLAY_LENGTH);
+    public static String displayText(String value) {
+        return ClientText.displayText(value, MAX_DISPLAY_LENGTH);
     }
 
     static ProblemDetail of(Kind kind, String detail, String action) {

@@ -26,7 +26,7 @@ public final class RequestFraming {
         throw new ProblemException(
                         Kind.MALFORMED_BODY,
                         "Transfer-Encoding",
-                        ProblemDetail.shown(String.join(", ", encodings)) + " in " + exchange.getProtocol(),
+                        ProblemDetail.displayText(String.join(", ", encodings)) + " in " + exchange.getProtocol(),
                         CHUNKED + " in HTTP/1.1",
                         "Send the body with HTTP/1.1 chunked encoding, or with a Content-Length.")
                 .closing();

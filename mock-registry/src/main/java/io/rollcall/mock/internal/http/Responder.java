@@ -44,7 +44,7 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
     public void write(HttpServerExchange exchange, int status, String type, Consumer<OutputStream> body) {
         BoundedOutput bytes = new BoundedOutput(size -> hold(exchange, exchange, size));
         body.accept(bytes);
-        send(exchange, status, type, bytes.written());
+        send(exchange, status, type, bytes.asByteBuffer());
     }
 
     /** Sends an existing byte array, which other responses may share. */
@@ -103,14 +103,14 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
     public void empty(HttpServerExchange exchange, int status) {
         exchange.setStatusCode(status);
         // Undertow discards the unread rest of the request after sending the response.
-        awaited(exchange, () -> exchange.getResponseSender().close(IoCallback.END_EXCHANGE));
+        sendWithTimeout(exchange, () -> exchange.getResponseSender().close(IoCallback.END_EXCHANGE));
     }
 
     /**
      * Sends a response and enforces the response timeout. Most responses are sent completely in one step. A timer is
      * therefore started only if the request or the response is still incomplete.
      */
-    private void awaited(HttpServerExchange exchange, Runnable send) {
+    private void sendWithTimeout(HttpServerExchange exchange, Runnable send) {
         boolean isWholeRequest = exchange.isRequestComplete();
         if (!isWholeRequest) {
             deadlines.awaitResponse(exchange);
@@ -128,7 +128,7 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
     private void send(HttpServerExchange exchange, int status, String type, ByteBuffer body) {
         exchange.setStatusCode(status);
         exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, type);
-        awaited(exchange, () -> {
+        sendWithTimeout(exchange, () -> {
             if (exchange.getAttachment(TRUNCATED) != null) {
                 sendHalf(exchange, body);
             } else if (body.capacity() > LARGE) {
@@ -196,7 +196,7 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
     }
 
     /** Releases the memory reservation after the response is sent or the client disconnects. */
-    public static void sent(HttpServerExchange exchange) {
+    public static void releaseReservation(HttpServerExchange exchange) {
         Unsent current = exchange.getConnection().getAttachment(UNSENT);
         if (current != null) {
             current.release();

@@ -46,7 +46,7 @@ public final class RequestJournal {
         this.maxRequests = maxRequests;
     }
 
-    public Entry received(RegistryRequest request) {
+    public Entry recordRequest(RegistryRequest request) {
         Entry entry = new Entry(request);
         if (maxRequests > 0) {
             add(entry);
@@ -64,14 +64,14 @@ public final class RequestJournal {
 
     /** Returns the recorded requests, oldest first. */
     public synchronized List<RecordedRequest> requests() {
-        return entries.stream().map(Entry::recorded).toList();
+        return entries.stream().map(Entry::toRecordedRequest).toList();
     }
 
     /** Returns up to {@code number} recent requests, newest first. */
     public synchronized List<RecordedRequest> newest(int number) {
         List<RecordedRequest> newest = new ArrayList<>();
         for (Iterator<Entry> all = entries.descendingIterator(); all.hasNext() && newest.size() < number; ) {
-            newest.add(all.next().recorded());
+            newest.add(all.next().toRecordedRequest());
         }
         return newest;
     }
@@ -104,16 +104,16 @@ public final class RequestJournal {
         }
 
         /** Records the status of an event stream that has just opened. */
-        public void responding(int withStatus) {
+        public void recordResponseStart(int withStatus) {
             status = withStatus;
         }
 
-        public void ended(int withStatus) {
+        public void recordEnd(int withStatus) {
             status = withStatus;
             tookNanos = clock.nanos() - receivedNanos;
         }
 
-        private RecordedRequest recorded() {
+        private RecordedRequest toRecordedRequest() {
             long took = tookNanos;
             return new RecordedRequest(
                     request,

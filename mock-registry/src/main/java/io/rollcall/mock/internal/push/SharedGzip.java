@@ -27,12 +27,12 @@ final class SharedGzip {
 
     /** Returns the gzip header followed by an uncompressed first part. */
     byte[] first(byte[] plain) {
-        return joined(HEAD, stored(plain));
+        return concat(HEAD, encodeStoredBlock(plain));
     }
 
     /** Encodes a short part as an uncompressed block. */
-    byte[] stored(byte[] plain) {
-        sent(plain);
+    byte[] encodeStoredBlock(byte[] plain) {
+        recordSent(plain);
         return ByteBuffer.allocate(STORED_HEAD + plain.length)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put((byte) 0)
@@ -58,24 +58,24 @@ final class SharedGzip {
     }
 
     /** Adds the uncompressed bytes of a sent part to the checksum and length. */
-    void sent(byte[] plain) {
+    void recordSent(byte[] plain) {
         length += plain.length;
         checksum.update(plain);
     }
 
     /** Returns an uncompressed final part followed by the gzip trailer. */
     byte[] last(byte[] plain) {
-        byte[] part = stored(plain);
+        byte[] part = encodeStoredBlock(plain);
         byte[] end = ByteBuffer.allocate(EMPTY_LAST_BLOCK.length + TRAILER)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put(EMPTY_LAST_BLOCK)
                 .putInt((int) checksum.getValue())
                 .putInt(length)
                 .array();
-        return joined(part, end);
+        return concat(part, end);
     }
 
-    private static byte[] joined(byte[] first, byte[] second) {
+    private static byte[] concat(byte[] first, byte[] second) {
         return ByteBuffer.allocate(first.length + second.length)
                 .put(first)
                 .put(second)

@@ -155,7 +155,7 @@ public final class Subscriber implements Waiters.Waiter {
     void keepAlive() {
         onIoThread(() -> {
             if (pending == null) {
-                write(gzip == null ? KEEP_ALIVE : gzip.stored(KEEP_ALIVE));
+                write(gzip == null ? KEEP_ALIVE : gzip.encodeStoredBlock(KEEP_ALIVE));
             } else if (clock.nanos() - lastProgress >= stallTimeoutNanos) {
                 abort();
             }
@@ -200,7 +200,7 @@ public final class Subscriber implements Waiters.Waiter {
 
     private void sendNext() {
         wakePending.set(false);
-        if (awaitsRoom || pending != null && !flushed()) {
+        if (awaitsRoom || pending != null && !tryFlush()) {
             return;
         }
         if (ending) {
@@ -227,7 +227,7 @@ public final class Subscriber implements Waiters.Waiter {
         if (gzip == null) {
             write(event);
         } else {
-            gzip.sent(event);
+            gzip.recordSent(event);
             write(shared.get(() -> SharedGzip.part(event)));
         }
         // Send one event per task, so that the other streams on this thread are not starved.
@@ -249,14 +249,14 @@ public final class Subscriber implements Waiters.Waiter {
     private void write(byte[] bytes) {
         pending = ByteBuffer.wrap(bytes);
         lastProgress = clock.nanos();
-        flushed();
+        tryFlush();
     }
 
     /**
      * Writes as much as the socket accepts, and returns whether everything was written. Writing resumes when the socket
      * is writable.
      */
-    private boolean flushed() {
+    private boolean tryFlush() {
         ByteBuffer rest = pending;
         try {
             while (rest != null && rest.hasRemaining()) {
@@ -280,7 +280,7 @@ public final class Subscriber implements Waiters.Waiter {
     private boolean continueWhenWritable() {
         awaitsRoom = true;
         channel.getWriteSetter().set(writable -> {
-            if (!ended && flushed()) {
+            if (!ended && tryFlush()) {
                 channel.suspendWrites();
                 awaitsRoom = false;
                 wake();

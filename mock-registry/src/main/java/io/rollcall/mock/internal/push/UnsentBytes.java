@@ -87,7 +87,7 @@ public final class UnsentBytes {
                 break;
             }
             longest.remove();
-            candidate.closing = freed(candidate);
+            candidate.closing = removeReader(candidate);
             closing += candidate.closing;
             slow.add(candidate);
         }
@@ -95,7 +95,7 @@ public final class UnsentBytes {
     }
 
     /** Removes one reader of a body, and returns the number of bytes freed. */
-    private long freed(Hold hold) {
+    private long removeReader(Hold hold) {
         boolean isShared = readers.merge(hold.content, -1, Integer::sum) > 0;
         if (!isShared) {
             readers.remove(hold.content);
@@ -127,7 +127,7 @@ public final class UnsentBytes {
         public void release() {
             synchronized (UnsentBytes.this) {
                 if (holds.remove(this)) {
-                    freed(this);
+                    removeReader(this);
                 }
                 UnsentBytes.this.closing -= closing;
                 closing = 0;

@@ -59,7 +59,7 @@ public abstract class Waiters<T extends Waiters.Waiter> implements ChangeListene
     }
 
     @Override
-    public final void changed(String serviceName) {
+    public final void onServiceChanged(String serviceName) {
         if (!frozen) {
             byService.getOrDefault(serviceName, Set.of()).forEach(Waiter::wake);
             byService.getOrDefault(ANY, Set.of()).forEach(Waiter::wake);

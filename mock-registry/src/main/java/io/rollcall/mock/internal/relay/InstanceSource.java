@@ -23,5 +23,5 @@ public interface InstanceSource {
      *
      * @param service the service name
      */
-    void changed(String service);
+    void onServiceChanged(String service);
 }

@@ -109,9 +109,9 @@ record DialectRoutes(
 
     private void count(Operation operation, boolean done) {
         if (operation == Operation.REGISTER && done) {
-            metrics.registered();
+            metrics.recordRegistration();
         } else if (operation == Operation.HEARTBEAT) {
-            metrics.heartbeat(done ? UpdateResult.DONE : UpdateResult.UNKNOWN);
+            metrics.recordHeartbeat(done ? UpdateResult.DONE : UpdateResult.UNKNOWN);
         }
     }
 
@@ -121,7 +121,7 @@ record DialectRoutes(
             if (dialect.roots().stream().anyMatch(root -> path.equals(root) || path.startsWith(root + "/"))) {
                 throw new ProblemException(
                         Kind.LEFT_OUT,
-                        "path: " + ProblemDetail.shown(path) + " is a " + dialect.name()
+                        "path: " + ProblemDetail.displayText(path) + " is a " + dialect.name()
                                 + " endpoint that this registry does not support (expected: registration, discovery and health)",
                         "See docs/reference/dialects.md for the supported endpoints, or use a real " + dialect.name()
                                 + ".");

@@ -52,7 +52,7 @@ record EventRoutes(
     }
 
     private void open(HttpServerExchange exchange, List<String> services, long since, boolean withChanges) {
-        long memory = PushHub.memory(services, gate.received(exchange));
+        long memory = PushHub.memory(services, gate.requestBytes(exchange));
         PushHub.Reservation reservation = hub.reserve(memory);
         if (reservation == PushHub.Reservation.TOO_LARGE) {
             throw new ProblemException(
@@ -81,7 +81,7 @@ record EventRoutes(
         if (isCompressed) {
             Compression.announce(exchange);
         }
-        interceptor.responding(exchange);
+        interceptor.onResponseStart(exchange);
         // Create the subscriber in a separate task. Undertow still controls the exchange until this handler returns.
         exchange.dispatch(
                 exchange.getIoThread(),

@@ -37,7 +37,7 @@ record InstanceRoutes(
             RegisteredInstance instance = request.instance();
             interceptor.handle(received, List.of(instance.serviceName()), instance.id(), store -> {
                 RegisteredInstance registered = store.register(request);
-                metrics.registered();
+                metrics.recordRegistration();
                 responder.json(received, 201, writer.lease(registered, leases));
             });
         });
@@ -50,7 +50,7 @@ record InstanceRoutes(
             JsonReader.Heartbeat heartbeat = READER.heartbeat(bytes);
             interceptor.handle(received, List.of(service), id, store -> {
                 UpdateResult result = store.heartbeat(service, id, heartbeat.status(), heartbeat.generation());
-                metrics.heartbeat(result);
+                metrics.recordHeartbeat(result);
                 respond(received, result);
             });
         });
@@ -84,7 +84,7 @@ record InstanceRoutes(
                 if (refused.isEmpty()) {
                     responder.empty(received, 204);
                 } else {
-                    responder.json(received, 200, writer.refused(refused));
+                    responder.json(received, 200, writer.rejectedRenewals(refused));
                 }
             });
         });
@@ -92,7 +92,7 @@ record InstanceRoutes(
 
     private boolean isRenewed(StoreAccess store, HeartbeatGroups.Member member) {
         UpdateResult result = store.heartbeat(member.serviceName(), member.id(), null, member.generation());
-        metrics.heartbeat(result);
+        metrics.recordHeartbeat(result);
         return result == UpdateResult.DONE;
     }
 

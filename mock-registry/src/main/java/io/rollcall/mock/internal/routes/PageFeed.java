@@ -134,7 +134,7 @@ final class PageFeed implements EventCallback {
                 .limit(SERVICES)
                 .map(RegisteredService::name)
                 .toList();
-        List<Snapshot> changed = changed(names);
+        List<Snapshot> changed = unsentSnapshots(names);
         Map<String, List<LeaseInfo>> leases = leases(names);
         long size = COPIES * changed.stream().mapToLong(Snapshot::size).sum()
                 + LEASE_BYTES * leases.values().stream().mapToLong(List::size).sum();
@@ -158,7 +158,7 @@ final class PageFeed implements EventCallback {
      * Returns the snapshots that the browser has not received yet. The result includes services whose last instance has
      * left.
      */
-    private List<Snapshot> changed(List<String> names) {
+    private List<Snapshot> unsentSnapshots(List<String> names) {
         Set<String> wanted = new LinkedHashSet<>(names);
         wanted.addAll(sent.keySet());
         List<Snapshot> changed = new ArrayList<>();

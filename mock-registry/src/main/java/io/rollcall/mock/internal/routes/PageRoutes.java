@@ -211,7 +211,7 @@ final class PageRoutes {
             } catch (JacksonException | IllegalArgumentException | NullPointerException invalid) {
                 throw new ProblemException(
                         Kind.INVALID_VALUE,
-                        ProblemDetail.shown(String.valueOf(invalid.getMessage())),
+                        ProblemDetail.displayText(String.valueOf(invalid.getMessage())),
                         "Choose another effect, or another operation.");
             }
             responder.empty(received, 204);

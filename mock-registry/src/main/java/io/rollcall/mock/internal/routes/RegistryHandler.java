@@ -141,7 +141,7 @@ public final class RegistryHandler implements HttpHandler {
     }
 
     /** Starts rejecting new requests with status 503. */
-    public void stopping() {
+    public void startShutdown() {
         stopping = true;
         routes.shutdown();
         page.end();
@@ -161,18 +161,18 @@ public final class RegistryHandler implements HttpHandler {
     public void handleRequest(HttpServerExchange exchange) {
         long start = clock.nanos();
         exchange.addExchangeCompleteListener((done, next) -> {
-            metrics.answered(done, clock.nanos() - start);
-            interceptor.ended(done);
-            Responder.sent(done);
+            metrics.recordResponse(done, clock.nanos() - start);
+            interceptor.onExchangeEnd(done);
+            Responder.releaseReservation(done);
             forget(done);
-            gate.waiting(done);
+            gate.markWaiting(done);
             next.proceed();
         });
         if (gate.hasLargeHead(exchange)) {
             exchange.setPersistent(false);
         }
         if (exchange.isRequestComplete()) {
-            gate.serving(exchange);
+            gate.markServing(exchange);
         }
         exchange.getResponseHeaders().put(EventRoutes.INCARNATION, incarnation);
         errors.run(exchange, () -> {
@@ -211,7 +211,7 @@ public final class RegistryHandler implements HttpHandler {
     private static void unknownPath(HttpServerExchange exchange) {
         throw new ProblemException(
                 Kind.UNKNOWN_PATH,
-                "path: there is nothing at " + ProblemDetail.shown(exchange.getRequestPath()),
+                "path: there is nothing at " + ProblemDetail.displayText(exchange.getRequestPath()),
                 "See /openapi.yaml for the paths of this registry.");
     }
 }

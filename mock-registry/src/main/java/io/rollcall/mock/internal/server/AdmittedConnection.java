@@ -67,15 +67,15 @@ public final class AdmittedConnection extends AbstractStreamSourceConduit<Stream
 
     @Override
     public int read(ByteBuffer to) throws IOException {
-        return dropping ? drop() : (int) counted(next.read(to));
+        return dropping ? drop() : (int) recordBytesRead(next.read(to));
     }
 
     @Override
     public long read(ByteBuffer[] to, int offset, int length) throws IOException {
-        return dropping ? drop() : counted(next.read(to, offset, length));
+        return dropping ? drop() : recordBytesRead(next.read(to, offset, length));
     }
 
-    private long counted(long read) {
+    private long recordBytesRead(long read) {
         if (read > 0) {
             count.accept(read);
         }

@@ -110,7 +110,7 @@ public final class ConnectionGate {
             IoUtils.safeClose(connection);
             return;
         }
-        admitted.open(bytes -> received(admitted, bytes));
+        admitted.open(bytes -> onBytesReceived(admitted, bytes));
         open.handleEvent(connection);
         org.xnio.ChannelListener<? super StreamConnection> closed = connection.getCloseListener();
         connection.setCloseListener(channel -> {
@@ -128,7 +128,7 @@ public final class ConnectionGate {
      * Marks the connection as serving a complete request. A serving connection is never closed to make room for a new
      * connection.
      */
-    public void serving(HttpServerExchange exchange) {
+    public void markServing(HttpServerExchange exchange) {
         AdmittedConnection admitted = of(exchange);
         if (admitted != null) {
             synchronized (this) {
@@ -140,7 +140,7 @@ public final class ConnectionGate {
     }
 
     /** Marks the connection as waiting, after its response has been sent. */
-    public void waiting(HttpServerExchange exchange) {
+    public void markWaiting(HttpServerExchange exchange) {
         AdmittedConnection admitted = of(exchange);
         if (admitted != null) {
             synchronized (this) {
@@ -150,7 +150,7 @@ public final class ConnectionGate {
                     waiting.add(admitted);
                 }
             }
-            received(admitted, received(exchange.getConnection()));
+            onBytesReceived(admitted, pipelinedBytes(exchange.getConnection()));
         }
     }
 
@@ -170,7 +170,7 @@ public final class ConnectionGate {
     }
 
     /** Returns the approximate number of bytes received for the current request. */
-    public long received(HttpServerExchange exchange) {
+    public long requestBytes(HttpServerExchange exchange) {
         AdmittedConnection admitted = of(exchange);
         synchronized (this) {
             return admitted == null ? 0 : Math.max(admitted.request, admitted.unfinished);
@@ -182,7 +182,7 @@ public final class ConnectionGate {
      * never shrinks its buffers, so a reused connection would keep the memory.
      */
     public boolean hasLargeHead(HttpServerExchange exchange) {
-        return received(exchange) > (exchange.isRequestComplete() ? LARGE_HEAD : LARGE_HEAD_AND_BODY);
+        return requestBytes(exchange) > (exchange.isRequestComplete() ? LARGE_HEAD : LARGE_HEAD_AND_BODY);
     }
 
     public int connections() {
@@ -234,12 +234,12 @@ public final class ConnectionGate {
     }
 
     /** Returns the number of buffered bytes that belong to pipelined requests. */
-    private static int received(ServerConnection connection) {
+    private static int pipelinedBytes(ServerConnection connection) {
         PooledByteBuffer next = connection instanceof AbstractServerConnection http ? http.getExtraBytes() : null;
         return next == null ? 0 : next.getBuffer().remaining();
     }
 
-    private void received(AdmittedConnection admitted, long bytes) {
+    private void onBytesReceived(AdmittedConnection admitted, long bytes) {
         AdmittedConnection victim = null;
         synchronized (this) {
             if (admitted.removed || bytes == 0) {

@@ -10,5 +10,5 @@ public interface ChangeListener {
      *
      * @param serviceName the service name
      */
-    void changed(String serviceName);
+    void onServiceChanged(String serviceName);
 }

@@ -49,7 +49,7 @@ final class Expiry {
     }
 
     void sweep(Collection<ServiceEntry> entries) {
-        time.sweepStarted();
+        time.recordSweepStart();
         preservation.update(entries, time);
         entries.forEach(entry -> {
             expireIfDue(entry);
@@ -59,7 +59,7 @@ final class Expiry {
 
     void expireIfDue(ServiceEntry entry) {
         if (entry.mayHaveExpired(time.now()) && !isSuspended(entry)) {
-            changing(entry, () -> null);
+            expireAndChange(entry, () -> null);
         }
     }
 
@@ -67,16 +67,16 @@ final class Expiry {
      * Removes expired leases and then runs {@code change}, while holding the service entry's lock. If the revision has
      * changed, this method notifies the listener after releasing the lock.
      */
-    <T extends @Nullable Object> T changing(ServiceEntry entry, Supplier<T> change) {
+    <T extends @Nullable Object> T expireAndChange(ServiceEntry entry, Supplier<T> change) {
         long before = entry.revision();
         try {
-            return entry.locked(() -> {
+            return entry.withLock(() -> {
                 expire(entry);
                 return change.get();
             });
         } finally {
             if (entry.revision() != before) {
-                listener.changed(entry.name());
+                listener.onServiceChanged(entry.name());
             }
         }
     }
@@ -88,7 +88,7 @@ final class Expiry {
     void updateSuspects(ServiceEntry entry) {
         boolean preserves = isSuspended(entry);
         if (preserves || entry.hasGrace() || entry.suspects() > 0) {
-            changing(entry, () -> {
+            expireAndChange(entry, () -> {
                 publishSuspects(entry);
                 return null;
             });

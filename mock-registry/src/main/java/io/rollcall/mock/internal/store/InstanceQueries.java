@@ -87,7 +87,7 @@ public abstract sealed class InstanceQueries permits InstanceStore {
 
     /** Returns the registry's revision. Snapshots read after this call include every change up to that revision. */
     public long revision() {
-        return revisions.published();
+        return revisions.latestPublished();
     }
 
     /** Returns the revision of a service without building a snapshot, or -1 if its instances are not known yet. */

@@ -65,7 +65,7 @@ final class Lease {
         return heardHere != ENDED && time.isWithin(1, heardHere, time.now());
     }
 
-    void heard(LeaseTime time) {
+    void recordContact(LeaseTime time) {
         heardHere = time.now();
     }
 

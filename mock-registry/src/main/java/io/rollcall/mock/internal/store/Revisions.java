@@ -15,9 +15,9 @@ import java.util.concurrent.locks.StampedLock;
  * therefore never decreases, even after an eviction.
  *
  * <p><b>Concurrency.</b> A writer holds the read lock of {@code publishing} while it assigns and publishes a revision.
- * {@link #published()} briefly takes the write lock, and so waits until those writers have finished. Every revision up
- * to the returned number is therefore visible. This object's monitor guards the list of empty entries. Always acquire
- * an entry's lock before {@code publishing} or this object's monitor.
+ * {@link #latestPublished()} briefly takes the write lock, and so waits until those writers have finished. Every
+ * revision up to the returned number is therefore visible. This object's monitor guards the list of empty entries.
+ * Always acquire an entry's lock before {@code publishing} or this object's monitor.
  */
 final class Revisions {
     static final int MAX_EMPTY = 10_000;
@@ -36,7 +36,7 @@ final class Revisions {
     }
 
     /** Returns the latest revision. Every change up to that revision is visible. */
-    long published() {
+    long latestPublished() {
         long stamp = publishing.writeLock();
         try {
             return last.get();

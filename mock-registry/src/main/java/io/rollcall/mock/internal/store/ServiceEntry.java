@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * The mutable state of one service, including its leases.
  *
  * <p><b>Concurrency.</b> Call {@link #put}, {@link #remove}, {@link #removeExpired} and {@link #publishedAs} only
- * inside {@link #locked}. Leases and the revision are read without the lock. Writes take constant time because they do
- * not build the snapshot. The first reader after a change builds the snapshot.
+ * inside {@link #withLock}. Leases and the revision are read without the lock. Writes take constant time because they
+ * do not build the snapshot. The first reader after a change builds the snapshot.
  */
 final class ServiceEntry {
     private static final Comparator<RegisteredInstance> BY_ID = Comparator.comparing(RegisteredInstance::id);
@@ -100,7 +100,7 @@ final class ServiceEntry {
     }
 
     /** Runs {@code action} while holding this entry's lock. */
-    <T extends @Nullable Object> T locked(Supplier<T> action) {
+    <T extends @Nullable Object> T withLock(Supplier<T> action) {
         lock.lock();
         try {
             return action.get();
@@ -133,10 +133,10 @@ final class ServiceEntry {
     void remove(Lease lease, Departure.Reason reason, long now) {
         lease.end();
         drop(lease);
-        departed(lease, reason, now);
+        recordDeparture(lease, reason, now);
     }
 
-    private void departed(Lease lease, Departure.Reason reason, long now) {
+    private void recordDeparture(Lease lease, Departure.Reason reason, long now) {
         RegisteredInstance instance = lease.instance();
         departures.add(new Departure(instance.id(), instance.generation(), reason, now));
     }
@@ -175,7 +175,7 @@ final class ServiceEntry {
             if (lease.endIfExpired(time, now)) {
                 drop(lease);
                 removed.add(lease);
-                departed(lease, time.expired(), now);
+                recordDeparture(lease, time.expiryReason(), now);
                 expiries.addLast(now);
             } else {
                 next = Math.min(next, lease.end(time));
@@ -187,7 +187,7 @@ final class ServiceEntry {
 
     /** Counts the leases for self-preservation, and discards old departures. */
     Preservation.Census census(LeaseTime time, long now) {
-        return locked(() -> {
+        return withLock(() -> {
             departures.forget(departure -> !time.isWithin(2, departure.at(), now));
             expiries.removeIf(moment -> !time.isWithin(1, moment, now));
             Preservation.Census census = new Preservation.Census();
@@ -261,7 +261,7 @@ final class ServiceEntry {
 
     /** Returns a consistent summary of the service, or an empty result if the service has no instances. */
     Optional<RegisteredService> summary() {
-        return locked(() -> leases.isEmpty()
+        return withLock(() -> leases.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new RegisteredService(name, leases.size(), revision)));
     }
@@ -272,7 +272,7 @@ final class ServiceEntry {
         if (current != null && current.revision() == revision) {
             return current;
         }
-        return locked(() -> {
+        return withLock(() -> {
             List<RegisteredInstance> instances =
                     leases.values().stream().map(Lease::instance).sorted(BY_ID).toList();
             Snapshot built = new Snapshot(
@@ -292,7 +292,7 @@ final class ServiceEntry {
         if (known != null && known.since() == since && known.revision() == revision) {
             return known;
         }
-        return locked(() -> {
+        return withLock(() -> {
             Set<String> ids = recent.since(since);
             return ids == null || 2 * ids.size() > leases.size() ? null : changes(since, ids);
         });

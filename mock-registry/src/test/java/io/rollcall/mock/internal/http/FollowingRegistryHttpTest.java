@@ -30,7 +30,7 @@ class FollowingRegistryHttpTest {
                 }
 
                 @Override
-                public void changed(String service) {}
+                public void onServiceChanged(String service) {}
             })
             .start();
     private final Api api = Api.of(registry);

@@ -22,7 +22,7 @@ class RequestJournalTest {
         List<String> names = IntStream.range(0, 1_024).mapToObj(i -> "s" + i).toList();
 
         for (int i = 0; i < 10_000; i++) {
-            journal.received(new RegistryRequest(Operation.EVENTS, names, List.of(), "127.0.0.1"));
+            journal.recordRequest(new RegistryRequest(Operation.EVENTS, names, List.of(), "127.0.0.1"));
         }
 
         assertThat(journal.requests()).isNotEmpty();

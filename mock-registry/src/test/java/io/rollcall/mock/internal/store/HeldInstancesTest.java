@@ -37,7 +37,7 @@ class HeldInstancesTest {
         store.hold("users", List.of(held("a", 1), held("b", 1)));
         fixture.pass(TTL.multipliedBy(100));
         assertThat(fixture.ids("users")).containsExactly("a", "b");
-        assertThat(store.leased("users")).isEmpty();
+        assertThat(store.leasedInstances("users")).isEmpty();
 
         store.hold("users", List.of(held("b", 1)));
 
@@ -120,17 +120,17 @@ class HeldInstancesTest {
     @Test
     void tracksDirectHeartbeatsForOneTtl() {
         store.register(request("a", 1), Origin.RELAY);
-        assertThat(store.leased("users")).noneMatch(LeasedInstance::contactedDirectly);
+        assertThat(store.leasedInstances("users")).noneMatch(LeasedInstance::contactedDirectly);
         fixture.changes.clear();
 
         fixture.beat("users", "a");
-        assertThat(store.leased("users")).allMatch(LeasedInstance::contactedDirectly);
+        assertThat(store.leasedInstances("users")).allMatch(LeasedInstance::contactedDirectly);
         assertThat(fixture.changes).containsExactly("users");
 
         for (int i = 0; i < 3; i++) {
             fixture.pass(TTL.dividedBy(3));
             store.heartbeat("users", "a", null, 1, Origin.RELAY);
         }
-        assertThat(store.leased("users")).hasSize(1).noneMatch(LeasedInstance::contactedDirectly);
+        assertThat(store.leasedInstances("users")).hasSize(1).noneMatch(LeasedInstance::contactedDirectly);
     }
 }

@@ -22,7 +22,8 @@ public record Login(String user, String password) {
      * @throws io.rollcall.registry.RegistryException of kind UNAUTHORIZED if the credentials are unavailable
      */
     public static @Nullable Login of(Credentials credentials) {
-        String authorization = credentials.isBasic() ? RegistryFailures.authorized(credentials::authorization) : null;
+        String authorization =
+                credentials.isBasic() ? RegistryFailures.readCredentials(credentials::authorization) : null;
         if (authorization == null) {
             return null;
         }

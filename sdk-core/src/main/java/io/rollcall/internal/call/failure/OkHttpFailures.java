@@ -37,7 +37,7 @@ public final class OkHttpFailures {
     private OkHttpFailures() {}
 
     /** Creates the exception that OkHttp throws for a cancelled call. */
-    public static IOException canceled() {
+    public static IOException cancellation() {
         return new IOException(CANCELED);
     }
 

@@ -148,12 +148,12 @@ public final class Bulkheads {
     }
 
     /** Returns the number of running calls that count toward the bulkhead of {@code service}. */
-    public synchronized int running(String service) {
+    public synchronized int runningCalls(String service) {
         return sum(service, compartment -> compartment.running);
     }
 
     /** Returns how many calls to {@code service} wait in its queue. */
-    public synchronized int queued(String service) {
+    public synchronized int queuedCalls(String service) {
         return sum(service, compartment -> compartment.queue.size());
     }
 

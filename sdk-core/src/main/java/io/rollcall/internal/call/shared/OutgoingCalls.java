@@ -29,13 +29,13 @@ public final class OutgoingCalls {
         this.responses = responses;
     }
 
-    /** Records the start of a call. The caller must later call {@link #answered}. */
-    public void begun() {
+    /** Records the start of a call. The caller must later call {@link #recordEnd}. */
+    public void recordStart() {
         begun.increment();
     }
 
     /** Records that a call has received its response headers or has failed. */
-    public void answered() {
+    public void recordEnd() {
         answered.increment();
     }
 

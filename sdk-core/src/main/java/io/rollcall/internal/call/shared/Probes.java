@@ -19,7 +19,7 @@ public final class Probes {
     }
 
     /** Stores the probe settings of a client whose connection to an instance of {@code service} failed. */
-    public void failed(String service, Probe probe) {
+    public void rememberProbe(String service, Probe probe) {
         last.put(service, probe);
     }
 

@@ -71,14 +71,14 @@ public final class SnapshotFile {
             reading = true;
         }
         try {
-            disk.execute(() -> found(from.read(service).orElse(null), onLateFailure));
+            disk.execute(() -> onReadResult(from.read(service).orElse(null), onLateFailure));
         } catch (RejectedExecutionException e) {
             LOG.debug("Not reading {} from disk because the executor is shut down.", service, e);
-            found(null, onLateFailure);
+            onReadResult(null, onLateFailure);
         }
     }
 
-    private void found(@Nullable StoredView found, Consumer<RegistryException> onLateFailure) {
+    private void onReadResult(@Nullable StoredView found, Consumer<RegistryException> onLateFailure) {
         RegistryException earlier;
         synchronized (this) {
             reading = false;

@@ -38,7 +38,7 @@ public final class CallerListener extends EventListener {
     @Override
     public void callStart(Call call) {
         CallerTag.of(call, time.nanoTime(), deadline == Deadline.none() ? Deadline.current() : deadline);
-        DispatcherExecutor.starting(call);
+        DispatcherExecutor.setStartingCall(call);
         if (observer != null) {
             of(call, observer);
         }

@@ -43,12 +43,12 @@ public final class CallerTag {
     }
 
     /** Returns the state of a call that has not started yet. */
-    static CallerTag unstarted() {
+    static CallerTag ofUnstartedCall() {
         return new CallerTag(0, Deadline.none());
     }
 
     /** Records that the call is about to send a request to a host that is not a service. */
-    public void callingOrdinaryHost() {
+    public void recordOrdinaryHostCall() {
         calledOrdinaryHost = true;
     }
 
@@ -69,7 +69,7 @@ public final class CallerTag {
      * Records that the call is being balanced for the service {@code name}. Returns the nanoseconds since the call
      * started, or zero for a follow-up request such as a redirect.
      */
-    long balancing(String name, long now) {
+    long startBalancing(String name, long now) {
         boolean first = !balanced;
         if (first) {
             balanced = true;
@@ -80,7 +80,7 @@ public final class CallerTag {
     }
 
     /** Records the target service of an asynchronous call before the call is queued. */
-    void enqueued(String name) {
+    void onEnqueue(String name) {
         service = name;
     }
 

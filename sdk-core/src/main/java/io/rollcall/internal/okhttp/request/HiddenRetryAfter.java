@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps OkHttp from acting on the {@code Retry-After} response header (RFC 9110, section 10.2.3).
  *
  * <p>After a 503 response with {@code Retry-After: 0}, OkHttp immediately retries on the same instance, regardless of
- * the method and the retry budget. OkHttp also cannot parse values beyond the range of an {@code int}. {@link #hidden}
- * hides both kinds of value from OkHttp, and {@link #restored} puts the original header back.
+ * the method and the retry budget. OkHttp also cannot parse values beyond the range of an {@code int}.
+ * {@link #hideHeader} hides both kinds of value from OkHttp, and {@link #restoreHeader} puts the original header back.
  */
 public final class HiddenRetryAfter {
     private static final String HEADER = RetryAfterHeader.HEADER;
@@ -22,14 +22,14 @@ public final class HiddenRetryAfter {
     private HiddenRetryAfter() {}
 
     /** Restores the original {@code Retry-After} header. */
-    public static Response restored(Response response) {
-        return response.code() == UNAVAILABLE ? HiddenHeaders.restored(response, HEADER) : response;
+    public static Response restoreHeader(Response response) {
+        return response.code() == UNAVAILABLE ? HiddenHeaders.restoreHeader(response, HEADER) : response;
     }
 
     /**
      * Sets the {@code Retry-After} header to {@code value}. Returns the response unchanged if {@code value} is null.
      */
-    public static Response replaced(@Nullable String value, Response response) {
+    public static Response replaceHeader(@Nullable String value, Response response) {
         return value == null
                 ? response
                 : response.newBuilder().header(HEADER, value).build();
@@ -39,13 +39,13 @@ public final class HiddenRetryAfter {
      * Hides the {@code Retry-After} header if OkHttp would act on its value, and the request went to an instance or
      * follows the {@link JdkRules}.
      */
-    public static Response hidden(Response response, Request request) {
+    public static Response hideHeader(Response response, Request request) {
         if (response.code() != UNAVAILABLE
                 || (request.tag(ServiceInstance.class) == null && !JdkRules.applyTo(request))) {
             return response;
         }
         String value = response.header(HEADER);
-        return value != null && isHidden(value) ? HiddenHeaders.hidden(response, HEADER, value) : response;
+        return value != null && isHidden(value) ? HiddenHeaders.hideHeader(response, HEADER, value) : response;
     }
 
     private static boolean isHidden(String value) {

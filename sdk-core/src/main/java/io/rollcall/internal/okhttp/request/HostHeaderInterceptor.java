@@ -31,7 +31,7 @@ public final class HostHeaderInterceptor implements Interceptor {
         String location = response.header("Location");
         return location == null || !location.startsWith(own)
                 ? response
-                : redirected(response, named + location.substring(own.length()));
+                : replaceLocation(response, named + location.substring(own.length()));
     }
 
     private static boolean isNamedByUrl(Request request) {
@@ -45,7 +45,7 @@ public final class HostHeaderInterceptor implements Interceptor {
      * the address would look like a redirect to another host, and the caller's credentials would be removed from the
      * request.
      */
-    private static Response redirected(Response response, String location) {
+    private static Response replaceLocation(Response response, String location) {
         return response.newBuilder()
                 .headers(response.headers()
                         .newBuilder()

@@ -103,7 +103,7 @@ public record HttpRequestContext(
     }
 
     private @Nullable String header(String name) {
-        String added = added(name);
+        String added = headerAddedByOkHttp(name);
         if (added != null) {
             return added;
         }
@@ -119,7 +119,7 @@ public record HttpRequestContext(
     }
 
     /** Returns the value that OkHttp will set for the header, or null if OkHttp leaves the header unchanged. */
-    private @Nullable String added(String name) {
+    private @Nullable String headerAddedByOkHttp(String name) {
         return switch (name) {
             case "cookie" -> cookie();
             case "content-type" -> contentType();

@@ -26,7 +26,7 @@ public enum JdkRules {
     }
 
     /** Tags a request that already has the application's headers. */
-    public static Request tagged(Request.Builder builder) {
+    public static Request buildTaggedRequest(Request.Builder builder) {
         Request request = builder.tag(JdkRules.class, TAG).build();
         return request.header(ACCEPT_ENCODING) == null
                 ? builder.header(ACCEPT_ENCODING, NO_ENCODING).build()

@@ -25,7 +25,7 @@ final class CertifiedName {
     private CertifiedName() {}
 
     /** Returns a verifier for the DNS name or SPIFFE ID that the caller expects from {@code service}. */
-    static HostnameVerifier expected(String service, String name) {
+    static HostnameVerifier forExpectedName(String service, String name) {
         return ServiceTls.isSpiffeId(name) ? new SpiffeId(service, name) : new DnsName(service, name, STANDARD);
     }
 

@@ -113,13 +113,13 @@ final class GuardedEndpoint {
         try {
             T result = call.apply(backend);
             readable();
-            succeeded(startedNanos);
+            recordSuccess(startedNanos);
             return result;
         } catch (RuntimeException | Error e) {
             if (e.getCause() instanceof UnreadableException && concernsOnly(service)) {
                 release();
             } else {
-                failed(startedNanos, e);
+                recordFailure(startedNanos, e);
             }
             throw e;
         }
@@ -140,7 +140,7 @@ final class GuardedEndpoint {
     }
 
     /** Records a response from the endpoint. A response closes an open circuit breaker. */
-    void succeeded(long startedNanos) {
+    void recordSuccess(long startedNanos) {
         CircuitBreaker known = breaker;
         if (known == null) {
             return;
@@ -152,11 +152,11 @@ final class GuardedEndpoint {
         }
     }
 
-    void failed(long startedNanos, Throwable failure) {
+    void recordFailure(long startedNanos, Throwable failure) {
         if (isTransient(failure)) {
             createdBreaker().onError(time.nanoTime() - startedNanos, TimeUnit.NANOSECONDS, failure);
         } else {
-            succeeded(startedNanos);
+            recordSuccess(startedNanos);
         }
     }
 

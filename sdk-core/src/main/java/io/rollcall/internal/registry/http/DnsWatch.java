@@ -58,7 +58,7 @@ final class DnsWatch {
      * Records the address of a connected stream. Proxied connections and IP literals are ignored, because they involve
      * no DNS lookup.
      */
-    void connected(Route route) {
+    void recordAddress(Route route) {
         InetAddress address = route.socketAddress().getAddress();
         if (route.proxy().type() == Proxy.Type.DIRECT && address != null && !IpLiteral.hasForm(host)) {
             connectedAddresses.add(address);

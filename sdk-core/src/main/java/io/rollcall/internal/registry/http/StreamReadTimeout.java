@@ -37,7 +37,7 @@ final class StreamReadTimeout implements AutoCloseable {
         timer.enter();
     }
 
-    void heard() {
+    void recordActivity() {
         if (!heard) {
             heard = true;
         }

@@ -135,10 +135,10 @@ class DelegatedCallTest extends DelegatedCalls {
     @Test
     void onlyTheFirstResultCounts() throws IOException {
         DelegatedAttempt attempt = call().first();
-        attempt.replied();
+        attempt.onReply();
         attempt.failed(AttemptFailure.CANCELLED, REFUSED);
         attempt.failed(AttemptFailure.NOT_SENT, REFUSED);
-        attempt.replied();
+        attempt.onReply();
         attempt.close();
 
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.SUCCESS);

@@ -33,7 +33,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
         DelegatedAttempt first = call.first();
         DelegatedAttempt second = next(call, fail(first, AttemptFailure.NOT_SENT));
         DelegatedAttempt third = next(call, fail(second, AttemptFailure.NOT_SENT));
-        third.replied();
+        third.onReply();
         third.close();
 
         assertThat(List.of(first, second, third))

@@ -72,7 +72,7 @@ class LostConnectionTest extends DelegatedCalls {
         DelegatedCall call = call();
         DelegatedAttempt first = call.first();
 
-        first.failedAfterSending(REFUSED);
+        first.recordFailureAfterSending(REFUSED);
 
         assertThat(call.next(first).reason()).isEqualTo("there is no other instance");
     }

@@ -185,10 +185,10 @@ class PendingCallTest extends DelegatedCalls {
                     return CompletableFuture.completedFuture("unavailable");
                 })
                 .start(null);
-        assertThat(pausing.outgoing().isAnyRunning()).isTrue();
+        assertThat(pausing.outgoingCalls().isAnyRunning()).isTrue();
 
-        waiting.outgoing().close();
-        pausing.outgoing().close();
+        waiting.outgoingCalls().close();
+        pausing.outgoingCalls().close();
 
         assertThat(List.of(forReply, forRetry))
                 .map(call ->

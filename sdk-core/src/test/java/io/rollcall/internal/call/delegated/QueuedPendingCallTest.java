@@ -60,7 +60,7 @@ class QueuedPendingCallTest extends DelegatedCalls {
         lookup.complete("known");
 
         assertThat(call).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("no tenant");
-        assertThat(calls.bulkheads().running("users")).isZero();
+        assertThat(calls.bulkheads().runningCalls("users")).isZero();
     }
 
     private CompletableFuture<String> start(CompletableFuture<String> reply) {

@@ -79,7 +79,7 @@ class ClientMessagesTest {
 
         IOException e = catchIOException(call::execute);
 
-        assertThat(e).hasMessage(OkHttpFailures.canceled().getMessage());
+        assertThat(e).hasMessage(OkHttpFailures.cancellation().getMessage());
         assertThat(ConnectionFailures.of(e)).isEqualTo(AttemptFailure.CANCELLED);
     }
 

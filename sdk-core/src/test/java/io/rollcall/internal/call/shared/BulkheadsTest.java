@@ -31,8 +31,8 @@ class BulkheadsTest {
 
         assertThat(Stream.of(gaveUp, second, third).map(Bulkheads.Ticket::isAdmitted))
                 .containsExactly(false, true, false);
-        assertThat(bulkheads.running("users")).isOne();
-        assertThat(bulkheads.queued("users")).isOne();
+        assertThat(bulkheads.runningCalls("users")).isOne();
+        assertThat(bulkheads.queuedCalls("users")).isOne();
     }
 
     @Test
@@ -77,8 +77,8 @@ class BulkheadsTest {
 
         async("healthy", 100);
 
-        assertThat(bulkheads.running("a")).isEqualTo(Bulkheads.MAX_ASYNC_CALLS);
-        assertThat(bulkheads.running("healthy")).isEqualTo(Bulkheads.GUARANTEED_CALLS);
+        assertThat(bulkheads.runningCalls("a")).isEqualTo(Bulkheads.MAX_ASYNC_CALLS);
+        assertThat(bulkheads.runningCalls("healthy")).isEqualTo(Bulkheads.GUARANTEED_CALLS);
     }
 
     @Test
@@ -89,7 +89,7 @@ class BulkheadsTest {
 
         first.subList(0, 2 * Bulkheads.GUARANTEED_CALLS + 30).forEach(Bulkheads.Ticket::close);
 
-        assertThat(Stream.of("e", "f").map(bulkheads::running)).containsOnly(Bulkheads.GUARANTEED_CALLS + 10);
+        assertThat(Stream.of("e", "f").map(bulkheads::runningCalls)).containsOnly(Bulkheads.GUARANTEED_CALLS + 10);
     }
 
     @Test
@@ -111,7 +111,7 @@ class BulkheadsTest {
                         .limit(1_100)
                         .filter(Bulkheads.Ticket::isAdmitted))
                 .hasSize(1_024);
-        assertThat(bulkheads.running("a")).isEqualTo(1_500 + 1_024);
+        assertThat(bulkheads.runningCalls("a")).isEqualTo(1_500 + 1_024);
     }
 
     @Test

@@ -24,8 +24,8 @@ class CallDrainTest {
     @Test
     @Tag("F62")
     void anIdleProcessDoesNotWait() {
-        outgoing.begun();
-        outgoing.answered();
+        outgoing.recordStart();
+        outgoing.recordEnd();
 
         assertThat(new CallDrain(calls).whenOver(ofSeconds(10))).isCompletedWithValue(true);
     }
@@ -33,14 +33,14 @@ class CallDrainTest {
     @Test
     @Tag("F62")
     void aRequestMayNeedSeveralCalls() {
-        outgoing.begun();
+        outgoing.recordStart();
         CompletableFuture<Boolean> over = new CallDrain(calls).whenOver(ofSeconds(10));
 
         time.advance(ofSeconds(3));
-        outgoing.answered();
+        outgoing.recordEnd();
         time.advance(ofMillis(150));
-        outgoing.begun();
-        outgoing.answered(); // This falls between two checks.
+        outgoing.recordStart();
+        outgoing.recordEnd(); // This falls between two checks.
         time.advance(ofMillis(180));
         assertThat(over).isNotDone();
 
@@ -51,8 +51,8 @@ class CallDrainTest {
     @Test
     void aCallThatEndedWhileTheProcessDrainedMayBeFollowedByAnother() {
         CallDrain last = new CallDrain(calls);
-        outgoing.begun();
-        outgoing.answered();
+        outgoing.recordStart();
+        outgoing.recordEnd();
 
         CompletableFuture<Boolean> over = last.whenOver(ofSeconds(10));
         assertThat(over).isNotDone();
@@ -63,7 +63,7 @@ class CallDrainTest {
 
     @Test
     void theWaitIsBounded() {
-        outgoing.begun();
+        outgoing.recordStart();
         CompletableFuture<Boolean> over = new CallDrain(calls).whenOver(ofSeconds(10));
 
         time.advance(ofMillis(9_900));

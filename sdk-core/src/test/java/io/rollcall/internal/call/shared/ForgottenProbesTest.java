@@ -19,7 +19,7 @@ class ForgottenProbesTest {
     @Tag("F29")
     void nothingStaysOfAForgottenService() {
         Probe own = new Probe(USER, AllowedNetworks.DEFAULT, host -> List.of(), Socket::new, 1);
-        probes.failed("users", own);
+        probes.rememberProbe("users", own);
         assertThat(probes.of(USER)).isEqualTo(own);
 
         probes.forget("users");

@@ -107,7 +107,7 @@ class QueuedCallTest {
         enqueue(client.newCall(
                 TestedService.request().tag(OnlyInstance.class, polled).build()));
 
-        assertThat(users.clients.calls().bulkheads().queued("users")).isZero();
+        assertThat(users.clients.calls().bulkheads().queuedCalls("users")).isZero();
         await().atMost(SOON).until(() -> hanging.requests().size() == 2);
     }
 
@@ -164,7 +164,7 @@ class QueuedCallTest {
         assertThat(queued)
                 .succeedsWithin(SOON)
                 .satisfies(e -> assertThat(ServiceCallException.find(e)).isEmpty());
-        assertThat(users.clients.calls().bulkheads().queued("users")).isZero();
+        assertThat(users.clients.calls().bulkheads().queuedCalls("users")).isZero();
     }
 
     @Test
@@ -194,7 +194,7 @@ class QueuedCallTest {
     }
 
     private void awaitQueued() {
-        await().atMost(SOON).until(() -> users.clients.calls().bulkheads().queued("users") == 1);
+        await().atMost(SOON).until(() -> users.clients.calls().bulkheads().queuedCalls("users") == 1);
     }
 
     private void change(UnaryOperator<ServicePolicy.Builder> change) {

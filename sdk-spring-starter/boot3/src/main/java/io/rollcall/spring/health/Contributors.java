@@ -33,10 +33,10 @@ final class Contributors {
                 .filter(named -> named.getContributor() instanceof ReactiveHealthIndicator)
                 .collect(Collectors.toMap(
                         NamedContributor::getName,
-                        named -> blocking((ReactiveHealthIndicator) named.getContributor())));
+                        named -> toBlocking((ReactiveHealthIndicator) named.getContributor())));
     }
 
-    private static HealthIndicator blocking(ReactiveHealthIndicator indicator) {
+    private static HealthIndicator toBlocking(ReactiveHealthIndicator indicator) {
         return () -> indicator.health().block();
     }
 

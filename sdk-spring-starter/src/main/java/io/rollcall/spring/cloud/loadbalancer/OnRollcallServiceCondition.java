@@ -22,11 +22,11 @@ final class OnRollcallServiceCondition implements Condition {
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
         Environment environment = context.getEnvironment();
         String service = LoadBalancerClientFactory.getName(environment);
-        return service != null && !excluded(Binder.get(environment)).contains(service);
+        return service != null && !excludedServices(Binder.get(environment)).contains(service);
     }
 
     /** Returns the services that Rollcall does not balance. */
-    static Set<String> excluded(Binder binder) {
+    static Set<String> excludedServices(Binder binder) {
         Set<String> excluded = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         excluded.add(RollcallLoadBalancerClientFactory.ANY_EXCLUDED);
         excluded.addAll(binder.bind(EXCLUDED, Bindable.setOf(String.class)).orElse(Set.of()));

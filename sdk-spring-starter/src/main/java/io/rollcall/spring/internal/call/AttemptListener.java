@@ -18,19 +18,19 @@ public interface AttemptListener {
      * @param previous the instance of the previous attempt, or null for the first attempt
      * @return the listener for the remaining events of this attempt
      */
-    default AttemptListener begun(SpringRequest request, @Nullable ServiceInstance previous) {
+    default AttemptListener onStart(SpringRequest request, @Nullable ServiceInstance previous) {
         return this;
     }
 
     /** Called if no instance is available. */
-    default void discarded() {}
+    default void onNoInstance() {}
 
     /** Called when an instance has been selected for the attempt. */
-    default void selected(ServiceInstance instance) {}
+    default void onSelected(ServiceInstance instance) {}
 
     /** Called when the response headers arrive. */
-    default void responded(int status, HttpHeaders headers) {}
+    default void onResponse(int status, HttpHeaders headers) {}
 
     /** Called if the attempt fails or is cancelled before the response headers arrive. */
-    default void failed(Throwable cause) {}
+    default void onFailure(Throwable cause) {}
 }

@@ -27,7 +27,7 @@ public final class BuilderProxy<B> implements InvocationHandler {
     /** Callbacks for builder operations. Each callback receives the underlying builder, not the proxy. */
     public interface Hooks<B> {
         /** Called after a request factory or a connector has been set on {@code builder}. */
-        default void libraryChanged(B builder, Object library) {}
+        default void onLibraryChange(B builder, Object library) {}
 
         /** Called before a client is built. Returns the builder to use. */
         default B beforeBuild(B builder) {
@@ -35,7 +35,7 @@ public final class BuilderProxy<B> implements InvocationHandler {
         }
 
         /** Called with the builder that a client's {@code mutate()} returns. */
-        default void mutated(B builder) {}
+        default void onMutate(B builder) {}
     }
 
     private BuilderProxy(Class<B> type, Object target, Hooks<B> hooks) {
@@ -74,9 +74,9 @@ public final class BuilderProxy<B> implements InvocationHandler {
             throw e.getCause();
         }
         if (LIBRARY_SETTERS.contains(name) && argument != null) {
-            hooks.libraryChanged(type.cast(target), argument);
+            hooks.onLibraryChange(type.cast(target), argument);
         } else if (name.equals("mutate")) {
-            hooks.mutated(type.cast(result));
+            hooks.onMutate(type.cast(result));
         }
         if (result == target) {
             return proxy;

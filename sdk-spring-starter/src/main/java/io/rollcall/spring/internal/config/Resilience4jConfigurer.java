@@ -38,13 +38,16 @@ public final class Resilience4jConfigurer {
         }
         from.circuitBreakerConfigs().forEach((service, name) -> {
             String property = PREFIX + "circuit-breaker-configs." + service;
-            PropertyApplier.apply(property, named(property, name, beans), config -> to.circuitBreaker(service, config));
+            PropertyApplier.apply(
+                    property,
+                    requireBreakerConfig(property, name, beans),
+                    config -> to.circuitBreaker(service, config));
         });
         PropertyApplier.apply(
                 PREFIX + "registry-retry", from.registryRetry(), retry -> to.registryRetry(config(retry)));
     }
 
-    private static CircuitBreakerConfig named(String property, String name, BeanFactory beans) {
+    private static CircuitBreakerConfig requireBreakerConfig(String property, String name, BeanFactory beans) {
         return Optional.ofNullable(
                         beans.getBeanProvider(CircuitBreakerRegistry.class).getIfAvailable())
                 .orElseThrow(() -> new InvalidSettingException(

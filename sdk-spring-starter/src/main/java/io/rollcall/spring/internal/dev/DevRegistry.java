@@ -27,13 +27,13 @@ public interface DevRegistry {
      */
     static void apply(@Nullable Boolean enabled, @Nullable DevRegistry available, RollcallBuilder to) {
         if (Boolean.TRUE.equals(enabled)) {
-            to.registry(required(available, to).start().toString());
+            to.registry(requireUsable(available, to).start().toString());
         } else if (enabled == null && available != null && !to.hasRegistry()) {
             to.registry(available.start().toString());
         }
     }
 
-    private static DevRegistry required(@Nullable DevRegistry available, RollcallBuilder to) {
+    private static DevRegistry requireUsable(@Nullable DevRegistry available, RollcallBuilder to) {
         if (available == null) {
             throw new InvalidSettingException(
                     "rollcall.dev-registry.enabled",

@@ -52,7 +52,7 @@ public final class EmbeddedRegistry implements DevRegistry, AutoCloseable {
     }
 
     /** Returns the registry, or an empty optional if it has not been started. */
-    public synchronized Optional<MockRegistry> started() {
+    public synchronized Optional<MockRegistry> runningRegistry() {
         return Optional.ofNullable(registry);
     }
 

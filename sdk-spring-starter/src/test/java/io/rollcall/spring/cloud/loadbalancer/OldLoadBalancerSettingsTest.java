@@ -129,6 +129,6 @@ class OldLoadBalancerSettingsTest {
     }
 
     private static List<String> ignored(ApplicationContext context) {
-        return context.getBean(IgnoredSettings.class).ignored();
+        return context.getBean(IgnoredSettings.class).findIgnoredSettings();
     }
 }

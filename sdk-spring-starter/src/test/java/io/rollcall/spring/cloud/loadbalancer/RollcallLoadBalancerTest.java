@@ -230,8 +230,8 @@ class RollcallLoadBalancerTest {
                     () -> true);
 
             assertThat(context.getBean(BalancedServices.class).find("user-service"))
-                    .hasValueSatisfying(service ->
-                            assertThat(service.listener().begun(request, null)).isSameAs(AttemptListener.NONE));
+                    .hasValueSatisfying(service -> assertThat(service.listener().onStart(request, null))
+                            .isSameAs(AttemptListener.NONE));
         });
     }
 

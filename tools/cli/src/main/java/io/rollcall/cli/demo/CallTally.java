@@ -28,11 +28,11 @@ final class CallTally {
         this.micros = new long[calls];
     }
 
-    synchronized void retried() {
+    synchronized void recordRetry() {
         retried++;
     }
 
-    synchronized void answered(ServiceInstance by, long nanos) {
+    synchronized void recordResponse(ServiceInstance by, long nanos) {
         byInstance.merge(by.id(), 1, Integer::sum);
         byVersion.merge(String.valueOf(by.version()), 1, Integer::sum);
         if (answered < micros.length) {
@@ -41,7 +41,7 @@ final class CallTally {
         answered++;
     }
 
-    synchronized void failed(String reason) {
+    synchronized void recordFailure(String reason) {
         failed++;
         if (firstFailure == null) {
             firstFailure = reason;

@@ -46,7 +46,7 @@ final class DemoCaller implements RollcallListener, AutoCloseable {
                 .build();
         this.service = rollcall.service(DemoMember.SERVICE);
         this.http = rollcall.httpClient();
-        service.onChange(this::changed);
+        service.onChange(this::recordChange);
     }
 
     /** Returns this caller's view of the service. */
@@ -65,12 +65,12 @@ final class DemoCaller implements RollcallListener, AutoCloseable {
             response.body().bytes();
             ServiceInstance instance = response.request().tag(ServiceInstance.class);
             if (response.isSuccessful() && instance != null) {
-                tally.answered(instance, time.nanoTime() - start);
+                tally.recordResponse(instance, time.nanoTime() - start);
             } else {
-                tally.failed("status " + response.code());
+                tally.recordFailure("status " + response.code());
             }
         } catch (IOException | RuntimeException e) {
-            tally.failed(String.valueOf(e.getMessage()));
+            tally.recordFailure(String.valueOf(e.getMessage()));
         }
     }
 
@@ -82,7 +82,7 @@ final class DemoCaller implements RollcallListener, AutoCloseable {
     @Override
     public void onCallAttempt(CallAttemptEvent event) {
         if (event.kind() != CallAttemptEvent.Kind.FIRST) {
-            tally.retried();
+            tally.recordRetry();
         }
     }
 
@@ -96,7 +96,7 @@ final class DemoCaller implements RollcallListener, AutoCloseable {
      * Records the changes that the caller has observed. If an instance was removed, this method also records that the
      * caller has observed its draining. A caller that polls the registry may never see the short DRAINING status.
      */
-    private void changed(ServiceChangedEvent change) {
+    private void recordChange(ServiceChangedEvent change) {
         String how = change.after().source().name().toLowerCase(Locale.ROOT);
         change.removed().forEach(instance -> {
             timeline.observe(EventTimeline.KILLED, instance.id(), how);

@@ -63,7 +63,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
         LogLevel.ERROR.apply();
         DemoPolicy policy = rules == null ? DemoPolicy.standard() : DemoPolicy.from(rules);
-        try (Termination termination = Termination.expected()) {
+        try (Termination termination = Termination.installHook()) {
             if (registry != null) {
                 requireReachable(registry);
                 return run(registry, policy, termination);

@@ -15,7 +15,7 @@ public final class DemoInstanceCommand implements Runnable {
     /** Serves requests until this process is terminated or the demo exits. */
     @Override
     public void run() {
-        try (Termination termination = Termination.expected()) {
+        try (Termination termination = Termination.installHook()) {
             UserService instance = UserService.start(DemoMember.KILLED, registry);
             Thread parent = new Thread(DemoInstanceCommand::endWithDemo);
             parent.setDaemon(true);

@@ -49,7 +49,7 @@ record DemoReport(
             problems.add(DemoMember.STAGING.id() + " was called, although it is not in env prod");
         }
         events.stream()
-                .filter(event -> !event.seen())
+                .filter(event -> !event.isSeen())
                 .forEach(event ->
                         problems.add("the caller never detected that " + event.instance() + " was " + event.what()));
         return problems;

@@ -37,7 +37,7 @@ final class EventTimeline {
      */
     synchronized void observe(String what, String instance, String how) {
         events.replaceAll(event -> {
-            if (event.observation.seen() || !event.observation.isOf(what, instance)) {
+            if (event.observation.isSeen() || !event.observation.isOf(what, instance)) {
                 return event;
             }
             all.countDown();
@@ -48,7 +48,9 @@ final class EventTimeline {
 
     /** Returns whether the caller has detected that {@code instance} was killed. */
     synchronized boolean isSeenDead(String instance) {
-        return events.stream().map(Event::observation).anyMatch(event -> event.seen() && event.isOf(KILLED, instance));
+        return events.stream()
+                .map(Event::observation)
+                .anyMatch(event -> event.isSeen() && event.isOf(KILLED, instance));
     }
 
     /** Waits up to {@code seconds} until the caller has observed all events. */
@@ -78,7 +80,7 @@ final class EventTimeline {
             return what.equals(event) && instance.equals(id);
         }
 
-        boolean seen() {
+        boolean isSeen() {
             return seenBy != null;
         }
 

@@ -105,7 +105,7 @@ final class Screen implements AutoCloseable {
      */
     private List<String> events() {
         return timeline.list().stream()
-                .filter(Observation::seen)
+                .filter(Observation::isSeen)
                 .map(e -> e.instance() + " " + e.what() + ": detected after " + e.after() + " by " + e.through())
                 .toList();
     }

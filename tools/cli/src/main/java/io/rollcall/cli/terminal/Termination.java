@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * Waits for Ctrl-C or SIGTERM, and delays the JVM's exit until the command has shut down gracefully.
  *
  * <pre>{@code
- * try (Termination termination = Termination.expected(); Something open = …) {
+ * try (Termination termination = Termination.installHook(); Something open = …) {
  *     termination.await();
  * }
  * }</pre>
@@ -30,7 +30,7 @@ public final class Termination implements AutoCloseable {
      * Installs a shutdown hook that delays exit until {@link #close()} is called, for at most {@value #TIMEOUT_SECONDS}
      * seconds.
      */
-    public static Termination expected() {
+    public static Termination installHook() {
         Termination termination = new Termination();
         Runtime.getRuntime().addShutdownHook(termination.hook);
         return termination;

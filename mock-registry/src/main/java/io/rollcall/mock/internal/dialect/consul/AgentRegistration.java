@@ -107,7 +107,7 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
         }
         Map<String, Check> before = new HashMap<>();
         List<Check> present = new ArrayList<>();
-        ConsulInstance.kept(existing).forEach(check -> before.put(check.id(), check));
+        ConsulInstance.storedChecks(existing).forEach(check -> before.put(check.id(), check));
         for (Check check : checks) {
             Check known = before.remove(check.id());
             present.add(known == null ? check : check.with(known.status(), known.output()));

@@ -73,13 +73,13 @@ public final class ConsulDialect implements Dialect {
 
     @Override
     public List<DialectRoute> routes() {
-        return known().stream()
+        return supportedRoutes().stream()
                 .map(route -> new DialectRoute(
-                        route.method(), route.path(), route.operation(), Queries.unfiltered(route.reader())))
+                        route.method(), route.path(), route.operation(), Queries.rejectFilters(route.reader())))
                 .toList();
     }
 
-    private List<DialectRoute> known() {
+    private List<DialectRoute> supportedRoutes() {
         return List.of(
                 new DialectRoute("PUT", "/v1/agent/service/register", REGISTER, this::register),
                 new DialectRoute("PUT", "/v1/agent/service/deregister/*", DEREGISTER, this::deregister),
@@ -159,7 +159,7 @@ public final class ConsulDialect implements Dialect {
         String id = definition.instanceId();
         return Action.of(definition.name(), id, access -> {
             // If the instance ID was previously registered under a different service, remove that old registration.
-            byId.remembered(definition.id())
+            byId.findCached(definition.id())
                     .filter(known -> !known.serviceName().equals(definition.name()))
                     .ifPresent(known -> access.deregister(known.serviceName(), known.id()));
             access.register(definition.request(store.find(definition.name(), id).orElse(null)));
@@ -181,7 +181,7 @@ public final class ConsulDialect implements Dialect {
 
     private Action maintain(DialectRequest request) {
         String id = request.path(REST);
-        String wanted = request.required("enable").toLowerCase(Locale.ROOT);
+        String wanted = request.requireQuery("enable").toLowerCase(Locale.ROOT);
         boolean enable = TRUE.contains(wanted);
         if (!enable && !FALSE.contains(wanted)) {
             throw RejectedRequestException.invalid("enable", wanted, "true or false");
@@ -201,7 +201,7 @@ public final class ConsulDialect implements Dialect {
                     });
                     return Reply.empty(200);
                 },
-                Reply.text(404, "No service registered with ID \"" + request.shown(REST) + "\""));
+                Reply.text(404, "No service registered with ID \"" + request.pathForDisplay(REST) + "\""));
     }
 
     private DialectRoute.Reader check(String status) {
@@ -219,7 +219,7 @@ public final class ConsulDialect implements Dialect {
     private static Reply unknownCheck(DialectRequest request) {
         return Reply.text(
                 404,
-                "Unknown check ID \"" + request.shown(REST)
+                "Unknown check ID \"" + request.pathForDisplay(REST)
                         + "\". Ensure that the check ID is passed, not the check name.");
     }
 
@@ -245,7 +245,7 @@ public final class ConsulDialect implements Dialect {
                                 ? Reply.empty(200)
                                 : unknown;
                     }
-                    UpdateResult result = change(access, instance, checks -> replaced(checks, updated));
+                    UpdateResult result = change(access, instance, checks -> replaceCheck(checks, updated));
                     return result == UpdateResult.DONE ? Reply.empty(200) : unknown;
                 },
                 unknown);
@@ -274,7 +274,7 @@ public final class ConsulDialect implements Dialect {
         return access.update(instance.serviceName(), instance.id(), present -> ConsulInstance.with(present, change));
     }
 
-    private static List<Check> replaced(List<Check> checks, Check updated) {
+    private static List<Check> replaceCheck(List<Check> checks, Check updated) {
         return checks.isEmpty()
                 ? List.of(updated)
                 : checks.stream()
@@ -305,7 +305,7 @@ public final class ConsulDialect implements Dialect {
                             ? Reply.json(known.healthCode(), DialectJson.bytes(known.agentHealth()))
                             : Reply.json(200, DialectJson.bytes(known.service()));
                 },
-                Reply.text(404, "unknown service ID: " + request.shown(REST)));
+                Reply.text(404, "unknown service ID: " + request.pathForDisplay(REST)));
     }
 
     /**

@@ -60,7 +60,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         if (isForeign(registered)) {
             return List.of(statusCheck());
         }
-        List<Check> checks = kept(registered);
+        List<Check> checks = storedChecks(registered);
         Optional<Check> lease = lease(checks);
         return checks.stream()
                 .map(check -> isOverdue && lease.isPresent() && check.equals(lease.get())
@@ -90,7 +90,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
         return !instance.metadata().containsKey(KEPT.key(ID));
     }
 
-    static List<Check> kept(RegisteredInstance instance) {
+    static List<Check> storedChecks(RegisteredInstance instance) {
         List<Check> checks = new ArrayList<>();
         new TreeMap<>(instance.metadata()).forEach((key, value) -> {
             Check check = key.startsWith(KEPT.key(CHECK)) ? Check.of(value) : null;
@@ -123,7 +123,7 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
     /** Returns whether an update to the check acts as the instance's heartbeat. */
     boolean isLease(Check check) {
         return isForeign(registered)
-                || lease(kept(registered))
+                || lease(storedChecks(registered))
                         .filter(lease -> lease.id().equals(check.id()))
                         .isPresent();
     }
@@ -152,13 +152,13 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
 
     /** Returns a copy of the instance with modified checks. */
     static RegisteredInstance with(RegisteredInstance instance, UnaryOperator<List<Check>> change) {
-        List<Check> checks = change.apply(kept(instance));
+        List<Check> checks = change.apply(storedChecks(instance));
         if (isForeign(instance)) {
             // The instance did not register through the Consul API, so Consul checks do not control its lease. Change
             // only the status.
             return instance.withStatus(status(checks));
         }
-        return DialectFields.changed(instance, status(checks), metadata -> put(metadata, checks));
+        return DialectFields.copyWith(instance, status(checks), metadata -> put(metadata, checks));
     }
 
     boolean isPassing() {

@@ -67,16 +67,16 @@ final class Definitions {
     /** Validates a value, converts its field names to Consul's spelling, and drops null fields. */
     private static JsonNode read(JsonNode example, String field, JsonNode value) {
         return switch (example.getNodeType()) {
-            case STRING -> checked(value.isString(), field, value, "a string");
-            case BOOLEAN -> checked(value.isBoolean(), field, value, "true or false");
-            case NUMBER -> checked(value.canConvertToLong(), field, value, "a whole number");
-            case ARRAY -> list(example.path(0), field, checked(value.isArray(), field, value, "a list"));
-            case OBJECT -> object(example, checked(value.isObject(), field, value, "an object"));
+            case STRING -> requireValid(value.isString(), field, value, "a string");
+            case BOOLEAN -> requireValid(value.isBoolean(), field, value, "true or false");
+            case NUMBER -> requireValid(value.canConvertToLong(), field, value, "a whole number");
+            case ARRAY -> list(example.path(0), field, requireValid(value.isArray(), field, value, "a list"));
+            case OBJECT -> object(example, requireValid(value.isObject(), field, value, "an object"));
             default -> value;
         };
     }
 
-    private static JsonNode checked(boolean isLegal, String field, JsonNode value, String rule) {
+    private static JsonNode requireValid(boolean isLegal, String field, JsonNode value, String rule) {
         if (!isLegal) {
             throw RejectedRequestException.invalid(field, value, rule);
         }

@@ -33,12 +33,12 @@ final class InstanceLocator {
     }
 
     Optional<RegisteredInstance> find(String name) {
-        Optional<RegisteredInstance> remembered = remembered(name);
+        Optional<RegisteredInstance> remembered = findCached(name);
         return remembered.isPresent() ? remembered : search(name);
     }
 
     /** Looks up the instance in the cache only, without scanning. */
-    Optional<RegisteredInstance> remembered(String name) {
+    Optional<RegisteredInstance> findCached(String name) {
         Place place;
         synchronized (places) {
             place = places.get(name);

@@ -18,7 +18,7 @@ final class Queries {
     /**
      * Wraps a request parser so that it rejects Consul filter expressions. The mock registry does not support filters.
      */
-    static DialectRoute.Reader unfiltered(DialectRoute.Reader reader) {
+    static DialectRoute.Reader rejectFilters(DialectRoute.Reader reader) {
         return request -> request.query("filter", "").isEmpty()
                 ? reader.read(request)
                 : Action.ofAll(access -> Reply.text(

@@ -170,7 +170,7 @@ public final class EurekaDialect implements Dialect {
                 (access, service, id) -> access.update(
                         service,
                         id,
-                        instance -> DialectFields.changed(
+                        instance -> DialectFields.copyWith(
                                 instance,
                                 instance.status(),
                                 metadata -> request.query()
@@ -218,7 +218,7 @@ public final class EurekaDialect implements Dialect {
         return new Action(services, "", null, access -> {
             List<ListedInstance> instances = new ArrayList<>();
             services.forEach(service ->
-                    access.snapshot(service).instances().forEach(each -> instances.add(ListedInstance.added(each))));
+                    access.snapshot(service).instances().forEach(each -> instances.add(ListedInstance.ofAdded(each))));
             return instances.isEmpty()
                     ? Reply.empty(404)
                     : documents(request).application(app.toUpperCase(Locale.ROOT), instances);
@@ -244,7 +244,7 @@ public final class EurekaDialect implements Dialect {
         return access.snapshot(service).instances().stream()
                 .filter(instance -> instance.id().equals(id))
                 .findAny()
-                .map(instance -> documents(request).instance(ListedInstance.added(instance)))
+                .map(instance -> documents(request).instance(ListedInstance.ofAdded(instance)))
                 .orElseGet(() -> Reply.empty(404));
     }
 

@@ -70,9 +70,9 @@ record InstanceInfos(LeaseConfig leases) {
 
     /** Parses a registration and checks that it belongs to the application {@code app}. */
     static Registration read(String app, JsonNode info) {
-        String host = required(info, "hostName");
-        String address = required(info, ADDRESS);
-        String named = required(info, "app");
+        String host = requireText(info, "hostName");
+        String address = requireText(info, ADDRESS);
+        String named = requireText(info, "app");
         if (!named.equalsIgnoreCase(app)) {
             throw RejectedRequestException.invalid("app", named, "the application of the path, " + app);
         }
@@ -86,7 +86,7 @@ record InstanceInfos(LeaseConfig leases) {
         return new Registration(service, DialectJson.text(info, ID, host), host, address, Ports.read(info), info);
     }
 
-    private static String required(JsonNode info, String field) {
+    private static String requireText(JsonNode info, String field) {
         String value = DialectJson.text(info, field, "");
         if (value.isEmpty()) {
             throw RejectedRequestException.invalid(field, null, "a non-empty string");
@@ -102,7 +102,7 @@ record InstanceInfos(LeaseConfig leases) {
          */
         RegistrationRequest request(@Nullable RegisteredInstance existing) {
             RegistrationRequest.Builder builder = RegistrationRequest.of(
-                            service, host, InstanceValidator.port(ports.used()))
+                            service, host, InstanceValidator.port(ports.activePort()))
                     .id(InstanceValidator.legalId(id))
                     .secure(ports.isSecure());
             KEPT.keep(builder, ID, id, null);
@@ -142,7 +142,9 @@ record InstanceInfos(LeaseConfig leases) {
             EurekaStatus reported = EurekaStatus.of(DialectJson.text(info, STATUS, "UP"));
             EurekaStatus status = reported.ignoresOverride()
                     ? reported
-                    : override == EurekaStatus.UNKNOWN ? known(existing).orElse(reported) : override;
+                    : override == EurekaStatus.UNKNOWN
+                            ? operatorStatus(existing).orElse(reported)
+                            : override;
             // Rollcall's Eureka backend reports a draining instance as DOWN, with the metadata entry rollcall.draining.
             boolean drains = status == EurekaStatus.DOWN
                     && info.path("metadata").path("rollcall.draining").asBoolean(false);
@@ -156,7 +158,7 @@ record InstanceInfos(LeaseConfig leases) {
          * Returns the stored status if it is UP or OUT_OF_SERVICE. As in Eureka, only an operator can switch an
          * instance between these two statuses.
          */
-        private static Optional<EurekaStatus> known(@Nullable RegisteredInstance existing) {
+        private static Optional<EurekaStatus> operatorStatus(@Nullable RegisteredInstance existing) {
             return Optional.ofNullable(existing).map(InstanceInfos::status).filter(EurekaStatus::isOperatorControlled);
         }
 
@@ -201,7 +203,7 @@ record InstanceInfos(LeaseConfig leases) {
     static RegisteredInstance with(
             RegisteredInstance instance, EurekaStatus status, EurekaStatus override, @Nullable String dirtyTimestamp) {
         RegisteredStatus here = status.status();
-        return DialectFields.changed(instance, here, metadata -> {
+        return DialectFields.copyWith(instance, here, metadata -> {
             metadata.remove(KEPT.key(STATUS));
             metadata.remove(KEPT.key(OVERRIDE));
             if (status != EurekaStatus.of(here)) {
@@ -218,7 +220,7 @@ record InstanceInfos(LeaseConfig leases) {
 
     /** Returns whether the instance has the given VIP address. */
     static boolean hasAddress(RegisteredInstance instance, String address, boolean secure) {
-        String all = echoed(instance, secure ? SECURE_VIP : VIP, instance.serviceName());
+        String all = clientField(instance, secure ? SECURE_VIP : VIP, instance.serviceName());
         return List.of(all.split(",", -1)).contains(address);
     }
 
@@ -226,7 +228,7 @@ record InstanceInfos(LeaseConfig leases) {
      * Returns a field that the Eureka client sent. If the instance did not register through the Eureka API, returns
      * {@code otherwise}.
      */
-    private static String echoed(RegisteredInstance instance, String field, String otherwise) {
+    private static String clientField(RegisteredInstance instance, String field, String otherwise) {
         return KEPT.get(instance, field, instance.metadata().containsKey(KEPT.key(ID)) ? "" : otherwise);
     }
 
@@ -251,9 +253,10 @@ record InstanceInfos(LeaseConfig leases) {
         addLease(info, instance);
         addMetadata(info.putObject("metadata"), instance);
         info.put(DIRTY, KEPT.get(instance, DIRTY, registered));
-        ECHOED.forEach(field -> put(info, field, echoed(instance, field, field.equals("homePageUrl") ? home : "")));
-        put(info, VIP, echoed(instance, VIP, instance.serviceName()));
-        put(info, SECURE_VIP, echoed(instance, SECURE_VIP, instance.serviceName()));
+        ECHOED.forEach(
+                field -> put(info, field, clientField(instance, field, field.equals("homePageUrl") ? home : "")));
+        put(info, VIP, clientField(instance, VIP, instance.serviceName()));
+        put(info, SECURE_VIP, clientField(instance, SECURE_VIP, instance.serviceName()));
         return info.put("isCoordinatingDiscoveryServer", "false")
                 .put("lastUpdatedTimestamp", registered)
                 .put("actionType", listed.action().name());

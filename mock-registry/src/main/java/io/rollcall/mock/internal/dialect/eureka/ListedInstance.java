@@ -16,7 +16,7 @@ record ListedInstance(RegisteredInstance instance, Action action) {
         DELETED
     }
 
-    static ListedInstance added(RegisteredInstance instance) {
+    static ListedInstance ofAdded(RegisteredInstance instance) {
         return new ListedInstance(instance, Action.ADDED);
     }
 }

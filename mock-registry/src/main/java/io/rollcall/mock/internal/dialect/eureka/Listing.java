@@ -49,7 +49,7 @@ final class Listing {
         return full.computeIfAbsent(
                 documents,
                 format -> format.applications("1", hash(known.values()), applications(known.values()))
-                        .written());
+                        .withSerializedBody());
     }
 
     /** Returns the changes of the last three minutes. */
@@ -63,8 +63,8 @@ final class Listing {
     /** Groups instances by Eureka application name, which is the service name in upper case. */
     static Map<String, List<ListedInstance>> applications(Iterable<Snapshot> services) {
         Map<String, List<ListedInstance>> applications = new TreeMap<>();
-        services.forEach(
-                service -> service.instances().forEach(instance -> add(applications, ListedInstance.added(instance))));
+        services.forEach(service ->
+                service.instances().forEach(instance -> add(applications, ListedInstance.ofAdded(instance))));
         return applications;
     }
 

@@ -71,7 +71,7 @@ record Ports(Port plain, Port secure) {
     }
 
     /** Returns the port that clients call. */
-    int used() {
+    int activePort() {
         return (isSecure() ? secure : plain).number;
     }
 

@@ -59,10 +59,10 @@ final class XmlText {
         try {
             // Decode the bytes before parsing. If the JDK's XML parser decoded them, it would print encoding errors to
             // standard error.
-            XMLStreamReader reader = READERS.createXMLStreamReader(new StringReader(ClientText.decoded(body)));
+            XMLStreamReader reader = READERS.createXMLStreamReader(new StringReader(ClientText.decodeUtf8(body)));
             while (reader.next() != XMLStreamConstants.START_ELEMENT) {
                 if (reader.getEventType() == XMLStreamConstants.DTD) {
-                    throw refused();
+                    throw malformedBody();
                 }
             }
             JsonNode root = read(reader, 1);
@@ -71,18 +71,18 @@ final class XmlText {
             }
             return root instanceof ObjectNode object ? object : DialectJson.object();
         } catch (XMLStreamException | CharacterCodingException notXml) {
-            throw refused();
+            throw malformedBody();
         }
     }
 
-    private static RejectedRequestException refused() {
+    private static RejectedRequestException malformedBody() {
         return RejectedRequestException.invalid(
                 "body", "malformed", "one XML element without a DTD, at most " + MAX_DEPTH + " levels deep");
     }
 
     private static JsonNode read(XMLStreamReader reader, int depth) throws XMLStreamException {
         if (depth > MAX_DEPTH) {
-            throw refused();
+            throw malformedBody();
         }
         ObjectNode element = DialectJson.object();
         for (int i = 0; i < reader.getAttributeCount(); i++) {
@@ -98,7 +98,7 @@ final class XmlText {
                 case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA, XMLStreamConstants.SPACE ->
                     text.append(reader.getText());
                 case XMLStreamConstants.COMMENT, XMLStreamConstants.PROCESSING_INSTRUCTION -> {}
-                default -> throw refused();
+                default -> throw malformedBody();
             }
         }
         String content = text.toString().strip();

@@ -194,7 +194,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
      * Nacos API can have any ID.
      */
     private String idOf(NacosServiceKey place, Parameters parameters) {
-        String ip = parameters.required("ip");
+        String ip = parameters.requireValue("ip");
         int port = NacosInstances.port(parameters);
         String cluster = NacosServiceKey.cluster(parameters);
         String usual = place.instanceId(ip, port, cluster);

@@ -30,11 +30,11 @@ final class NacosInstances {
     private NacosInstances() {}
 
     static int port(Parameters parameters) {
-        return InstanceValidator.port(parameters.required("port"));
+        return InstanceValidator.port(parameters.requireValue("port"));
     }
 
     static RegistrationRequest read(NacosServiceKey place, Parameters parameters) {
-        String ip = parameters.required("ip");
+        String ip = parameters.requireValue("ip");
         int port = port(parameters);
         String cluster = NacosServiceKey.cluster(parameters);
         RegistrationRequest.Builder builder = RegistrationRequest.of(place.service(), ip, port)

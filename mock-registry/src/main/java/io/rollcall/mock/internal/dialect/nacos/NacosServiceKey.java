@@ -26,16 +26,16 @@ record NacosServiceKey(String service, String group, String namespace) {
 
     /** Parses the {@code serviceName} parameter, which may have a group prefix. */
     static NacosServiceKey of(Parameters parameters) {
-        String name = parameters.required("serviceName");
+        String name = parameters.requireValue("serviceName");
         int separator = name.indexOf(SEPARATOR);
         String group = separator > 0 ? name.substring(0, separator) : parameters.get(GROUP, DEFAULT_GROUP);
         return new NacosServiceKey(
                 InstanceValidator.service("serviceName", separator < 0 ? name : name.substring(separator + 2)),
                 group,
-                checked(NAMESPACE, parameters.get(NAMESPACE, DEFAULT_NAMESPACE)));
+                requireValidName(NAMESPACE, parameters.get(NAMESPACE, DEFAULT_NAMESPACE)));
     }
 
-    private static String checked(String field, String name) {
+    private static String requireValidName(String field, String name) {
         if (!NAME.matcher(name).matches()) {
             throw RejectedRequestException.invalid(field, name, "at most 64 characters of 0-9 A-Z a-z _ -");
         }
@@ -49,7 +49,7 @@ record NacosServiceKey(String service, String group, String namespace) {
     }
 
     static String cluster(Parameters parameters) {
-        return checked(CLUSTER, parameters.get(CLUSTER, parameters.get("cluster", DEFAULT_CLUSTER)));
+        return requireValidName(CLUSTER, parameters.get(CLUSTER, parameters.get("cluster", DEFAULT_CLUSTER)));
     }
 
     static String cluster(RegisteredInstance instance) {

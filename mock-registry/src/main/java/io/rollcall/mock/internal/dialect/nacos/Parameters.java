@@ -23,7 +23,7 @@ record Parameters(DialectRequest request, Map<String, String> form) {
         for (String field : body.split("&", MAX_FIELDS)) {
             int equals = field.indexOf('=');
             if (equals > 0) {
-                fields.putIfAbsent(decoded(field.substring(0, equals)), decoded(field.substring(equals + 1)));
+                fields.putIfAbsent(urlDecode(field.substring(0, equals)), urlDecode(field.substring(equals + 1)));
             }
         }
         return fields;
@@ -44,7 +44,7 @@ record Parameters(DialectRequest request, Map<String, String> form) {
         return new Parameters(request, all);
     }
 
-    private static String decoded(String text) {
+    private static String urlDecode(String text) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException broken) {
@@ -59,7 +59,7 @@ record Parameters(DialectRequest request, Map<String, String> form) {
     }
 
     /** @throws RejectedRequestException if the parameter is absent or empty */
-    String required(String name) {
+    String requireValue(String name) {
         String value = get(name, "");
         if (value.isEmpty()) {
             throw RejectedRequestException.invalid(name, null, "a parameter that is not empty");

@@ -30,7 +30,7 @@ public final class RequestAuthorizer implements Authenticator {
      * @throws io.rollcall.registry.RegistryException of kind UNAUTHORIZED if the credentials are unavailable
      */
     public Request on(Request request) {
-        String authorization = RegistryFailures.authorized(credentials::authorization);
+        String authorization = RegistryFailures.readCredentials(credentials::authorization);
         return authorization == null
                 ? request
                 : request.newBuilder().header(HEADER, authorization).build();
@@ -41,7 +41,7 @@ public final class RequestAuthorizer implements Authenticator {
         Response prior = rejected.priorResponse();
         boolean second = prior != null && prior.code() == UNAUTHORIZED;
         String sent = rejected.request().header(HEADER);
-        return !second && RegistryFailures.authorized(() -> credentials.renewedAfter(sent))
+        return !second && RegistryFailures.readCredentials(() -> credentials.renewedAfter(sent))
                 ? on(rejected.request())
                 : null;
     }

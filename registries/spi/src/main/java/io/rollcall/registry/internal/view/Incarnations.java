@@ -62,7 +62,7 @@ public final class Incarnations {
      * Records that the registry has probably lost the data of {@code service}. Call this method if all instances of the
      * service disappeared at the same time.
      */
-    public synchronized void restarted(String service) {
+    public synchronized void recordRestart(String service) {
         HighestIndex mark = of(service);
         marks.put(service, new HighestIndex(mark.incarnation + 1, mark.index));
     }

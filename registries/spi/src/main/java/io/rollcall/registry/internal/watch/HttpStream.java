@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A watch that reads changes from a sequence of long-lived HTTP responses. Closing the watch cancels the call in
  * progress.
  *
- * <p><b>Concurrency.</b> {@link #run} calls {@link #opened} on the watch thread. Any thread may call {@link #close} and
- * {@link #interrupt}.
+ * <p><b>Concurrency.</b> {@link #run} calls {@link #trackCall} on the watch thread. Any thread may call {@link #close}
+ * and {@link #interrupt}.
  */
 public abstract class HttpStream implements StreamWatches.Stream {
     protected final WatchEvents events;
@@ -23,7 +23,7 @@ public abstract class HttpStream implements StreamWatches.Stream {
     }
 
     /** Registers an HTTP call so that it can be canceled. Call this method before executing each call. */
-    protected final void opened(Call stream) {
+    protected final void trackCall(Call stream) {
         call = stream;
         if (events.isOver()) {
             stream.cancel();

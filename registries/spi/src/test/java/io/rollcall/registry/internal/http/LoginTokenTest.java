@@ -62,7 +62,7 @@ class LoginTokenTest {
     private static @Nullable Login logIn(LoginToken token, String next) {
         AtomicReference<Login> used = new AtomicReference<>();
         token.await(login -> {
-            token.issued(next, TTL);
+            token.storeToken(next, TTL);
             used.set(login);
         });
         return used.get();
@@ -92,7 +92,7 @@ class LoginTokenTest {
 
         token.await(login -> {
             awaitQuietly(answered);
-            token.issued("t2", TTL);
+            token.storeToken("t2", TTL);
             renewed.countDown();
         });
 
@@ -111,7 +111,7 @@ class LoginTokenTest {
         Consumer<Login> slow = login -> {
             logins.incrementAndGet();
             awaitQuietly(answered);
-            token.issued("t1", TTL);
+            token.storeToken("t1", TTL);
             issued.countDown();
         };
 
@@ -135,7 +135,7 @@ class LoginTokenTest {
         LoginToken token = token(ANN, "", Duration.ZERO, Duration.ofSeconds(1));
         BlockingQueue<Thread> first = new ArrayBlockingQueue<>(1);
         Throwable slow = catchThrowable(() -> token.await(login -> {
-            token.issued("t1", TTL);
+            token.storeToken("t1", TTL);
             first.add(Thread.currentThread());
         }));
         first.take().join();
@@ -186,7 +186,7 @@ class LoginTokenTest {
     @Test
     void aFreshTokenThatIsRefusedLacksThePermission() {
         LoginToken token = token(ANN, "Bearer ", Duration.ofSeconds(30));
-        token.issued("t1", TTL);
+        token.storeToken("t1", TTL);
         Request refused = token.addTo(PLAIN);
 
         assertThat(token.isRenewedAfter(refused)).isFalse();
