@@ -20,17 +20,17 @@ import reactor.core.publisher.Mono;
  *
  * @param balanced tests whether a URL may refer to a service
  */
-record BalancedWebCalls(BalancedCalls calls, Predicate<URI> balanced)
+record BalancedWebCalls(BalancedClientSupport calls, Predicate<URI> balanced)
         implements ExchangeFilterFunction, BuilderProxy.Hooks<WebClient.Builder> {
 
     /** Returns a builder that balances calls to services. */
-    static WebClient.Builder builder(BalancedCalls calls) {
+    static WebClient.Builder builder(BalancedClientSupport calls) {
         return new BalancedWebCalls(calls, url -> true).builder();
     }
 
     /** Returns a builder that balances only calls to URLs such as {@code lb://user-service}. */
-    static WebClient.Builder byScheme(BalancedCalls calls) {
-        return new BalancedWebCalls(calls, BalancedCalls::isByScheme).builder();
+    static WebClient.Builder byScheme(BalancedClientSupport calls) {
+        return new BalancedWebCalls(calls, BalancedClientSupport::isByScheme).builder();
     }
 
     private WebClient.Builder builder() {
@@ -40,7 +40,7 @@ record BalancedWebCalls(BalancedCalls calls, Predicate<URI> balanced)
     @Override
     public void onLibraryChange(WebClient.Builder builder, Object library) {
         builder.filters(filters -> filters.remove(this));
-        if (!BalancedCalls.isMock(library)) {
+        if (!BalancedClientSupport.isMock(library)) {
             builder.filter(this);
         }
     }

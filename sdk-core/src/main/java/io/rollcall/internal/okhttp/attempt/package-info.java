@@ -1,6 +1,6 @@
 /**
  * Runs the attempts of an OkHttp call, including retries and hedges. Start with
- * {@link io.rollcall.internal.okhttp.attempt.BalancedCall}, which contains the retry loop.
+ * {@link io.rollcall.internal.okhttp.attempt.OkHttpRetryLoop}, which contains the retry loop.
  */
 @NullMarked
 package io.rollcall.internal.okhttp.attempt;

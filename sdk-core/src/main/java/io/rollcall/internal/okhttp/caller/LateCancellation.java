@@ -29,7 +29,7 @@ public final class LateCancellation extends EventListener {
         }
         if (OkHttpFailures.isCallTimeout(e) && OkHttpFailures.isCanceled(e.getCause())) {
             e.addSuppressed(caller.history()
-                    .failure(service, Reason.TIMEOUT, caller.summary(call, CallTimeouts.EXPIRED), null));
+                    .failure(service, Reason.TIMEOUT, caller.summary(call, TimeoutListener.EXPIRED), null));
         } else if (OkHttpFailures.isCanceled(e) && outgoing.isClosed()) {
             e.addSuppressed(
                     caller.history().failure(service, Reason.CLOSED, caller.summary(call, OutgoingCalls.CLOSED), null));

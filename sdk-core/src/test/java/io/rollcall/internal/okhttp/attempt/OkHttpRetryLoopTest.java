@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class BalancedCallTest {
+class OkHttpRetryLoopTest {
     private final LoadBalancer balancer = LoadBalancer.builder("user-service")
             .randomness(Randomness.seeded(1))
             .policy(ServicePolicy.builder().strategy(Strategies.roundRobin()).build())

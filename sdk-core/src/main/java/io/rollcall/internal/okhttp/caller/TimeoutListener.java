@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  * only a timeout counts against the instance. This listener waits for the call to fail, because only the final
  * exception shows whether {@code callTimeout} expired.
  */
-public final class CallTimeouts extends EventListener {
+public final class TimeoutListener extends EventListener {
     /** The message for a call that exceeded OkHttp's call timeout. */
     public static final String EXPIRED = "OkHttp's call timeout has expired";
 
     private final Consumer<Boolean> late;
 
-    private CallTimeouts(Consumer<Boolean> late) {
+    private TimeoutListener(Consumer<Boolean> late) {
         this.late = late;
     }
 
@@ -71,7 +71,7 @@ public final class CallTimeouts extends EventListener {
         if (call.tag(TimedOut.class) != null) {
             late.accept(true);
         } else {
-            call.addEventListener(new CallTimeouts(late));
+            call.addEventListener(new TimeoutListener(late));
         }
     }
 
