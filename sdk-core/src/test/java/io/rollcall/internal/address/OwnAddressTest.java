@@ -46,7 +46,15 @@ class OwnAddressTest {
     @Test
     void ranksInterfacesByIndex() {
         assertThat(NetworkInterfaceInfo.all())
+                .filteredOn(nic -> !nic.loopback())
                 .extracting(nic -> NetworkInterface.getByName(nic.name()).getIndex())
+                .isSorted();
+    }
+
+    @Test
+    void ranksLoopbackInterfaceLast() {
+        assertThat(NetworkInterfaceInfo.all())
+                .extracting(NetworkInterfaceInfo::loopback)
                 .isSorted();
     }
 
