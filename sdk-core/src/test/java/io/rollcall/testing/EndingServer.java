@@ -132,6 +132,12 @@ public final class EndingServer implements AutoCloseable {
         for (int number = 1; connection.awaitRequest(); number++) {
             if (number == 2 && its == End.CLOSED_UNREAD) {
                 connection.leave();
+                if (http2) {
+                    // Closing a socket with unread data sends a reset, which can fail the client's write before the
+                    // client has read the GOAWAY. The client then cannot know that its request was rejected.
+                    socket.shutdownOutput();
+                    socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+                }
                 return;
             }
             connection.readRequest();
