@@ -102,7 +102,8 @@ class ServiceResolverTest {
                 .last()
                 .extracting(error -> ((Status) error).getDescription())
                 .asString()
-                .startsWith("The instances of greeter are not known: " + registry.uri()));
+                .startsWith("The instances of greeter are not known: ")
+                .contains(registry.uri() + ": fetching greeter failed"));
     }
 
     /** gRPC shuts down the resolver when the channel is closed or has been idle for 30 minutes. */
