@@ -2,9 +2,9 @@ package io.rollcall.loadbalancer.internal.health;
 
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.internal.plan.PlanInputs;
-import io.rollcall.model.Metadata;
 import io.rollcall.time.TimeSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,12 +44,23 @@ public final class PeerGroups {
 
     /** Returns each group with its instances, and evicts the lanes that have no instance left. */
     public List<Members> partition(PlanInputs inputs) {
-        Map<String, List<TrackedCandidate>> byLane = inputs.policy().laneHeader() == null
-                ? Map.of()
-                : TrackedCandidate.byMetadata(Metadata.LANE, inputs.all());
+        if (inputs.policy().laneHeader() == null) {
+            lanes.clear();
+            return List.of(new Members(shared, inputs));
+        }
+        List<TrackedCandidate> withoutLane = new ArrayList<>(inputs.all().size());
+        Map<String, List<TrackedCandidate>> byLane = new HashMap<>();
+        for (TrackedCandidate candidate : inputs.all()) {
+            String lane = inputs.laneOf(candidate);
+            if (lane == null) {
+                withoutLane.add(candidate);
+            } else {
+                byLane.computeIfAbsent(lane, name -> new ArrayList<>()).add(candidate);
+            }
+        }
         lanes.keySet().retainAll(byLane.keySet());
         List<Members> groups = new ArrayList<>();
-        groups.add(new Members(shared, byLane.isEmpty() ? inputs : inputs.inLane(null)));
+        groups.add(new Members(shared, inputs.restrictTo(withoutLane)));
         byLane.forEach((lane, members) ->
                 groups.add(new Members(lanes.computeIfAbsent(lane, newLane), inputs.restrictTo(members))));
         return groups;
