@@ -7,6 +7,17 @@ package io.rollcall.loadbalancer.internal.algorithm;
 public final class Branchless {
     private Branchless() {}
 
+    /** Returns {@code a < b ? 1 : 0}. Neither {@code a} nor {@code b} may be negative. */
+    public static int oneIfLess(int a, int b) {
+        return (a - b) >>> (Integer.SIZE - 1);
+    }
+
+    /** Returns {@code a < b ? then : otherwise}. Neither {@code a} nor {@code b} may be negative. */
+    public static int selectIfLess(int a, int b, int then, int otherwise) {
+        int allOnesIfLess = (a - b) >> (Integer.SIZE - 1);
+        return otherwise ^ ((otherwise ^ then) & allOnesIfLess);
+    }
+
     /** Returns {@code a < b ? then : otherwise}. The difference of {@code a} and {@code b} must fit in a long. */
     public static int selectIfLess(long a, long b, int then, int otherwise) {
         int allOnesIfLess = (int) ((a - b) >> (Long.SIZE - 1));

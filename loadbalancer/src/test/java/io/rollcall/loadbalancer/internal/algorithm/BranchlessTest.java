@@ -28,4 +28,17 @@ class BranchlessTest {
             }
         }
     }
+
+    @Test
+    void matchesComparisonOfInts() {
+        int[] values = {0, 1, 2, Integer.MAX_VALUE};
+        for (int a : values) {
+            for (int b : values) {
+                assertThat(Branchless.oneIfLess(a, b)).as("%s < %s", a, b).isEqualTo(a < b ? 1 : 0);
+                assertThat(Branchless.selectIfLess(a, b, 5, -3))
+                        .as("%s < %s", a, b)
+                        .isEqualTo(a < b ? 5 : -3);
+            }
+        }
+    }
 }
