@@ -38,10 +38,4 @@ public record PoolKey(int route, boolean fallback, Subset subset) {
     public int hashCode() {
         return 31 * (fallback ? -route : route) + subset.hashCode();
     }
-
-    /** Returns the name of the pool in events and explanations. */
-    @Override
-    public String toString() {
-        return route == 0 ? subset.toString() : "route " + route + (fallback ? " or else → " : " → ") + subset;
-    }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A route with a pool of candidates for each destination. This record is immutable.
  *
- * @param number the position of the route in the policy, starting at 1
+ * @param number the position of the route in {@link PlanInputs#routes}, starting at 1
  * @param target selects the pool for each request
  * @param destinations the pools of the destinations that have a usable instance
  * @param fallbacks the pools of the fallbacks that have a usable instance, in order
