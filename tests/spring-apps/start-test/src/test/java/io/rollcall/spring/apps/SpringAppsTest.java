@@ -20,27 +20,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SpringAppsTest {
     private static final int TERMINATED = 128 + 15;
 
-    /** Leases do not expire during the test, so a missing instance must have deregistered. */
-    private static final MockRegistry REGISTRY =
-            MockRegistry.builder().ttl(Duration.ofHours(1)).start();
-
-    private static final UserService USERS = UserService.start(REGISTRY);
+    private static MockRegistry registry;
+    private static UserService users;
 
     @BeforeAll
-    static void started() {
-        assertThat(REGISTRY.instances("user-service")).hasSize(1);
+    static void start() {
+        // Leases do not expire during the test, so a missing instance must have deregistered.
+        registry = MockRegistry.builder().ttl(Duration.ofHours(1)).start();
+        users = UserService.start(registry);
+        assertThat(registry.instances("user-service")).hasSize(1);
     }
 
     @AfterAll
     static void stop() {
-        USERS.close();
-        REGISTRY.close();
+        users.close();
+        registry.close();
     }
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"boot-4.0", "boot-4.1", "boot-4.1-new-okhttp", "boot-4.1-old-okhttp"})
     void registersCallsAndDeregisters(String module) throws Exception {
-        try (AppProcess app = AppProcess.start(module, module, REGISTRY)) {
+        try (AppProcess app = AppProcess.start(module, module, registry)) {
             app.awaitRegistered();
 
             assertThat(app.get("/orders/7")).isEqualTo("an order of user 7");
@@ -53,7 +53,7 @@ class SpringAppsTest {
     @ValueSource(
             strings = {"boot-3.5-cloud", "boot-4.0-cloud", "boot-4.1-cloud", "boot-4.1-cloud-first", "boot-4.2-cloud"})
     void supportsSpringCloud(String module) throws Exception {
-        try (AppProcess app = AppProcess.start(module, module, REGISTRY)) {
+        try (AppProcess app = AppProcess.start(module, module, registry)) {
             app.awaitRegistered();
 
             assertCallsByEveryMeans(app);
@@ -69,7 +69,7 @@ class SpringAppsTest {
         try (AppProcess app = AppProcess.start(
                 "boot-4.1-cloud",
                 "ahead-of-time-without-" + excluded,
-                REGISTRY,
+                registry,
                 "-Dspring.aot.enabled=true",
                 "-Drollcall.loadbalancer.exclude=" + excluded)) {
             app.awaitRegistered();
@@ -86,19 +86,19 @@ class SpringAppsTest {
     /** The JVM writes a class archive when it exits, which happens before the application serves requests. */
     @Test
     void jvmTrainingRunMakesNoCalls() {
-        try (MockRegistry registry = MockRegistry.start();
+        try (MockRegistry unused = MockRegistry.start();
                 AppProcess app =
-                        AppProcess.start("boot-4.2-cloud", "training", registry, "-Dspring.context.exit=onRefresh")) {
+                        AppProcess.start("boot-4.2-cloud", "training", unused, "-Dspring.context.exit=onRefresh")) {
             assertThat(app.awaitExit()).isZero();
 
             assertThat(app.output()).contains("Starting OrderApplication");
-            assertThat(registry.requests()).isEmpty();
+            assertThat(unused.requests()).isEmpty();
         }
     }
 
     @Test
     void reportsOutdatedOkHttpWithPomSnippet() throws Exception {
-        try (AppProcess app = AppProcess.start("boot-4.1-old-okhttp", "old-okhttp", REGISTRY)) {
+        try (AppProcess app = AppProcess.start("boot-4.1-old-okhttp", "old-okhttp", registry)) {
             app.awaitRegistered();
 
             String message = app.get("/own-client");
@@ -116,7 +116,7 @@ class SpringAppsTest {
 
     private static void assertCallsByEveryMeans(App app) throws Exception {
         assertThat(app.get("/orders/7")).isEqualTo("an order of user 7");
-        assertThat(app.get("/instances/user-service")).isEqualTo("[\"" + USERS.uri() + "\"]");
+        assertThat(app.get("/instances/user-service")).isEqualTo("[\"" + users.uri() + "\"]");
         assertThat(app.get("/cloud-orders/7")).isEqualTo("an order of user 7");
     }
 

@@ -39,24 +39,25 @@ import org.springframework.web.socket.handler.TextWebSocketHandler;
 
 /** Tests routes defined in properties. {@code BalancedClientsTest} covers the behavior that both gateways share. */
 class RollcallGatewayMvcTest {
-    private static final MockRegistry REGISTRY = Fleet.registry();
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String ROUTES = "spring.cloud.gateway.server.webmvc.routes";
 
+    private static MockRegistry registry;
     private static ConfigurableApplicationContext gateway;
 
-    private final Fleet users = Fleet.start(REGISTRY, "user-service");
+    private final Fleet users = Fleet.start(registry, "user-service");
 
     @BeforeAll
     static void start() {
+        registry = Fleet.registry();
         gateway = TestApplication.builder(
                         "gateway",
-                        REGISTRY.uri(),
+                        registry.uri(),
                         "test.gateway=webmvc",
                         "spring.http.clients.imperative.factory=jdk",
                         "rollcall.registration.enabled=false",
                         "rollcall.loadbalancer.exclude=legacy",
-                        "spring.cloud.discovery.client.simple.instances.legacy[0].uri=" + REGISTRY.uri(),
+                        "spring.cloud.discovery.client.simple.instances.legacy[0].uri=" + registry.uri(),
                         ROUTES + "[0].id=users",
                         ROUTES + "[0].uri=lb://user-service",
                         ROUTES + "[0].predicates[0]=Path=/users/**",
@@ -73,14 +74,14 @@ class RollcallGatewayMvcTest {
     @AfterAll
     static void stop() {
         gateway.close();
-        REGISTRY.close();
+        registry.close();
     }
 
     @AfterEach
     void stopUsers() {
         users.close();
         for (int i = 1; i <= 3; i++) {
-            REGISTRY.deregister("user-service", "u-" + i);
+            registry.deregister("user-service", "u-" + i);
         }
     }
 
@@ -135,7 +136,7 @@ class RollcallGatewayMvcTest {
     void webSocketsAreInFlightUntilTheyAreClosed() throws Exception {
         users.add("1.0.0");
         users.kill(1);
-        try (ConfigurableApplicationContext instance = SmallApplication.builder("user-service", REGISTRY.uri())
+        try (ConfigurableApplicationContext instance = SmallApplication.builder("user-service", registry.uri())
                 .web(WebApplicationType.SERVLET)
                 .sources(Sockets.class)
                 .run()) {
