@@ -7,8 +7,10 @@ import io.rollcall.cli.terminal.Table;
 import io.rollcall.model.ServiceSnapshot;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +34,7 @@ final class Screen implements AutoCloseable {
     private final DiscoveredService service;
     private final ScheduledExecutorService painter = Executors.newSingleThreadScheduledExecutor();
     private final LiveDisplay display;
-    private int printed;
+    private final Set<String> printed = new HashSet<>();
 
     Screen(
             PrintWriter out,
@@ -66,13 +68,12 @@ final class Screen implements AutoCloseable {
         }
     }
 
-    private void draw() {
+    void draw() {
         if (live) {
             display.draw(frame());
         } else {
-            List<String> events = events();
-            events.subList(printed, events.size()).forEach(out::println);
-            printed = events.size();
+            // The caller may detect a later event before an earlier one.
+            events().stream().filter(printed::add).forEach(out::println);
             out.println("  " + progress());
         }
         out.flush();
