@@ -59,11 +59,34 @@ class DemoCommandTest {
     }
 
     @Test
+    @Tag("process")
+    @Timeout(value = 60, unit = TimeUnit.SECONDS)
+    void printsLinesShownInReadme() throws IOException {
+        List<String> shown = Files.readAllLines(Path.of("../../README.md")).stream()
+                .dropWhile(line -> !line.equals("```text"))
+                .skip(1)
+                .takeWhile(line -> !line.equals("```"))
+                .map(DemoCommandTest::maskVaryingParts)
+                .toList();
+
+        assertThat(terminal.run("demo", "--requests", "400")).as(terminal::err).isZero();
+
+        assertThat(shown).hasSize(5);
+        assertThat(maskVaryingParts(terminal.out())).contains(shown);
+    }
+
+    @Test
     void reportsInvalidRulesBeforeStarting(@TempDir Path folder) throws IOException {
         Path rules = Files.writeString(folder.resolve("rules.yaml"), "services:\n  user-service:\n    stategy: x\n");
 
         assertThat(terminal.run("demo", "--rules", rules.toString())).isEqualTo(1);
         assertThat(terminal.err()).contains("rules.yaml:3:5").contains("did you mean strategy?");
+    }
+
+    /** Masks times, counts other than the failed requests, and the mechanism that detected an event first. */
+    private static String maskVaryingParts(String output) {
+        return output.replaceAll("[\\d.]+ (ms|requests|retried|failed with)", "N $1")
+                .replaceAll("by (failed calls|push|pull)", "by MECHANISM");
     }
 
     private static List<String> seen(JsonNode report) {
