@@ -36,7 +36,7 @@ public final class ServiceSnapshot {
     private final long revision;
     private final List<ServiceInstance> instances;
     private final UnconfirmedInstances unconfirmed;
-    private final List<InvalidEntry> refused;
+    private final List<InvalidEntry> invalidEntries;
     private final Source source;
     private final TimeSource time;
     private final long receivedNanos;
@@ -46,7 +46,7 @@ public final class ServiceSnapshot {
             long revision,
             List<ServiceInstance> instances,
             UnconfirmedInstances unconfirmed,
-            List<InvalidEntry> refused,
+            List<InvalidEntry> invalidEntries,
             Source source,
             TimeSource time,
             long receivedNanos) {
@@ -54,7 +54,7 @@ public final class ServiceSnapshot {
         this.revision = revision;
         this.instances = List.copyOf(instances);
         this.unconfirmed = unconfirmed;
-        this.refused = List.copyOf(refused);
+        this.invalidEntries = List.copyOf(invalidEntries);
         this.source = source;
         this.time = time;
         this.receivedNanos = receivedNanos;
@@ -99,7 +99,8 @@ public final class ServiceSnapshot {
     /** Returns a copy in which the given instances are marked as unconfirmed. */
     @Experimental
     public ServiceSnapshot withUnconfirmed(UnconfirmedInstances unconfirmed) {
-        return new ServiceSnapshot(service, revision, instances, unconfirmed, refused, source, time, receivedNanos);
+        return new ServiceSnapshot(
+                service, revision, instances, unconfirmed, invalidEntries, source, time, receivedNanos);
     }
 
     /** Returns the name of the service. */
@@ -124,7 +125,7 @@ public final class ServiceSnapshot {
 
     /** Returns an unmodifiable list of the registry entries that Rollcall ignores. A long list is truncated. */
     public List<InvalidEntry> invalidEntries() {
-        return refused;
+        return invalidEntries;
     }
 
     /** Returns how this snapshot was received. */

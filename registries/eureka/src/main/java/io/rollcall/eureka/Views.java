@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Converts Eureka instance lists to views. This class is thread-safe. */
-record Views(TimedViews timed, InvalidEntries refusedEntries) {
+record Views(TimedViews timed, InvalidEntries invalidEntries) {
     /** Returns the view for {@code list}. {@code before} is the previous view, or null. */
     ServiceView view(String service, Collection<JsonNode> list, long revision, @Nullable ServiceView before) {
         Set<String> own = list.stream()
@@ -19,7 +19,7 @@ record Views(TimedViews timed, InvalidEntries refusedEntries) {
                 .map(json -> json.path("ipAddr").asString(""))
                 .collect(Collectors.toSet());
         InvalidEntries.Entries<ServiceInstance> read =
-                refusedEntries.read(service, list, json -> InstanceInfo.read(service, json, own), InstanceInfo::id);
+                invalidEntries.read(service, list, json -> InstanceInfo.read(service, json, own), InstanceInfo::id);
         return timed.view(service, revision, read, Set.of(), before);
     }
 }

@@ -14,11 +14,11 @@ import java.util.TreeMap;
  *
  * @param name the name of the slice
  * @param isPart whether a label marks the slice's Kubernetes Service as a part of another service, such as a canary
- * @param refused the endpoints that are not valid instances
+ * @param invalid the endpoints that are not valid instances
  */
 record EndpointSlice(
-        String name, String service, boolean isPart, List<ServiceInstance> instances, List<InvalidEntry> refused) {
-    private static final int MAX_REFUSED = 32;
+        String name, String service, boolean isPart, List<ServiceInstance> instances, List<InvalidEntry> invalid) {
+    private static final int MAX_INVALID = 32;
 
     /**
      * Decides which entry to use if a pod is listed several times. An IPv4 entry always takes precedence over an IPv6
@@ -50,8 +50,8 @@ record EndpointSlice(
                 .revision(revision)
                 .instances(List.copyOf(byId.values()))
                 .invalidEntries(slices.stream()
-                        .flatMap(slice -> slice.refused.stream())
-                        .limit(MAX_REFUSED)
+                        .flatMap(slice -> slice.invalid.stream())
+                        .limit(MAX_INVALID)
                         .toList())
                 .build();
     }

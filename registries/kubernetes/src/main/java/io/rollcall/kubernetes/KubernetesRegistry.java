@@ -36,7 +36,7 @@ final class KubernetesRegistry implements RegistryBackend {
     private final Cluster cluster;
     private final TimeSource time;
     private final ClockRevisions revisions;
-    private final InvalidEntries refused;
+    private final InvalidEntries invalidEntries;
     private final ApiServer server;
     private final StreamWatches watches;
 
@@ -49,7 +49,8 @@ final class KubernetesRegistry implements RegistryBackend {
         this.cluster = cluster;
         this.time = cluster.context().clock();
         this.revisions = new ClockRevisions(time);
-        this.refused = new InvalidEntries(cluster.name(), cluster.context().refusedEntries());
+        this.invalidEntries =
+                new InvalidEntries(cluster.name(), cluster.context().invalidEntries());
         this.server = new ApiServer(cluster, stream);
         this.watches = new StreamWatches(cluster.name());
     }
@@ -101,13 +102,13 @@ final class KubernetesRegistry implements RegistryBackend {
     }
 
     private SliceReader reader(NamespaceServices selection) {
-        return new SliceReader(refused, cluster.url().port(), selection);
+        return new SliceReader(invalidEntries, cluster.url().port(), selection);
     }
 
     /** Returns the names of the services in the default namespace of this backend. */
     @Override
     public List<String> services() {
-        return refused.legalNames(server.metadata("listing services", NamespaceServices.ALL).stream()
+        return invalidEntries.legalNames(server.metadata("listing services", NamespaceServices.ALL).stream()
                 .map(reader(NamespaceServices.ALL)::serviceOf)
                 .toList());
     }

@@ -44,7 +44,7 @@ final class TableRegistry implements RegistryBackend {
     private final BackendContext context;
     private final Duration ttl;
     private final RegistryFailures failures;
-    private final InvalidEntries refused;
+    private final InvalidEntries invalidEntries;
     private final TimedViews views;
     private final PollingWatches watches;
     private volatile boolean closed;
@@ -54,7 +54,7 @@ final class TableRegistry implements RegistryBackend {
         this.context = context;
         this.ttl = url.duration("ttl", Duration.ofSeconds(30), Duration.ofSeconds(3), Duration.ofMinutes(10));
         this.failures = new RegistryFailures(url.toString(), ADVICE, context.credentials());
-        this.refused = new InvalidEntries(url.toString(), context.refusedEntries());
+        this.invalidEntries = new InvalidEntries(url.toString(), context.invalidEntries());
         this.views = new TimedViews(context.clock());
         this.watches = new PollingWatches(
                 url.toString(),
@@ -138,7 +138,7 @@ final class TableRegistry implements RegistryBackend {
         long revision = views.revision();
         List<Row> rows = query("fetching " + service, "SELECT id, instance" + LISTED + " AND service = ?", service);
         InvalidEntries.Entries<ServiceInstance> instances =
-                refused.read(service, rows, row -> InstanceText.read(service, row.text()), Row::id);
+                invalidEntries.read(service, rows, row -> InstanceText.read(service, row.text()), Row::id);
         ServiceView view = views.view(service, revision, instances, Set.of(), known);
         return view.differsFrom(known) ? Optional.of(view) : Optional.empty();
     }
@@ -146,7 +146,7 @@ final class TableRegistry implements RegistryBackend {
     @Override
     public List<String> services() {
         List<Row> rows = query("listing services", "SELECT DISTINCT service, service" + LISTED);
-        return refused.legalNames(rows.stream().map(Row::text).toList());
+        return invalidEntries.legalNames(rows.stream().map(Row::text).toList());
     }
 
     @Override

@@ -103,7 +103,7 @@ public record ServiceView(
         private Map<String, Departure> departures = Map.of();
         private Set<String> suspects = Set.of();
         private @Nullable String validator;
-        private List<InvalidEntry> refused = List.of();
+        private List<InvalidEntry> invalidEntries = List.of();
 
         private Builder(String service) {
             this.service = service;
@@ -149,14 +149,15 @@ public record ServiceView(
         }
 
         /** Sets {@link ServiceView#invalidEntries()}. */
-        public Builder invalidEntries(List<InvalidEntry> refused) {
-            this.refused = refused;
+        public Builder invalidEntries(List<InvalidEntry> invalidEntries) {
+            this.invalidEntries = invalidEntries;
             return this;
         }
 
         /** Builds the view. */
         public ServiceView build() {
-            return new ServiceView(service, incarnation, revision, instances, departures, suspects, validator, refused);
+            return new ServiceView(
+                    service, incarnation, revision, instances, departures, suspects, validator, invalidEntries);
         }
     }
 }

@@ -83,7 +83,7 @@ public final class LocalCaller implements AutoCloseable {
         if (reset && sources.get(registry).registry() instanceof GuardedRegistry guarded) {
             guarded.closeBreakers();
         }
-        WireFormat format = new WireFormat(urls.get(registry), (service, refused) -> {});
+        WireFormat format = new WireFormat(urls.get(registry), (service, invalid) -> {});
         for (String service : discovery.services()) {
             CachedService entry = discovery.find(service);
             byte[] list = lists.apply(service);

@@ -22,11 +22,11 @@ final class RegistrySeed {
 
     /** @throws IllegalArgumentException if the file is unreadable, or contains an invalid service or instance */
     static List<RegistrationRequest> read(Path file) {
-        List<InvalidEntriesEvent> refused = new CopyOnWriteArrayList<>();
+        List<InvalidEntriesEvent> invalid = new CopyOnWriteArrayList<>();
         RollcallListener listener = new InstrumentationListener() {
             @Override
             public void onInvalidEntries(InvalidEntriesEvent event) {
-                refused.add(event);
+                invalid.add(event);
             }
         };
         String url = file.toUri().toString();
@@ -34,7 +34,7 @@ final class RegistrySeed {
             List<RegistrationRequest> instances = list.services().stream()
                     .flatMap(name -> instances(list.service(name).snapshot()))
                     .toList();
-            if (!refused.isEmpty()) {
+            if (!invalid.isEmpty()) {
                 throw new IllegalArgumentException(
                         "services: an illegal name (expected: 1 to 128 characters of A-Za-z0-9._:@-)");
             }
@@ -45,8 +45,8 @@ final class RegistrySeed {
     }
 
     private static Stream<RegistrationRequest> instances(ServiceSnapshot service) {
-        for (InvalidEntry refused : service.invalidEntries()) {
-            throw new IllegalArgumentException(service.service() + ": " + refused.id() + ": " + refused.reason());
+        for (InvalidEntry invalid : service.invalidEntries()) {
+            throw new IllegalArgumentException(service.service() + ": " + invalid.id() + ": " + invalid.reason());
         }
         return service.instances().stream().map(RegistrySeed::request);
     }

@@ -35,7 +35,7 @@ public final class InvalidEntries {
      * @param endpoint the endpoint name, used in log messages
      * @param reporter the callback for each list that has invalid entries. The callback receives the service name and
      *     the number of dropped entries. The service name is empty for the list of services. See
-     *     {@link io.rollcall.registry.BackendContext#refusedEntries()}
+     *     {@link io.rollcall.registry.BackendContext#invalidEntries()}
      */
     public InvalidEntries(String endpoint, ObjIntConsumer<String> reporter) {
         this.endpoint = endpoint;
@@ -46,10 +46,10 @@ public final class InvalidEntries {
      * The result of parsing a list.
      *
      * @param legal the valid entries, in their original order
-     * @param refused the first 32 invalid entries
+     * @param invalid the first 32 invalid entries
      * @since 0.1
      */
-    public record Entries<T>(List<T> legal, List<InvalidEntry> refused) {}
+    public record Entries<T>(List<T> legal, List<InvalidEntry> invalid) {}
 
     /**
      * Parses the entries of {@code service}. An invalid entry does not affect the other entries.
@@ -64,7 +64,7 @@ public final class InvalidEntries {
             Function<? super E, ? extends T> read,
             Function<? super E, String> id) {
         List<T> legal = new ArrayList<>();
-        List<InvalidEntry> refused = new ArrayList<>();
+        List<InvalidEntry> invalid = new ArrayList<>();
         int dropped = 0;
         for (E entry : entries) {
             try {
@@ -76,14 +76,14 @@ public final class InvalidEntries {
                                 : "entry: cannot be read: " + e);
                 logOnce(service, reason, e);
                 if (dropped++ < MAX_LISTED) {
-                    refused.add(new InvalidEntry(Untrusted.line(id.apply(entry)), reason));
+                    invalid.add(new InvalidEntry(Untrusted.line(id.apply(entry)), reason));
                 }
             }
         }
         if (dropped > 0) {
             reporter.accept(service, dropped);
         }
-        return new Entries<>(legal, refused);
+        return new Entries<>(legal, invalid);
     }
 
     /** Parses a list like {@link #read}, and returns only the valid entries. */

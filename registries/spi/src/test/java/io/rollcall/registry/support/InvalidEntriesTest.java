@@ -21,7 +21,7 @@ class InvalidEntriesTest {
                 entries.read("orders", List.of("1", "x", "3"), InvalidEntriesTest::parsed, Function.identity());
 
         assertThat(read.legal()).containsExactly(1, 3);
-        assertThat(read.refused())
+        assertThat(read.invalid())
                 .containsExactly(
                         new InvalidEntry("x", "entry: cannot be read: java.lang.IllegalStateException: on purpose"));
         assertThat(reported).containsExactly(Map.entry("orders", 1));

@@ -34,7 +34,7 @@ final class ListChanges {
     private final List<ServiceInstance> instances;
     private final Set<String> suspects;
     private final Map<String, Departure> departures;
-    private final List<InvalidEntry> refused;
+    private final List<InvalidEntry> invalid;
 
     ListChanges(ServiceView before) {
         this.before = before;
@@ -42,24 +42,24 @@ final class ListChanges {
         this.instances.sort(BY_ID); // Sort defensively. A conforming registry has already sorted the list.
         this.suspects = new HashSet<>(before.suspects());
         this.departures = new HashMap<>(before.departures().size() < MAX_DEPARTURES ? before.departures() : Map.of());
-        this.refused = new ArrayList<>(before.invalidEntries());
+        this.invalid = new ArrayList<>(before.invalidEntries());
     }
 
     /** Returns the view that results from applying the changes in {@code json}. */
-    ServiceView apply(JsonNode json, InvalidEntries refusedEntries) throws UnreadableException {
+    ServiceView apply(JsonNode json, InvalidEntries invalidEntries) throws UnreadableException {
         JsonNode changed = json.path("changed");
         JsonNode removed = json.path("removed");
         if (!changed.isArray() || !removed.isArray() || !json.path("revision").canConvertToLong()) {
             throw new UnreadableException("changes have no revision, or no arrays \"changed\" and \"removed\"");
         }
         changed.forEach(entry -> forget(id(entry)));
-        var read = refusedEntries.read(
+        var read = invalidEntries.read(
                 before.service(), changed, entry -> InstanceJson.read(before.service(), entry), ListChanges::id);
         read.legal().forEach(this::put);
-        refused.addAll(read.refused());
+        invalid.addAll(read.invalid());
         // If an update makes an entry invalid, remove the instance. Its previous valid version is out of date and must
         // not be used.
-        read.refused().forEach(entry -> remove(entry.id()));
+        read.invalid().forEach(entry -> remove(entry.id()));
         for (JsonNode entry : changed) {
             if (entry.path("suspect").booleanValue(false)) {
                 suspects.add(id(entry));
@@ -77,7 +77,7 @@ final class ListChanges {
                 .instances(instances)
                 .suspects(suspects)
                 .departures(departures)
-                .invalidEntries(refused)
+                .invalidEntries(invalid)
                 .build();
     }
 
@@ -88,7 +88,7 @@ final class ListChanges {
     private void forget(String id) {
         suspects.remove(id);
         departures.remove(id);
-        refused.removeIf(entry -> entry.id().equals(id));
+        invalid.removeIf(entry -> entry.id().equals(id));
     }
 
     private void put(ServiceInstance instance) {

@@ -37,12 +37,12 @@ final class ListReader {
      */
     private static final int MAX_REMEMBERED_LISTS = SnapshotStreams.SERVICES_PER_STREAM;
 
-    private final InvalidEntries refusedEntries;
+    private final InvalidEntries invalidEntries;
     /** The last list of each service, with all later changes applied. */
     private final Map<String, ServiceView> known = new HashMap<>();
 
-    ListReader(InvalidEntries refusedEntries) {
-        this.refusedEntries = refusedEntries;
+    ListReader(InvalidEntries invalidEntries) {
+        this.invalidEntries = invalidEntries;
     }
 
     /** Parses a full instance list of any service. */
@@ -56,7 +56,7 @@ final class ListReader {
         }
         String incarnation = list.path("incarnation").stringValue(null);
         InvalidEntries.Entries<ServiceInstance> read =
-                refusedEntries.read(service, entries, entry -> InstanceJson.read(service, entry), ListChanges::id);
+                invalidEntries.read(service, entries, entry -> InstanceJson.read(service, entry), ListChanges::id);
         Map<String, ServiceInstance> instances = instances(read.legal(), known.get(service));
         ServiceView view = ServiceView.builder(service)
                 .incarnation(incarnation)
@@ -65,7 +65,7 @@ final class ListReader {
                 .departures(departures(list.path("departures")))
                 .suspects(suspects(entries, instances.keySet()))
                 .validator(validator == null ? validator(incarnation, revision.longValue()) : validator)
-                .invalidEntries(read.refused())
+                .invalidEntries(read.invalid())
                 .build();
         if (known.size() < MAX_REMEMBERED_LISTS || known.containsKey(service)) {
             known.put(service, view);
@@ -82,7 +82,7 @@ final class ListReader {
         if (last == null || changes.path("since").longValue(-1) != last.revision()) {
             return null;
         }
-        ServiceView view = new ListChanges(last).apply(changes, refusedEntries);
+        ServiceView view = new ListChanges(last).apply(changes, invalidEntries);
         known.put(service, view);
         return view;
     }

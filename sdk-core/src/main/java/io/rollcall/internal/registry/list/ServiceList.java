@@ -29,11 +29,11 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
      *
      * @param written an object that maps each service name to its instances
      */
-    ServiceList next(JsonNode written, InvalidEntries refused) {
-        List<String> names = refused.legalNames(written.propertyNames());
+    ServiceList next(JsonNode written, InvalidEntries invalidEntries) {
+        List<String> names = invalidEntries.legalNames(written.propertyNames());
         Map<String, ServiceView> next = new HashMap<>();
         for (String service : names) {
-            next.put(service, next(service, written.path(service), refused));
+            next.put(service, next(service, written.path(service), invalidEntries));
         }
         for (String gone : views.keySet()) {
             next.computeIfAbsent(gone, service -> after(view(service), List.of(), List.of()));
@@ -41,11 +41,11 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
         return new ServiceList(revision + 1, names, next);
     }
 
-    private ServiceView next(String service, JsonNode written, InvalidEntries refused) {
+    private ServiceView next(String service, JsonNode written, InvalidEntries invalidEntries) {
         Set<String> ids = new HashSet<>();
         // A single entry does not have to be wrapped in an array.
         Iterable<JsonNode> entries = written.isArray() ? written : List.of(written);
-        Entries<ServiceInstance> read = refused.read(
+        Entries<ServiceInstance> read = invalidEntries.read(
                 service,
                 entries,
                 entry -> {
@@ -57,11 +57,11 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
                     return instance;
                 },
                 JsonNode::toString);
-        return after(view(service), read.legal(), read.refused());
+        return after(view(service), read.legal(), read.invalid());
     }
 
-    private ServiceView after(ServiceView before, List<ServiceInstance> instances, List<InvalidEntry> refused) {
-        if (before.instances().equals(instances) && before.invalidEntries().equals(refused)) {
+    private ServiceView after(ServiceView before, List<ServiceInstance> instances, List<InvalidEntry> invalidEntries) {
+        if (before.instances().equals(instances) && before.invalidEntries().equals(invalidEntries)) {
             return before;
         }
         // A person maintains this list, so report each missing instance as deregistered. Rollcall then does not treat
@@ -73,7 +73,7 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
                 .revision(revision + 1)
                 .instances(instances)
                 .departures(departures)
-                .invalidEntries(refused)
+                .invalidEntries(invalidEntries)
                 .build();
     }
 

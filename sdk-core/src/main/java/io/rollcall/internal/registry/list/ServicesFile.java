@@ -36,7 +36,7 @@ final class ServicesFile implements Supplier<ServiceList> {
     private static final byte[] UNREADABLE = {0};
 
     private final Path file;
-    private final InvalidEntries refused;
+    private final InvalidEntries invalidEntries;
     private final TimeSource time;
     private ServiceList list = ServiceList.NOTHING;
     private byte[] seen = UNREADABLE;
@@ -45,7 +45,7 @@ final class ServicesFile implements Supplier<ServiceList> {
 
     private ServicesFile(Path file, BackendContext context) {
         this.file = file;
-        this.refused = new InvalidEntries(file.toString(), context.refusedEntries());
+        this.invalidEntries = new InvalidEntries(file.toString(), context.invalidEntries());
         this.time = context.clock();
     }
 
@@ -82,7 +82,7 @@ final class ServicesFile implements Supplier<ServiceList> {
         }
         taken = now;
         try {
-            list = list.next(services(now, failure), refused);
+            list = list.next(services(now, failure), invalidEntries);
         } catch (IOException e) {
             String problem = file + " cannot be read as services: " + Untrusted.line(String.valueOf(e.getMessage()));
             if (!known) {
