@@ -19,7 +19,7 @@ final class Fields {
     private final Map<String, Value> values = new LinkedHashMap<>();
     private final Map<String, Place> places = new LinkedHashMap<>();
     private final TreeSet<String> known = new TreeSet<>();
-    private final TreeSet<String> refused = new TreeSet<>();
+    private final TreeSet<String> rejectedKeys = new TreeSet<>();
 
     Fields(Value owner, Mapping mapping) {
         this.owner = owner;
@@ -78,9 +78,9 @@ final class Fields {
     }
 
     /** Reports {@code key} as unsupported if it exists, with {@code why} as the reason. */
-    Fields refuse(String key, String why) {
+    Fields rejectKey(String key, String why) {
         Place place = places.get(key);
-        refused.add(key);
+        rejectedKeys.add(key);
         if (place != null) {
             problem(place, key, "not supported: " + why);
         }
@@ -97,9 +97,9 @@ final class Fields {
         problem(places.getOrDefault(key, owner.place()), key, message);
     }
 
-    void refuseUnknown() {
+    void rejectUnknownKeys() {
         for (String key : values.keySet()) {
-            if (!known.contains(key) && !refused.contains(key)) {
+            if (!known.contains(key) && !rejectedKeys.contains(key)) {
                 problem(
                         places.getOrDefault(key, Place.NONE),
                         key,

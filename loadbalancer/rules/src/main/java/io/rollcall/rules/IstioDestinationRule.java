@@ -9,7 +9,7 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
     private static final int MAX_LABELS = 50;
 
     void read(Fields spec) {
-        spec.refuse("workloadSelector", "rules apply to every caller that loads them; remove it");
+        spec.rejectKey("workloadSelector", "rules apply to every caller that loads them; remove it");
         spec.read("exportTo", IstioDestinationRule::everywhere);
         boolean[] known = {false};
         spec.need(
@@ -37,7 +37,7 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
     }
 
     private static void subset(Fields fields, IstioService service) {
-        fields.refuse("trafficPolicy", "a service has one policy; move it to spec.trafficPolicy");
+        fields.rejectKey("trafficPolicy", "a service has one policy; move it to spec.trafficPolicy");
         fields.need(
                 "name",
                 name -> name.text(text -> {

@@ -31,7 +31,7 @@ final class IstioMatch {
 
     private static void all(Fields match, Consumer<RequestMatch> consumer) {
         UNSUPPORTED.forEach(
-                key -> match.refuse(key, "only the request's method, uri, headers and query can be matched"));
+                key -> match.rejectKey(key, "only the request's method, uri, headers and query can be matched"));
         match.read("name", v -> v.text(name -> {}))
                 .read(
                         "ignoreUriCase",

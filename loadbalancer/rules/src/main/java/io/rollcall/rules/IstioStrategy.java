@@ -45,10 +45,10 @@ final class IstioStrategy {
         }
         hash.read("httpHeaderName", v -> v.text(to::hashKey))
                 .read("httpQueryParameterName", v -> v.text(name -> to.hashKey(RequestContext.QUERY_PREFIX + name)))
-                .refuse("httpCookie", "Rollcall does not set cookies; use httpHeaderName")
-                .refuse("useSourceIp", "all calls from a client have the same source IP; use httpHeaderName");
+                .rejectKey("httpCookie", "Rollcall does not set cookies; use httpHeaderName")
+                .rejectKey("useSourceIp", "all calls from a client have the same source IP; use httpHeaderName");
         if (hash.has("maglev")) {
-            hash.refuse("ringHash", "ringHash conflicts with maglev; remove one of them");
+            hash.rejectKey("ringHash", "ringHash conflicts with maglev; remove one of them");
             maglev(hash, to);
         } else {
             ringHash(hash, to);

@@ -20,12 +20,12 @@ record IstioTraffic(CallerIdentity caller) {
     void read(Fields policy, ServicePolicy.Builder to) {
         policy.read("loadBalancer", value -> value.fields(fields -> loadBalancer(fields, to)))
                 .read("outlierDetection", value -> outlierDetection(value, to))
-                .refuse("connectionPool", CONNECTIONS)
-                .refuse("tls", CONNECTIONS)
-                .refuse("tunnel", CONNECTIONS)
-                .refuse("proxyProtocol", CONNECTIONS)
-                .refuse("retryBudget", "use retry.budget in Rollcall's rule format instead")
-                .refuse(
+                .rejectKey("connectionPool", CONNECTIONS)
+                .rejectKey("tls", CONNECTIONS)
+                .rejectKey("tunnel", CONNECTIONS)
+                .rejectKey("proxyProtocol", CONNECTIONS)
+                .rejectKey("retryBudget", "use retry.budget in Rollcall's rule format instead")
+                .rejectKey(
                         "portLevelSettings",
                         "a service has one policy for all ports; move the settings to trafficPolicy");
     }
@@ -48,7 +48,7 @@ record IstioTraffic(CallerIdentity caller) {
     private void locality(Fields setting, ServicePolicy.Builder to) {
         boolean[] enabled = {true};
         List<String> order = new ArrayList<>();
-        setting.refuse("distribute", "zone shares are computed from capacity; remove it")
+        setting.rejectKey("distribute", "zone shares are computed from capacity; remove it")
                 .read("enabled", v -> v.flag(flag -> enabled[0] = flag))
                 .read("failover", v -> v.items(100, rule -> rule.fields(fields -> failover(fields, order))))
                 .read("failoverPriority", v -> v.items(100, IstioTraffic::onlyZones));
@@ -89,7 +89,7 @@ record IstioTraffic(CallerIdentity caller) {
         OutlierDetection.Builder detection = OutlierDetection.builder();
         Map<String, Integer> thresholds = new HashMap<>(Map.of("consecutive5xxErrors", 5));
         value.fields(fields -> {
-            fields.refuse("consecutiveErrors", "Istio removed it; use consecutive5xxErrors")
+            fields.rejectKey("consecutiveErrors", "Istio removed it; use consecutive5xxErrors")
                     .read("maxEjectionPercent", v -> v.integer(0, 100, p -> detection.maxEjected(p / 100.0)))
                     .read("splitExternalLocalOriginErrors", v -> v.flag(split -> v.warnIgnored(SCORE)))
                     .read("interval", v -> v.duration(time -> v.warnIgnored(SCORE)))

@@ -46,7 +46,7 @@ public final class RuleWatcher implements AutoCloseable {
     private final ScheduledExecutorService scheduler;
     private final boolean ownsScheduler;
     private final Consumer<RuleDocument> rules;
-    private final Consumer<RuleException> refused;
+    private final Consumer<RuleException> onInvalidRules;
     private byte[] seen = UNREADABLE;
     private byte[] settled = UNREADABLE;
     /** The number of consecutive reads that returned {@link #seen}. */
@@ -65,7 +65,7 @@ public final class RuleWatcher implements AutoCloseable {
                 ? Executors.newSingleThreadScheduledExecutor(RuleWatcher::newThread)
                 : from.scheduler;
         this.rules = from.rules;
-        this.refused = from.refused;
+        this.onInvalidRules = from.onInvalidRules;
     }
 
     private static Thread newThread(Runnable work) {
@@ -139,13 +139,13 @@ public final class RuleWatcher implements AutoCloseable {
         }
         settled = now;
         if (unreadable != null) {
-            passTo(refused, unreadable);
+            passTo(onInvalidRules, unreadable);
             return;
         }
         try {
             take(RuleDocument.parse(now, file.toString(), caller, base));
         } catch (RuleException e) {
-            passTo(refused, e);
+            passTo(onInvalidRules, e);
         }
     }
 
@@ -180,7 +180,7 @@ public final class RuleWatcher implements AutoCloseable {
         private Duration interval = Duration.ofSeconds(1);
         private @Nullable ScheduledExecutorService scheduler;
         private Consumer<RuleDocument> rules = document -> {};
-        private Consumer<RuleException> refused =
+        private Consumer<RuleException> onInvalidRules =
                 e -> LOG.log(Level.WARNING, "Rejected the new rules and kept the previous rules: {0}", e.getMessage());
 
         private Builder(Path file) {
@@ -235,7 +235,7 @@ public final class RuleWatcher implements AutoCloseable {
 
         /** Sets the consumer that is notified once for each invalid document. The default consumer logs a warning. */
         public Builder onInvalidRules(Consumer<RuleException> consumer) {
-            this.refused = Objects.requireNonNull(consumer, "onInvalidRules");
+            this.onInvalidRules = Objects.requireNonNull(consumer, "onInvalidRules");
             return this;
         }
 

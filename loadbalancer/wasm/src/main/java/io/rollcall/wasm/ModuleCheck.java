@@ -42,9 +42,9 @@ public record ModuleCheck(Path file, List<String> problems, double pickNanos, do
 
     /** Checks the module in {@code file}. The check takes about one second, or less if it finds a problem. */
     public static ModuleCheck of(Path file) {
-        List<String> refused = refusals(file);
-        if (!refused.isEmpty()) {
-            return new ModuleCheck(file, refused, 0, 0);
+        List<String> loadProblems = findLoadProblems(file);
+        if (!loadProblems.isEmpty()) {
+            return new ModuleCheck(file, loadProblems, 0, 0);
         }
         Source source = Source.of(file);
         ModuleFile module = new ModuleFile(source, Runnable::run);
@@ -69,7 +69,7 @@ public record ModuleCheck(Path file, List<String> problems, double pickNanos, do
         return new ModuleCheck(file, List.of(), ownNanos, otherNanos);
     }
 
-    private static List<String> refusals(Path file) {
+    private static List<String> findLoadProblems(Path file) {
         try {
             StrategyModule.loadInterpreted(ModuleFile.content(file));
             return List.of();

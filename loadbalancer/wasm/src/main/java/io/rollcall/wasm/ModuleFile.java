@@ -35,7 +35,7 @@ final class ModuleFile {
     private final Set<ChangeListener> followers = Collections.newSetFromMap(new WeakHashMap<>());
     private volatile @Nullable StrategyModule module;
     /** The reason why the file's current content was rejected, or null if it was accepted. */
-    private volatile @Nullable String refusal;
+    private volatile @Nullable String rejection;
 
     private final Executor background;
     private final AtomicLong readNanos = new AtomicLong();
@@ -80,10 +80,10 @@ final class ModuleFile {
         if (aside != null) {
             return "is disabled: " + aside + "; least-request picks instead";
         }
-        String refused = refusal;
-        return refused == null
+        String reason = rejection;
+        return reason == null
                 ? null
-                : "is refused: " + refused + "; " + (now == null ? "least-request" : "the previous module")
+                : "is refused: " + reason + "; " + (now == null ? "least-request" : "the previous module")
                         + " picks instead";
     }
 
@@ -124,10 +124,10 @@ final class ModuleFile {
             module = Uninterrupted.run(() -> source.interpreted()
                     ? StrategyModule.loadInterpreted(content)
                     : StrategyModule.loadCompiled(content));
-            refusal = null;
+            rejection = null;
             followers().forEach(ChangeListener::refresh);
         } catch (ModuleException e) {
-            refusal = e.getMessage();
+            rejection = e.getMessage();
         }
         report();
     }

@@ -288,9 +288,9 @@ public abstract class RegistryCompatibility {
         assertThat(renewed.status()).isEqualTo(204);
         assertThat(client().put(group, "").status()).isEqualTo(204);
         client().delete(instance("a"));
-        Answer refused = client().put(group, "");
-        assertThat(refused.status()).isEqualTo(200);
-        assertThat(refused.json().path("refused").findValuesAsString("instanceId"))
+        Answer rejected = client().put(group, "");
+        assertThat(rejected.status()).isEqualTo(200);
+        assertThat(rejected.json().path("refused").findValuesAsString("instanceId"))
                 .containsExactly("a");
     }
 

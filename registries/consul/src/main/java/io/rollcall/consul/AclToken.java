@@ -18,7 +18,7 @@ final class AclToken implements Interceptor {
     static final String HEADER = "X-Consul-Token";
 
     private static final Logger LOG = LoggerFactory.getLogger(AclToken.class);
-    private static final int MAX_REFUSAL = 4 << 10;
+    private static final int MAX_ERROR_BODY = 4 << 10;
 
     private final Credentials credentials;
 
@@ -42,7 +42,7 @@ final class AclToken implements Interceptor {
         Response response = chain.proceed(chain.request());
         if (response.code() < 400
                 || !ConsulErrors.isTokenRejected(
-                        response.code(), response.peekBody(MAX_REFUSAL).string())) {
+                        response.code(), response.peekBody(MAX_ERROR_BODY).string())) {
             return response;
         }
         Request renewed = withRotatedToken(chain.request());
@@ -54,11 +54,11 @@ final class AclToken implements Interceptor {
     }
 
     /** Returns the request with a rotated token, or null if the token is unchanged or the token source fails. */
-    private @Nullable Request withRotatedToken(Request refused) {
-        String used = refused.header(HEADER);
+    private @Nullable Request withRotatedToken(Request rejected) {
+        String used = rejected.header(HEADER);
         try {
             boolean isAnother = credentials.renewedAfter(used == null ? null : "Bearer " + used);
-            return isAnother ? addTo(refused.newBuilder()).build() : null;
+            return isAnother ? addTo(rejected.newBuilder()).build() : null;
         } catch (RuntimeException e) {
             LOG.debug("Failed to refresh the ACL token", e);
             return null;

@@ -58,7 +58,7 @@ record ConsulUrl(
     static ConsulUrl of(URI uri) {
         RegistryUrl url = RegistryUrl.parse(uri, FORM);
         if (url.hasUserInfo()) {
-            throw basicRefused(url.toString());
+            throw unsupportedBasicAuth(url.toString());
         }
         return new ConsulUrl(
                 url,
@@ -71,7 +71,7 @@ record ConsulUrl(
                 url.parameter("token", TOKEN, "visible ASCII characters"));
     }
 
-    private static IllegalArgumentException basicRefused(String url) {
+    private static IllegalArgumentException unsupportedBasicAuth(String url) {
         return new IllegalArgumentException("registry: " + url + " with a user and a password (expected: an ACL token,"
                 + " set with registryToken(…) or registryTokenFile(…) on the builder, or with ?token=… in the URL)");
     }
@@ -98,7 +98,7 @@ record ConsulUrl(
      */
     Credentials credentials(Credentials given) {
         if (given.isBasic()) {
-            throw basicRefused(toString());
+            throw unsupportedBasicAuth(toString());
         }
         String own = token;
         if (own == null) {

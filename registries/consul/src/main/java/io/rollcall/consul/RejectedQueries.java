@@ -34,10 +34,10 @@ final class RejectedQueries {
     }
 
     /** Records a rejected query, and returns whether the rejection affects only {@code service}. */
-    synchronized boolean concernsOnly(String service, RegistryException refusal) {
+    synchronized boolean concernsOnly(String service, RegistryException rejection) {
         boolean first = !onlyService && (last.isEmpty() || last.equals(service));
-        boolean wrongQuery = answered && refusal.kind() == Kind.INVALID;
+        boolean wrongQuery = answered && rejection.kind() == Kind.INVALID;
         last = service;
-        return refusal.kind() != Kind.UNAUTHORIZED && (first || wrongQuery);
+        return rejection.kind() != Kind.UNAUTHORIZED && (first || wrongQuery);
     }
 }

@@ -122,7 +122,7 @@ final class Keyring {
             try {
                 byte[] data = cipher(Cipher.DECRYPT_MODE, key, nonce, associated)
                         .doFinal(encrypted, 1 + NONCE, encrypted.length - 1 - NONCE);
-                refuseRepeated(ByteBuffer.wrap(nonce).getLong());
+                requireNewNonce(ByteBuffer.wrap(nonce).getLong());
                 return data;
             } catch (GeneralSecurityException e) {
                 // Try the next key.
@@ -131,7 +131,7 @@ final class Keyring {
         throw new IllegalArgumentException("packet: encrypted with none of the " + keys.size() + " keys");
     }
 
-    private void refuseRepeated(long nonce) {
+    private void requireNewNonce(long nonce) {
         int slot = (int) nonce & (REMEMBERED - 1);
         if (nonces[slot] == nonce) {
             throw new IllegalArgumentException("packet: received before");

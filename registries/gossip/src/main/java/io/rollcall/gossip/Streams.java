@@ -27,7 +27,7 @@ record Streams(Keyring keys) {
 
     private static final int PUSH_PULL = 6;
     private static final int ENCRYPTED = 10;
-    private static final int REFUSAL = 13;
+    private static final int ERROR_RESPONSE = 13;
     /** The size of the encryption header, which holds the message type and the length. */
     private static final int HEAD = 5;
 
@@ -97,7 +97,8 @@ record Streams(Keyring keys) {
         }
         return switch (Packets.peek(in)) {
             case PUSH_PULL -> pushPull(in);
-            case REFUSAL -> new ErrorResponse(Untrusted.line(new String(head(in).bytes("Error", 1 << 10), UTF_8)));
+            case ERROR_RESPONSE ->
+                new ErrorResponse(Untrusted.line(new String(head(in).bytes("Error", 1 << 10), UTF_8)));
             case Messages.USER -> new User(bytes(in, head(in).number("UserMsgLen")));
             default -> Messages.decode(in);
         };

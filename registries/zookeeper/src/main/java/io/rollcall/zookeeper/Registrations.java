@@ -56,7 +56,7 @@ final class Registrations {
 
     Lease register(ServiceInstance instance) {
         String operation = "registering " + describeInstance(instance);
-        refuseBesideDubbo(operation, url.root() + "/" + instance.service());
+        requireNoDubboEntry(operation, url.root() + "/" + instance.service());
         byte[] data = ZookeeperEntry.write(instance, url.isForCurator());
         Session session = change(
                 operation, instance, (owner, node, generation) -> operationsToWrite(owner, node, instance, data));
@@ -69,7 +69,7 @@ final class Registrations {
      * clients could not parse it and would fail for the entire application. Dubbo names its nodes {@code host:port},
      * whereas Rollcall's node names contain no colon.
      */
-    private void refuseBesideDubbo(String operation, String parent) {
+    private void requireNoDubboEntry(String operation, String parent) {
         String foreign = read(operation, Op.getChildren(parent)) instanceof OpResult.GetChildrenResult listed
                 ? listed.getChildren().stream()
                         .filter(id -> id.indexOf(':') >= 0)

@@ -28,22 +28,22 @@ public interface AttemptResult {
     @Nullable
     Duration retryAfter();
 
-    boolean isMarkedAsRefused();
+    boolean hasRefusedHeader();
 
     /** Returns the outcome that corresponds to the response. */
     default Outcome outcome() {
         int status = status();
         return status < SERVER_ERRORS
                 ? Outcome.ofStatus(status)
-                : Outcome.ofStatus(status, retryAfter() != null || isMarkedAsRefused());
+                : Outcome.ofStatus(status, retryAfter() != null || hasRefusedHeader());
     }
 
     /**
      * Returns whether the instance rejected the request without processing it. A rejection is a 429 or 503 response
      * with the {@code X-Rollcall-Refused} header. The status alone may have been passed on from a dependency.
      */
-    default boolean isRefused() {
-        return isMarkedAsRefused() && outcome() == Outcome.OVERLOADED;
+    default boolean isRejectedUnprocessed() {
+        return hasRefusedHeader() && outcome() == Outcome.OVERLOADED;
     }
 
     /**
@@ -54,7 +54,7 @@ public interface AttemptResult {
 
     /** Returns whether the instance may have processed the request. */
     default boolean mayHaveBeenProcessed() {
-        return isSent() && (hasResponse() ? !isRefused() : kindOfFailure() != AttemptFailure.REJECTED);
+        return isSent() && (hasResponse() ? !isRejectedUnprocessed() : kindOfFailure() != AttemptFailure.REJECTED);
     }
 
     /** Returns the kind of failure. Call this method only for an attempt without a response. */

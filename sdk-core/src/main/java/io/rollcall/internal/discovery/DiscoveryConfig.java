@@ -77,7 +77,7 @@ public record DiscoveryConfig(Duration ttl, Duration unwatchedTtl, Duration look
      * Returns an exponential backoff with full jitter, from 100 ms up to {@code unwatchedTtl}. After an authorization
      * failure, the backoff grows up to {@code ttl}.
      */
-    long retryNanos(int failures, boolean refused, Randomness randomness) {
-        return new Backoff(FIRST_RETRY, refused ? ttl : unwatchedTtl).fullJitterNanos(failures, randomness);
+    long retryNanos(int failures, boolean denied, Randomness randomness) {
+        return new Backoff(FIRST_RETRY, denied ? ttl : unwatchedTtl).fullJitterNanos(failures, randomness);
     }
 }

@@ -53,8 +53,8 @@ final class Succession {
      * Returns a generation number that is high enough to replace the conflicting entry. Returns empty if that entry may
      * really belong to a newer process.
      */
-    OptionalLong generationAfter(RegistryException refusal) {
-        return refusal.newerGeneration().stream()
+    OptionalLong generationAfter(RegistryException rejection) {
+        return rejection.newerGeneration().stream()
                 .filter(other -> possible && other.number() < Long.MAX_VALUE - SPREAD && isOlder(other))
                 .mapToLong(other -> other.number() + 1 + randomness.nextInt(SPREAD))
                 .findFirst();

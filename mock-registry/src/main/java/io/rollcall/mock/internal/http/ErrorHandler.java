@@ -24,8 +24,8 @@ public record ErrorHandler(Responder responder) {
             } else {
                 responder.problem(exchange, expected.problem());
             }
-        } catch (RejectedRequestException refused) {
-            responder.problem(exchange, ProblemDetail.of(refused));
+        } catch (RejectedRequestException rejected) {
+            responder.problem(exchange, ProblemDetail.of(rejected));
         } catch (Throwable failure) {
             failRequest(exchange, failure);
         }

@@ -83,13 +83,13 @@ public record ProblemDetail(
         return new ProblemDetail(kind, detail, null, null, action);
     }
 
-    static ProblemDetail of(RejectedRequestException refused) {
-        Kind kind = switch (refused.reason()) {
+    static ProblemDetail of(RejectedRequestException rejected) {
+        Kind kind = switch (rejected.reason()) {
             case INVALID -> Kind.INVALID_VALUE;
             case OLDER_GENERATION -> Kind.OLDER_GENERATION;
             case FULL -> Kind.REGISTRY_FULL;
         };
-        String detail = String.valueOf(refused.getMessage());
-        return new ProblemDetail(kind, detail, refused.field(), refused.rule(), refused.action(), refused.holder());
+        String detail = String.valueOf(rejected.getMessage());
+        return new ProblemDetail(kind, detail, rejected.field(), rejected.rule(), rejected.action(), rejected.holder());
     }
 }

@@ -77,14 +77,14 @@ record InstanceRoutes(
             List<String> ids = members.stream().map(HeartbeatGroups.Member::id).toList();
             interceptor.handleTogether(received, services, ids, store -> {
                 groups.put(group, members);
-                List<HeartbeatGroups.Member> refused = members.stream()
+                List<HeartbeatGroups.Member> rejected = members.stream()
                         .filter(member -> interceptor.mayAffect(received, member.serviceName(), member.id())
                                 || !isRenewed(store, member))
                         .toList();
-                if (refused.isEmpty()) {
+                if (rejected.isEmpty()) {
                     responder.empty(received, 204);
                 } else {
-                    responder.json(received, 200, writer.rejectedRenewals(refused));
+                    responder.json(received, 200, writer.rejectedRenewals(rejected));
                 }
             });
         });

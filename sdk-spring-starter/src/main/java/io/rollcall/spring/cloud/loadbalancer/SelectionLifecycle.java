@@ -56,9 +56,9 @@ class SelectionLifecycle implements LoadBalancerLifecycle<Object, Object, Servic
 
     private static Outcome ofResponse(@Nullable Object response) {
         if (response instanceof ResponseData http && http.getHttpStatus() != null) {
-            boolean refused = http.getHeaders().getFirst(HttpHeaders.RETRY_AFTER) != null
+            boolean rejected = http.getHeaders().getFirst(HttpHeaders.RETRY_AFTER) != null
                     || http.getHeaders().getFirst(RollcallHeaders.REFUSED) != null;
-            return Outcome.ofStatus(http.getHttpStatus().value(), refused);
+            return Outcome.ofStatus(http.getHttpStatus().value(), rejected);
         }
         return Outcome.SUCCESS;
     }

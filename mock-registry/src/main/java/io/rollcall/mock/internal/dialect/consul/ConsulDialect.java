@@ -335,7 +335,7 @@ public final class ConsulDialect implements Dialect {
     /** Lists the instances of a service. A blocking query first waits until the service changes. */
     private Action list(DialectRequest request, Function<ConsulInstance, Stream<? extends JsonNode>> json) {
         String name = request.path("service");
-        Action leftOut = Queries.refusal(request);
+        Action leftOut = Queries.rejectOtherDatacenter(request);
         if (leftOut != null) {
             return leftOut;
         }
@@ -360,7 +360,7 @@ public final class ConsulDialect implements Dialect {
     }
 
     private Action services(DialectRequest request) {
-        Action leftOut = Queries.refusal(request);
+        Action leftOut = Queries.rejectOtherDatacenter(request);
         return leftOut != null
                 ? leftOut
                 : Action.ofAll(access -> {

@@ -30,7 +30,7 @@ final class Queries {
      * Returns an error response if the request names another datacenter. Returns null if the request is for the local
      * datacenter.
      */
-    static @Nullable Action refusal(DialectRequest request) {
+    static @Nullable Action rejectOtherDatacenter(DialectRequest request) {
         String datacenter = request.query("dc", ConsulNode.DATACENTER);
         return datacenter.equals(ConsulNode.DATACENTER)
                 ? null

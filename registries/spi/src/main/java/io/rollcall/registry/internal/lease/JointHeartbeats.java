@@ -195,13 +195,13 @@ public final class JointHeartbeats {
         List<Kept> together =
                 kept.values().stream().skip(first).limit(MAX_BATCH_SIZE).toList();
         long now = time.nanoTime();
-        Set<String> refused =
+        Set<String> rejected =
                 sender.send(together.stream().map(one -> one.instance).toList());
-        if (refused == null) {
+        if (rejected == null) {
             retryAfter = now + UNSUPPORTED.toNanos();
             return;
         }
         together.forEach(one -> one.renewed = now);
-        refused.forEach(kept::remove);
+        rejected.forEach(kept::remove);
     }
 }
