@@ -31,6 +31,11 @@ def on_page_markdown(markdown, page, config, **_):
     return LINK.sub(rewrite, markdown)
 
 
+def on_page_content(html, **_):
+    """Unescapes pipes in table cells. GitHub needs the backslash even in code, where MkDocs would show it."""
+    return re.sub(r"<td.*?</td>", lambda cell: cell[0].replace(r"\|", "|"), html)
+
+
 def on_post_page(html, page, **_):
     """Loads our copy of Mermaid, which has 3 MB, only on pages with a diagram. The theme would load it from a CDN."""
     if 'class="mermaid"' not in html:
