@@ -89,7 +89,7 @@ public abstract class CallCounts extends LeadingPadding {
 
     /** Returns the number of responses with any status, modulo 2^32. */
     public final int responses() {
-        return (int) completedCalls() + correction;
+        return (int) acceptedCalls() + correction;
     }
 
     /** Returns whether a call was cancelled after the instance's last response. */
@@ -107,8 +107,8 @@ public abstract class CallCounts extends LeadingPadding {
         add(ONE_LEFT);
     }
 
-    /** Returns the number of completed calls, modulo 2^32. */
-    public final long completedCalls() {
+    /** Returns the number of completed calls that were neither rejected nor cancelled, modulo 2^32. */
+    public final long acceptedCalls() {
         return (long) CALLS.getOpaque(this) >>> 32;
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Concurrency:</em> the counters are guarded by this object's monitor. Accepted calls do not take the lock.
  */
-public final class RefusedCalls {
+public final class RejectedCalls {
     /**
      * The maximum number of recent calls from which the rejection rate is computed. With few calls, the rate reacts
      * quickly to changes.
@@ -69,8 +69,8 @@ public final class RefusedCalls {
      */
     public synchronized Window update(long accepted) {
         long taken = (accepted - acceptedBefore) & 0xffff_ffffL;
-        long refused = latest.refused() + counted;
-        latest = new Window(latest.calls() - latest.refused() + taken + refused, refused);
+        long rejected = latest.rejected() + counted;
+        latest = new Window(latest.calls() - latest.rejected() + taken + rejected, rejected);
         acceptedBefore = accepted;
         counted = 0;
         while (latest.calls() > REMEMBERED) {
@@ -91,7 +91,7 @@ public final class RefusedCalls {
      */
     public synchronized boolean fade() {
         latest = share == 0 ? latest : latest.halveCounts();
-        return share < 1 || latest.refused() + counted > 0;
+        return share < 1 || latest.rejected() + counted > 0;
     }
 
     /** Returns the factor that scales the instance's weight, from 0 to 1. */
@@ -108,27 +108,27 @@ public final class RefusedCalls {
     public String toString() {
         Window known = latest();
         return String.format(
-                Locale.ROOT, "refused %.0f%% of its latest %d calls", 100 * known.refusedShare(), known.calls());
+                Locale.ROOT, "refused %.0f%% of its latest %d calls", 100 * known.rejectedShare(), known.calls());
     }
 
     /** The number of recent calls, and how many of them were rejected. */
-    public record Window(long calls, long refused) {
+    public record Window(long calls, long rejected) {
         public static final Window NONE = new Window(0, 0);
 
         public Window with(Window other) {
-            return new Window(calls + other.calls, refused + other.refused);
+            return new Window(calls + other.calls, rejected + other.rejected);
         }
 
         public Window without(Window part) {
-            return new Window(calls - part.calls, refused - part.refused);
+            return new Window(calls - part.calls, rejected - part.rejected);
         }
 
         Window halveCounts() {
-            return new Window(calls / 2, refused / 2);
+            return new Window(calls / 2, rejected / 2);
         }
 
-        public double refusedShare() {
-            return (double) refused / calls;
+        public double rejectedShare() {
+            return (double) rejected / calls;
         }
 
         /**
@@ -136,14 +136,14 @@ public final class RefusedCalls {
          * {@code others}. The result is a log-likelihood ratio.
          */
         public double evidenceAgainst(Window others) {
-            boolean worse = refused > 0 && others.calls > 0 && refusedShare() > others.refusedShare();
+            boolean worse = rejected > 0 && others.calls > 0 && rejectedShare() > others.rejectedShare();
             return worse ? likelihood() + others.likelihood() - with(others).likelihood() : 0;
         }
 
         private double likelihood() {
-            return refused == 0 || refused == calls
+            return rejected == 0 || rejected == calls
                     ? 0
-                    : refused * Math.log(refusedShare()) + (calls - refused) * Math.log(1 - refusedShare());
+                    : rejected * Math.log(rejectedShare()) + (calls - rejected) * Math.log(1 - rejectedShare());
         }
     }
 }
