@@ -7,6 +7,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.request.Operation;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.Departure;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.ServiceView;
@@ -54,6 +55,18 @@ class EurekaContractTest extends RegistryBackendContract {
 
         assertThat(after.instances()).hasSize(1);
         assertThat(after.incarnation()).isNotEqualTo(before.incarnation());
+    }
+
+    @Test
+    void removalIsNoExpiryBecausePollCanMissDrain() {
+        backend().register(orders());
+        backend().register(orders().toBuilder().id("orders-2").generation(1).build());
+        ServiceView before = backend().fetch("orders", null).orElseThrow();
+
+        registry.deregister("orders", "orders-2");
+
+        assertThat(backend().fetch("orders", before).orElseThrow().departures())
+                .containsEntry("orders-2", Departure.UNKNOWN);
     }
 
     @Test
