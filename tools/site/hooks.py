@@ -10,7 +10,7 @@ LINK = re.compile(r"\]\((?!https?:|#)([^)#]+)(#[^)]*)?\)")
 
 
 def on_files(files, config, **_):
-    """Adds Mermaid and the Javadoc, which tools/site/build has prepared."""
+    """Adds the style sheet, Mermaid and the Javadoc, which tools/site/build has prepared."""
     folder = Path(config.docs_dir).parent / "target/site-files"
     for path in folder.rglob("*"):
         if path.is_file():
