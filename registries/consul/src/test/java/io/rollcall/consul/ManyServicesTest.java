@@ -45,7 +45,7 @@ class ManyServicesTest {
         }
 
         @Override
-        public void paused(String service) {
+        public void onPause(String service) {
             paused.add(service);
         }
     };

@@ -16,20 +16,20 @@ public interface WatchListener {
      * Reports the current state of a service. The view may be identical to the previous view, and may arrive out of
      * order.
      */
-    void changed(ServiceView view);
+    void onChange(ServiceView view);
 
     /**
      * Reports that the last view of {@code service} is still current, according to the registry. If the watch reports
      * neither a change nor a confirmation within {@code discoveryTtl}, the SDK fetches the service. The default
      * {@code discoveryTtl} is one minute. The default implementation does nothing.
      */
-    default void confirmed(String service) {}
+    default void onConfirmation(String service) {}
 
     /**
      * Reports that the watch is connected. Call this method when the connection is established, and whenever data
      * arrives. The SDK replaces a watch that shows no activity for 35 seconds.
      */
-    void alive();
+    void onKeepAlive();
 
     /**
      * Reports a failure that affects only one service, such as invalid data or a rejected request. The watch continues
@@ -41,14 +41,14 @@ public interface WatchListener {
      *     {@linkplain RegistryException.Kind#isTransient() transient} failure. After any other failure, the registry
      *     would reject the fetch too
      */
-    default void serviceFailed(String service, RegistryException cause) {}
+    default void onServiceFailure(String service, RegistryException cause) {}
 
     /**
      * Reports that the registry's host name now resolves to a different address. The watch continues. The listener
      * should open a new watch before it closes the old watch, so that no change is missed. A backend may call this
      * method repeatedly. The default implementation does nothing.
      */
-    default void moved() {}
+    default void onAddressChange() {}
 
     /**
      * Returns whether the application has a listener for {@code service}, or has used the service in the last 30
@@ -65,7 +65,7 @@ public interface WatchListener {
      * before the application next uses the service. Repeat this call while the service stays paused. When the service
      * is in use again, the backend must resume watching within a few seconds. The default implementation does nothing.
      */
-    default void paused(String service) {}
+    default void onPause(String service) {}
 
     /**
      * Reports that the watch has ended and will not restart by itself. A backend calls this method at most once, and
@@ -73,5 +73,5 @@ public interface WatchListener {
      *
      * @param cause the failure, or null if the registry closed the watch normally
      */
-    void ended(@Nullable RegistryException cause);
+    void onEnd(@Nullable RegistryException cause);
 }

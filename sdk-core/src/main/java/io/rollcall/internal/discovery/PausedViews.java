@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which registries have {@linkplain io.rollcall.registry.WatchListener#paused paused} their watch of one
+ * Tracks which registries have {@linkplain io.rollcall.registry.WatchListener#onPause paused} their watch of one
  * service. While a watch is paused, the cached instances may be a minute old. In that time, another process may have
  * taken over the address of an instance. The next use of the service therefore waits until the instances have been
  * fetched again.

@@ -92,10 +92,10 @@ final class DiscoveryFixture implements AutoCloseable {
     /** Makes the registry send a keep-alive every 5 s. */
     private void sendSignsOfLife() {
         if (!registry.silent) {
-            registry.open.forEach(watch -> watch.listener.alive());
+            registry.open.forEach(watch -> watch.listener.onKeepAlive());
         }
         if (registry.confirms) {
-            registry.open.forEach(watch -> watch.services.forEach(watch.listener::confirmed));
+            registry.open.forEach(watch -> watch.services.forEach(watch.listener::onConfirmation));
         }
     }
 

@@ -44,7 +44,7 @@ class PausedWatchTest {
     void serviceWithSubscriberIsNeverPaused() {
         users.subscribe(event -> {});
 
-        watch.paused("users");
+        watch.onPause("users");
 
         assertThat(watch.isInUse("users")).isTrue();
         assertThat(users.isReady()).isTrue();
@@ -52,7 +52,7 @@ class PausedWatchTest {
 
     @Test
     void nextUseWaitsForRefresh() {
-        watch.paused("users");
+        watch.onPause("users");
         fixture.advance(Duration.ofMinutes(1));
         registry.holds("a", 2, up("new"));
         assertThat(users.isReady()).as("after periodic fetches").isFalse();
@@ -68,7 +68,7 @@ class PausedWatchTest {
 
     @Test
     void usesCachedInstancesIfRefreshHangs() {
-        watch.paused("users");
+        watch.onPause("users");
         fixture.io = task -> {};
 
         users.awaitKnown();
@@ -79,7 +79,7 @@ class PausedWatchTest {
 
     @Test
     void doesNotWaitWhileRegistryIsDown() {
-        watch.paused("users");
+        watch.onPause("users");
 
         registry.isDown();
 
@@ -88,7 +88,7 @@ class PausedWatchTest {
 
     @Test
     void doesNotWaitAfterWatchHasResumed() {
-        watch.paused("users");
+        watch.onPause("users");
 
         registry.pushes("a", 2, up("new"));
 
@@ -98,7 +98,7 @@ class PausedWatchTest {
     @Test
     void doesNotRetainInstancesThatLeftWhileWatchWasPaused() {
         registry.pushes("a", 2, up("one"), up("two"));
-        watch.paused("users");
+        watch.onPause("users");
 
         registry.holds("a", 3);
         fixture.io = Runnable::run;
@@ -111,7 +111,7 @@ class PausedWatchTest {
     @Test
     void doesNotRetainInstancesThatResumedWatchNoLongerLists() {
         registry.pushes("a", 2, up("one"), up("two"));
-        watch.paused("users");
+        watch.onPause("users");
 
         registry.pushes("a", 3);
 
@@ -120,7 +120,7 @@ class PausedWatchTest {
 
     @Test
     void retainsLostInstancesAgainAfterWatchHasResumed() {
-        watch.paused("users");
+        watch.onPause("users");
         registry.pushes("a", 2, up("one"), up("two"));
 
         registry.pushes("a", 3);

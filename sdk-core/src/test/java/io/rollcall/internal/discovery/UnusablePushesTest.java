@@ -152,7 +152,7 @@ class UnusablePushesTest {
         watched("orders");
         registry.fetches.clear();
 
-        before.listener.serviceFailed("users", UNREADABLE);
+        before.listener.onServiceFailure("users", UNREADABLE);
         fixture.advance(Duration.ofSeconds(5));
 
         assertThat(registry.fetches).isEmpty();
@@ -177,6 +177,6 @@ class UnusablePushesTest {
     }
 
     private void fails(String service, RegistryException cause) {
-        List.copyOf(registry.open).forEach(watch -> watch.listener.serviceFailed(service, cause));
+        List.copyOf(registry.open).forEach(watch -> watch.listener.onServiceFailure(service, cause));
     }
 }

@@ -67,7 +67,7 @@ class WatchFeedTest {
         OpenWatch before = registry.open.get(0);
         registry.onWatch = () -> assertThat(before.closed).isFalse();
 
-        before.listener.moved();
+        before.listener.onAddressChange();
         fixture.advance(Duration.ofSeconds(1));
 
         assertThat(before.closed).isTrue();
@@ -99,7 +99,7 @@ class WatchFeedTest {
         OpenWatch before = registry.open.get(0);
         fixture.followed("orders");
 
-        before.listener.changed(registry.holds("incarnation-1", 9, up("z")));
+        before.listener.onChange(registry.holds("incarnation-1", 9, up("z")));
 
         assertThat(ids(users)).containsExactly("a");
     }

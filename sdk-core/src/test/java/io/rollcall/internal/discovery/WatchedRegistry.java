@@ -108,7 +108,7 @@ final class WatchedRegistry implements RegistryBackend {
 
     /** Pushes {@code view} to all watches, regardless of the stored state. */
     void push(ServiceView view) {
-        List.copyOf(open).forEach(watch -> watch.listener.changed(view));
+        List.copyOf(open).forEach(watch -> watch.listener.onChange(view));
     }
 
     void isDown() {
@@ -123,7 +123,7 @@ final class WatchedRegistry implements RegistryBackend {
     void endWatches() {
         for (OpenWatch watch : List.copyOf(open)) {
             open.remove(watch);
-            watch.listener.ended(null);
+            watch.listener.onEnd(null);
         }
     }
 
@@ -160,16 +160,16 @@ final class WatchedRegistry implements RegistryBackend {
         OpenWatch watch = new OpenWatch(services, listener);
         open.add(watch);
         if (pushes) {
-            listener.alive();
+            listener.onKeepAlive();
             services.forEach(service -> {
                 ServiceView view = views.get(service);
                 if (view != null) {
-                    listener.changed(view);
+                    listener.onChange(view);
                 }
             });
         } else {
             open.remove(watch);
-            listener.ended(null);
+            listener.onEnd(null);
         }
         return watch;
     }

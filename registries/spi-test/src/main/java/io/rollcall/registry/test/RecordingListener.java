@@ -34,32 +34,32 @@ public class RecordingListener implements WatchListener {
     public RecordingListener() {}
 
     @Override
-    public void changed(ServiceView view) {
+    public void onChange(ServiceView view) {
         views.add(view);
     }
 
     @Override
-    public void confirmed(String service) {
+    public void onConfirmation(String service) {
         confirmations.add(service);
     }
 
     @Override
-    public void alive() {
+    public void onKeepAlive() {
         keepAlives.incrementAndGet();
     }
 
     @Override
-    public void serviceFailed(String service, RegistryException cause) {
+    public void onServiceFailure(String service, RegistryException cause) {
         failures.add(service + ": " + cause.getMessage());
     }
 
     @Override
-    public void moved() {
+    public void onAddressChange() {
         moves.incrementAndGet();
     }
 
     @Override
-    public void ended(@Nullable RegistryException failure) {
+    public void onEnd(@Nullable RegistryException failure) {
         cause = failure;
         ends.add(String.valueOf(failure));
     }
@@ -79,7 +79,7 @@ public class RecordingListener implements WatchListener {
         return cause;
     }
 
-    /** Waits for {@code count} further calls of {@link #confirmed} for {@code service}. */
+    /** Waits for {@code count} further calls of {@link #onConfirmation} for {@code service}. */
     public void awaitConfirmed(String service, int count) {
         int before = confirmations(service);
         await().atMost(AWAIT_TIMEOUT).until(() -> confirmations(service) >= before + count);
@@ -89,17 +89,17 @@ public class RecordingListener implements WatchListener {
         return Collections.frequency(confirmations, service);
     }
 
-    /** Waits until {@link #alive} has been called at least {@code count} times. */
+    /** Waits until {@link #onKeepAlive} has been called at least {@code count} times. */
     public void awaitKeepAlives(int count) {
         await().atMost(AWAIT_TIMEOUT).until(() -> keepAlives.get() >= count);
     }
 
-    /** Returns the number of calls to {@link #alive}. */
+    /** Returns the number of calls to {@link #onKeepAlive}. */
     public int keepAlives() {
         return keepAlives.get();
     }
 
-    /** Returns the number of calls to {@link #moved}. */
+    /** Returns the number of calls to {@link #onAddressChange}. */
     public int moves() {
         return moves.get();
     }
@@ -116,7 +116,7 @@ public class RecordingListener implements WatchListener {
         return List.copyOf(failures);
     }
 
-    /** Returns the number of calls to {@link #ended}. */
+    /** Returns the number of calls to {@link #onEnd}. */
     public int ends() {
         return ends.size();
     }

@@ -35,7 +35,7 @@ public final class InvalidEntries {
      * @param endpoint the endpoint name, used in log messages
      * @param reporter the callback for each list that has invalid entries. The callback receives the service name and
      *     the number of dropped entries. The service name is empty for the list of services. See
-     *     {@link io.rollcall.registry.BackendContext#invalidEntries()}
+     *     {@link io.rollcall.registry.BackendContext#onInvalidEntries()}
      */
     public InvalidEntries(String endpoint, ObjIntConsumer<String> reporter) {
         this.endpoint = endpoint;

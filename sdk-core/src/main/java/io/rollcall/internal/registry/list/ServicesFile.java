@@ -45,7 +45,7 @@ final class ServicesFile implements Supplier<ServiceList> {
 
     private ServicesFile(Path file, BackendContext context) {
         this.file = file;
-        this.invalidEntries = new InvalidEntries(file.toString(), context.invalidEntries());
+        this.invalidEntries = new InvalidEntries(file.toString(), context.onInvalidEntries());
         this.time = context.clock();
     }
 

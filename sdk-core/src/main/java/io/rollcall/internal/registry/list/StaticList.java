@@ -39,7 +39,7 @@ final class StaticList {
         // Throw at startup if an entry is invalid. Unlike a file, a URL cannot be corrected while the process runs.
         written.properties()
                 .forEach(service -> service.getValue().forEach(entry -> InstanceParser.read(service.getKey(), entry)));
-        ServiceList list = ServiceList.NOTHING.next(written, new InvalidEntries("static:", context.invalidEntries()));
+        ServiceList list = ServiceList.NOTHING.next(written, new InvalidEntries("static:", context.onInvalidEntries()));
         return () -> list;
     }
 }

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 /** Ignores all events. */
 final class NoOpListener implements WatchListener {
     @Override
-    public void changed(ServiceView view) {}
+    public void onChange(ServiceView view) {}
 
     @Override
-    public void alive() {}
+    public void onKeepAlive() {}
 
     @Override
-    public void ended(@Nullable RegistryException cause) {}
+    public void onEnd(@Nullable RegistryException cause) {}
 }
