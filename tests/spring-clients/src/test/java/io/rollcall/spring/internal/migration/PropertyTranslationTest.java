@@ -58,6 +58,25 @@ class PropertyTranslationTest {
                 .isEqualTo(registry);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "2, 20, 2s, 20s",
+        "5, '', 5s, 90s",
+        "'', 60, 30s, 60s",
+        "60, '', 60s, 120s",
+        "1, 2, 1s, 3s",
+        "0, -1, 30s, 90s",
+        "30, 86400, 30s, 3600s"
+    })
+    void keepsEurekaHeartbeatRate(String renewal, String expiration, String heartbeat, String ttl) {
+        assertThat(read(
+                        "eureka.client.service-url.defaultZone=http://a:1/e,http://b:1/e",
+                        "eureka.instance.leaseRenewalIntervalInSeconds=" + renewal,
+                        "eureka.instance.lease-expiration-duration-in-seconds=" + expiration))
+                .containsEntry("rollcall.heartbeat", heartbeat)
+                .containsEntry("rollcall.registry", "eureka://a:1/e?ttl=" + ttl + ",eureka://b:1/e?ttl=" + ttl);
+    }
+
     @Test
     void translatesEquivalentSettings() {
         assertThat(read(
@@ -65,7 +84,7 @@ class PropertyTranslationTest {
                         "eureka.client.fetch-registry=false",
                         "eureka.instance.hostname=orders.example",
                         "eureka.instance.metadata-map.zone=eu-1a",
-                        "eureka.instance.lease-renewal-interval-in-seconds=5"))
+                        "eureka.client.registry-fetch-interval-seconds=5"))
                 .containsOnly(
                         Map.entry("rollcall.registry", "eureka://localhost:8761/eureka/"),
                         Map.entry("rollcall.registration.enabled", "false"),
