@@ -3,7 +3,10 @@ package io.rollcall.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.ServiceView;
+import io.rollcall.time.TimeSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +19,11 @@ class WatchedEntriesTest {
     private static final JsonMapper JSON = new JsonMapper();
 
     private final WatchedEntries users = new WatchedEntries(
-            "users", new EtcdViews(new Keys("/shop/"), "etcd://localhost:2379", (service, refused) -> {}));
+            "users",
+            new EtcdViews(
+                    new Keys("/shop/"),
+                    "etcd://localhost:2379",
+                    BackendContext.of(TimeSource.system(), Duration.ofMinutes(1))));
 
     private static JsonNode entry(String id, int port, int revision) {
         return JSON.createObjectNode()
@@ -28,7 +35,8 @@ class WatchedEntriesTest {
     @Test
     void anInstanceThatDidNotChangeIsTheSameObject() {
         ServiceView before = users.list(
-                new Ranges.Entries(2, 2, List.of(new KeyValue(entry("a", 80, 1)), new KeyValue(entry("b", 81, 2)))));
+                new Ranges.Entries(2, 2, List.of(new KeyValue(entry("a", 80, 1)), new KeyValue(entry("b", 81, 2)))),
+                "0");
 
         ServiceView after = Objects.requireNonNull(users.apply(
                 List.of(JSON.createObjectNode().set("kv", entry("b", 82, 3))), 3));
