@@ -2,14 +2,16 @@ package io.rollcall.internal.event;
 
 import static java.util.stream.Collectors.joining;
 
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
- * Writes at most 30 lines a minute, and then one warning about the lines that were left out. A minute starts with its
- * first line. Lines of a disabled level do not count, so they cannot displace a warning.
+ * Writes at most 30 lines of each level a minute, and then one warning about the lines that were left out. A minute
+ * starts with its first line. Each level has its own limit, so INFO lines cannot displace a warning.
  *
  * <p><b>Concurrency.</b> This object's monitor guards its state. No method waits for the log.
  */
@@ -21,7 +23,7 @@ final class LimitedLog {
     private final Executor writer;
     private final Executor inAMinute;
     private final Map<String, Integer> leftOutByService = new TreeMap<>();
-    private int lines;
+    private final Map<Level, Integer> linesByLevel = new EnumMap<>(Level.class);
 
     /**
      * Creates a log.
@@ -37,22 +39,21 @@ final class LimitedLog {
 
     void info(String service, String line) {
         if (log.isInfoEnabled()) {
-            write(service, () -> log.info(line));
+            write(Level.INFO, service, () -> log.info(line));
         }
     }
 
     void warn(String service, String line) {
         if (log.isWarnEnabled()) {
-            write(service, () -> log.warn(line));
+            write(Level.WARN, service, () -> log.warn(line));
         }
     }
 
-    private synchronized void write(String service, Runnable line) {
-        if (lines == 0) {
+    private synchronized void write(Level level, String service, Runnable line) {
+        if (linesByLevel.isEmpty()) {
             inAMinute.execute(this::finishMinute);
         }
-        lines++;
-        if (lines <= MAX_LINES_PER_MINUTE) {
+        if (linesByLevel.merge(level, 1, Integer::sum) <= MAX_LINES_PER_MINUTE) {
             writer.execute(line);
         } else {
             leftOutByService.merge(service, 1, Integer::sum);
@@ -67,12 +68,15 @@ final class LimitedLog {
                     .limit(MAX_SERVICES_IN_SUMMARY)
                     .map(service -> service.getKey() + " (" + service.getValue() + ")")
                     .collect(joining(", "));
+            int leftOut = leftOutByService.values().stream()
+                    .mapToInt(Integer::intValue)
+                    .sum();
             int unnamed = leftOutByService.size() - MAX_SERVICES_IN_SUMMARY;
-            String line = "Left out " + (lines - MAX_LINES_PER_MINUTE) + " of the last minute's lines, about "
-                    + services + (unnamed > 0 ? " and " + unnamed + " more" : "");
+            String line = "Left out " + leftOut + " of the last minute's lines, about " + services
+                    + (unnamed > 0 ? " and " + unnamed + " more" : "");
             writer.execute(() -> log.warn(line));
         }
         leftOutByService.clear();
-        lines = 0;
+        linesByLevel.clear();
     }
 }
