@@ -8,6 +8,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.health.autoconfigure.registry.HealthContributorRegistryAutoConfiguration;
 import org.springframework.boot.health.contributor.HealthContributor;
 import org.springframework.boot.health.registry.HealthContributorRegistry;
@@ -31,8 +32,11 @@ public final class RollcallHealthChecksAutoConfiguration {
     RollcallHealthChecksAutoConfiguration() {}
 
     @Bean
-    IndicatorChecks rollcallIndicatorChecks(RollcallProperties properties, ObjectProvider<Indicators> indicators) {
-        return new IndicatorChecks(properties.registration().healthIndicators(), indicators);
+    IndicatorChecks rollcallIndicatorChecks(
+            RollcallProperties properties,
+            ObjectProvider<Indicators> indicators,
+            ObjectProvider<ApplicationAvailability> availability) {
+        return new IndicatorChecks(properties.registration().healthIndicators(), indicators, availability);
     }
 
     @Bean

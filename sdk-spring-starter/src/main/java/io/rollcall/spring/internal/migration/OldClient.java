@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -62,6 +63,12 @@ public abstract class OldClient {
 
     /** Translates the settings that describe the registered instance. */
     abstract void translateInstance(OldSettings from, PropertyTranslation to);
+
+    /** Returns the key of an active health check that Rollcall does not take over, or null if there is none. */
+    @Nullable
+    String lostHealthCheck(OldSettings settings) {
+        return null;
+    }
 
     final String scheme() {
         return name.toLowerCase(Locale.ROOT);
