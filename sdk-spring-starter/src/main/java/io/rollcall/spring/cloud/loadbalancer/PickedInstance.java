@@ -6,6 +6,7 @@ import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.spring.internal.call.BalancedInstance;
+import io.rollcall.spring.internal.call.MetadataFormat;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,8 @@ final class PickedInstance extends BalancedInstance {
     private final RequestContext request;
     private final AtomicReference<@Nullable Selection> selection = new AtomicReference<>();
 
-    PickedInstance(DiscoveredService service, ServiceInstance instance, RequestContext request) {
-        super(instance);
+    PickedInstance(DiscoveredService service, ServiceInstance instance, RequestContext request, MetadataFormat format) {
+        super(instance, format);
         this.service = service;
         this.request = request;
     }

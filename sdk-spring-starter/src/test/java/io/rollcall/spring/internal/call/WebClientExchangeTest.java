@@ -108,7 +108,7 @@ class WebClientExchangeTest {
                 .registry("static:users=127.0.0.1:1,127.0.0.1:2")
                 .service("users", policy -> policy.attemptTimeout(Duration.ofSeconds(1)))
                 .build()) {
-            BalancedService users = new BalancedService(rollcall.service("users"), AttemptListener.NONE, Hint.NONE);
+            BalancedService users = BalancedService.of(rollcall.service("users"));
             return new WebClientExchange(users, (attempt, sent) -> sent, request, library)
                     .execute(Context.empty())
                     .flatMap(response -> response.bodyToMono(String.class))

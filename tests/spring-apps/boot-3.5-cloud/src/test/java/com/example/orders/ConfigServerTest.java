@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,6 +68,19 @@ class ConfigServerTest {
                         "--" + onCommandLine + "=configserver:",
                         "--spring.cloud.config.discovery.enabled=true",
                         "--spring.cloud.config.fail-fast=true")) {
+            assertThat(app.getEnvironment().getProperty("greeting")).isEqualTo("from the config server");
+        }
+    }
+
+    @Test
+    void discoversConfigServerInBootstrapContext(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("bootstrap.properties"),
+                "rollcall.registry=" + registry.uri() + "\nspring.cloud.config.discovery.enabled=true");
+
+        try (ConfigurableApplicationContext app = new SpringApplicationBuilder(Object.class)
+                .web(WebApplicationType.NONE)
+                .run("--spring.cloud.bootstrap.enabled=true", "--spring.cloud.bootstrap.location=" + file.toUri())) {
             assertThat(app.getEnvironment().getProperty("greeting")).isEqualTo("from the config server");
         }
     }

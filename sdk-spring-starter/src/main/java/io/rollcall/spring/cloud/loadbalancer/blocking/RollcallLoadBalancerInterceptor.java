@@ -73,7 +73,8 @@ class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
                 (sent, bytes) -> AttemptInterrupter.send(attempt, () -> execution.execute(sent, bytes));
         request.getAttributes().put(ATTEMPT, attempt);
         try {
-            return requests.createRequest(request, body, limited).apply(new BalancedInstance(attempt.instance()));
+            return requests.createRequest(request, body, limited)
+                    .apply(new BalancedInstance(attempt.instance(), services.format()));
         } catch (IOException | RuntimeException e) {
             throw e;
         } catch (Exception e) {

@@ -1,6 +1,7 @@
 package io.rollcall.spring.cloud.loadbalancer.reactive;
 
 import io.rollcall.spring.internal.call.BalancedInstance;
+import io.rollcall.spring.internal.call.MetadataFormat;
 import io.rollcall.spring.internal.call.SpringAttempt;
 import io.rollcall.spring.internal.call.WebClientExchange;
 import java.util.List;
@@ -16,12 +17,14 @@ import org.springframework.web.reactive.function.client.ClientRequest;
  * the application's request transformers. This record is immutable.
  */
 record AttemptRequests(
-        ReactiveLoadBalancer.Factory<ServiceInstance> factory, List<LoadBalancerClientRequestTransformer> transformers)
+        ReactiveLoadBalancer.Factory<ServiceInstance> factory,
+        List<LoadBalancerClientRequestTransformer> transformers,
+        MetadataFormat format)
         implements WebClientExchange.Requests {
 
     @Override
     public ClientRequest to(SpringAttempt attempt, ClientRequest request) {
-        ServiceInstance instance = new BalancedInstance(attempt.instance());
+        ServiceInstance instance = new BalancedInstance(attempt.instance(), format);
         ClientRequest built = withCookie(instance, request);
         for (LoadBalancerClientRequestTransformer transformer : transformers) {
             built = transformer.transformRequest(built, instance);

@@ -38,7 +38,7 @@ class RollcallExchangeFilterFunction extends ReactorLoadBalancerExchangeFilterFu
             Supplier<@Nullable LoadBalancedExchangeFilterFunction> retrying) {
         super(factory, transformers);
         this.services = services;
-        this.requests = new AttemptRequests(factory, transformers);
+        this.requests = new AttemptRequests(factory, transformers, services.format());
         this.retrying = retrying;
     }
 
