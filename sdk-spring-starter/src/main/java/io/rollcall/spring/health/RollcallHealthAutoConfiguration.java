@@ -26,6 +26,6 @@ final class RollcallHealthAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "rollcallHealthIndicator")
     RollcallHealthIndicator rollcallHealthIndicator(Rollcall rollcall, Optional<RollcallRegistration> registration) {
-        return new RollcallHealthIndicator(rollcall, registration);
+        return new RollcallHealthIndicator(rollcall, registration, System::nanoTime);
     }
 }

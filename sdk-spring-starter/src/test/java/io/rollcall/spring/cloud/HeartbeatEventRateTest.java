@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.request.Operation;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.VirtualScheduler;
 import java.time.Duration;
@@ -29,8 +30,13 @@ class HeartbeatEventRateTest {
     private final CloudCatalog catalog = new CloudCatalog(rollcall, true);
     private final VirtualScheduler time = new VirtualScheduler();
     private final List<Long> eventMillis = new ArrayList<>();
+    private final AtomicBoolean hasListener = new AtomicBoolean();
     private final CatalogWatch watch = new CatalogWatch(
-            catalog, event -> eventMillis.add(time.elapsed().toMillis()), Duration.ofSeconds(10), () -> time);
+            catalog,
+            event -> eventMillis.add(time.elapsed().toMillis()),
+            hasListener::get,
+            Duration.ofSeconds(10),
+            () -> time);
 
     @BeforeEach
     void start() {
@@ -77,6 +83,36 @@ class HeartbeatEventRateTest {
         time.advance(Duration.ofSeconds(10));
 
         assertThat(eventMillis).containsExactly(10_000L);
+    }
+
+    @Test
+    void pollsAfterFirstEventOnlyWhileThereIsAListener() {
+        registry.register(RegistrationRequest.of("orders", "127.0.0.1", 1).build());
+        time.advance(Duration.ofSeconds(30));
+        assertThat(lists()).isLessThanOrEqualTo(1);
+
+        hasListener.set(true);
+        time.advance(Duration.ofSeconds(10));
+        hasListener.set(false);
+        registry.register(RegistrationRequest.of("stock", "127.0.0.1", 1).build());
+        time.advance(Duration.ofSeconds(30));
+
+        assertThat(eventMillis).containsExactly(40_000L);
+    }
+
+    @Test
+    void pollsOnceTheServicesWereRequested() {
+        catalog.names();
+        registry.register(RegistrationRequest.of("orders", "127.0.0.1", 1).build());
+        time.advance(Duration.ofSeconds(10));
+
+        assertThat(eventMillis).containsExactly(10_000L);
+    }
+
+    private long lists() {
+        return registry.requests().stream()
+                .filter(entry -> entry.request().operation() == Operation.SERVICES)
+                .count();
     }
 
     /** Registers an instance, and waits for the catalog. Subscribers are notified in the order of subscription. */

@@ -153,7 +153,6 @@ class RollcallDiscoveryClientTest {
                     context.getBean(DiscoveryCompositeHealthContributor.class).getContributor("rollcall");
             HealthIndicator indicator = (HealthIndicator) known;
             assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
-            assertThat(indicator.health().getDetails()).containsEntry("services", 1);
 
             registry.stop();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.request.Operation;
 import io.rollcall.spring.RollcallRegistration;
 import io.rollcall.spring.TestApplication;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.WebApplicationType;
@@ -55,6 +57,19 @@ class RegistryOutageTest {
             assertThat(health.at("/components/rollcall/details/registry").asString())
                     .contains("127.0.0.1:" + registry.port());
             registry.restart();
+        }
+    }
+
+    @Test
+    void healthCheckListsNoServicesByDefault() throws IOException {
+        try (MockRegistry registry = MockRegistry.start();
+                ConfigurableApplicationContext app = TestApplication.start(
+                        "order-service", registry.uri(), "rollcall.discovery.catalog-interval=0s")) {
+            app.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(SOON);
+
+            json(app, "/actuator/health");
+
+            assertThat(registry.requests()).noneMatch(entry -> entry.request().operation() == Operation.SERVICES);
         }
     }
 
