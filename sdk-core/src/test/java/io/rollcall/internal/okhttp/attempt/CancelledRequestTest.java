@@ -52,8 +52,8 @@ class CancelledRequestTest {
         server.enqueue(new MockResponse.Builder().build());
         server.enqueue(new MockResponse.Builder().build());
         server.start(InetAddress.getLoopbackAddress(), 0);
-        ServiceHosts hosts =
-                new ServiceHosts(ServiceNames.declared(Set.of()), PortInUrl.DIRECT, TimeSource.system(), Runnable::run);
+        ServiceHosts hosts = new ServiceHosts(
+                ServiceNames.declared(Set.of()), host -> false, PortInUrl.DIRECT, TimeSource.system(), Runnable::run);
         OkHttpClient client = new OkHttpClient.Builder()
                 .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
                 .socketFactory(new Sockets())

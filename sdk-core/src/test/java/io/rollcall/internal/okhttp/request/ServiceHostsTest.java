@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServiceHostsTest {
     private final ServiceHosts hosts = new ServiceHosts(
             ServiceNames.declared(List.of("billing.v2", "User-Service", "::1")),
+            host -> false,
             PortInUrl.DIRECT,
             TimeSource.system(),
             Runnable::run);
