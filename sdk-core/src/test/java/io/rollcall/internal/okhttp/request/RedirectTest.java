@@ -14,11 +14,14 @@ import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.Certificate;
 import io.rollcall.testing.HttpInstance;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.ProtocolException;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
@@ -233,6 +236,54 @@ class RedirectTest {
         assertThat(response.body()).isEqualTo("order 7");
         assertThat(response.uri()).isEqualTo(URI.create("http://orders/7"));
         assertThat(response.previousResponse()).map(HttpResponse::statusCode).contains(302);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POST, 307", "POST, 308", "PUT, 302"})
+    void jdksClientThrowsIfRedirectNeedsConsumedBody(String method, int status) {
+        offer(users, redirectingUpload(status));
+
+        assertThatThrownBy(() -> upload(clients.own(), method))
+                .isInstanceOfSatisfying(
+                        ServiceCallException.class,
+                        e -> assertThat(e.mayHaveBeenProcessed()).isTrue())
+                .hasMessageContaining("redirects to http://orders/files, but")
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void jdksClientThatFollowsNoRedirectsReturnsRedirectOfUpload() throws Exception {
+        offer(users, redirectingUpload(307));
+
+        assertThat(upload(clients.own().newBuilder().followRedirects(false).build(), "POST"))
+                .isEqualTo(307);
+    }
+
+    @Test
+    void jdksClientFollowsRedirectThatNeedsNoBody() throws Exception {
+        offer(users, redirectingUpload(303));
+        offer(orders, start("orders", "o-1", RedirectTest::echo));
+
+        assertThat(upload(clients.own(), "POST")).isEqualTo(200);
+    }
+
+    private HttpInstance redirectingUpload(int status) {
+        return start("users", "u-1", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            exchange.getResponseHeaders().set("Location", "http://me:secret@orders/files?token=secret");
+            HttpInstance.answer(exchange, status, "");
+        });
+    }
+
+    /** Sends a stream that is too large to be recorded, and returns the status. */
+    private static int upload(OkHttpClient client, String method) throws Exception {
+        InputStream once = new ByteArrayInputStream(new byte[2 << 20]);
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://users/"))
+                .method(method, BodyPublishers.ofInputStream(() -> once))
+                .build();
+        return BalancedHttpClient.over(client)
+                .send(request, BodyHandlers.discarding())
+                .statusCode();
     }
 
     private static void echo(HttpExchange exchange) throws IOException {
