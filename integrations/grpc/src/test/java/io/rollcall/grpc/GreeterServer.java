@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** A gRPC server on a loopback port that responds with its name. It uses no generated classes. */
 public final class GreeterServer implements AutoCloseable {
     static final MethodDescriptor<String, String> GREET = method(MethodType.UNARY, "greeter.Greeter/Greet");
+    static final MethodDescriptor<String, String> LIST = method(MethodType.SERVER_STREAMING, "greeter.Greeter/List");
     static final MethodDescriptor<String, String> CHAT = method(MethodType.BIDI_STREAMING, "greeter.Greeter/Chat");
 
     private final Server server;
@@ -44,6 +45,7 @@ public final class GreeterServer implements AutoCloseable {
         this.name = name;
         this.server = builder.addService(ServerServiceDefinition.builder("greeter.Greeter")
                         .addMethod(GREET, ServerCalls.asyncUnaryCall(this::greet))
+                        .addMethod(LIST, ServerCalls.asyncServerStreamingCall(this::greet))
                         .addMethod(CHAT, ServerCalls.asyncBidiStreamingCall(this::chat))
                         .build())
                 .build()

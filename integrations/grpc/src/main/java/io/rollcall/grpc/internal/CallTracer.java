@@ -87,6 +87,12 @@ final class CallTracer extends ClientStreamTracer {
         }
     }
 
+    void releaseIfUnsent() {
+        if (!sent) {
+            selection.complete(Outcome.CANCELLED);
+        }
+    }
+
     /** Returns the outcome for a status that the instance sent. */
     private Outcome outcomeOfStatus(Status.Code code, Metadata received) {
         Duration pause = pushback(received);

@@ -274,9 +274,13 @@ final class Connection extends ClientStreamTracer.Factory {
         Selection selection = service.select(call, instance).orElse(null);
         call.setLane(selection == null ? null : selection.lane());
         call.begin(instance);
-        return selection == null
-                ? new ClientStreamTracer() {}
-                : new CallTracer(call, selection, info.getCallOptions().getDeadline(), this);
+        if (selection == null) {
+            return new ClientStreamTracer() {};
+        }
+        CallTracer attempt =
+                new CallTracer(call, selection, info.getCallOptions().getDeadline(), this);
+        call.trackAttempt(attempt);
+        return attempt;
     }
 
     /** Stops accepting new streams. Running streams continue. */

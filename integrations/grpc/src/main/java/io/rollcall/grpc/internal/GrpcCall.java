@@ -10,6 +10,7 @@ import io.rollcall.model.ServiceInstance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,8 @@ public final class GrpcCall implements RequestContext {
     private volatile Consumer<ServiceInstance> observer = instance -> {};
     private volatile boolean cancelled;
     private volatile @Nullable CallTracer answered;
+    private final List<CallTracer> attempts = new CopyOnWriteArrayList<>();
+    private volatile boolean closed;
 
     /**
      * Creates the state of a call.
@@ -105,6 +108,23 @@ public final class GrpcCall implements RequestContext {
         opened = null;
         answered = null;
         observer.accept(instance);
+    }
+
+    /** Makes sure that {@code attempt} does not outlive this call. */
+    void trackAttempt(CallTracer attempt) {
+        attempts.add(attempt);
+        if (closed) {
+            attempt.releaseIfUnsent();
+        }
+    }
+
+    /**
+     * Releases the attempts that were never sent. gRPC creates a retry's tracer before the backoff, and never closes
+     * the tracer if the call ends during the backoff.
+     */
+    void onClose() {
+        closed = true;
+        attempts.forEach(CallTracer::releaseIfUnsent);
     }
 
     /** Returns the lane in which further attempts should stay, or null. */

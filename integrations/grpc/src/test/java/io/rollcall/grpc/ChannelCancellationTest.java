@@ -1,0 +1,179 @@
+package io.rollcall.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.net.TcpProxy;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Cancels a call at each stage. A channel has no bulkhead, and a deadline takes the place of the attempt timeout. */
+class ChannelCancellationTest {
+    private static final Duration SOON = Duration.ofMinutes(1);
+
+    private final MockRegistry registry =
+            MockRegistry.builder().ttl(Duration.ofHours(1)).start();
+    private final TcpProxy toRegistry = TcpProxy.to(registry.uri());
+    private final GreeterFleet fleet = new GreeterFleet(toRegistry.uri(), builder -> {});
+    private final GreeterServer server = fleet.add(GreeterServer.start("a"));
+    private final TcpProxy toServer = TcpProxy.to(new InetSocketAddress("127.0.0.1", server.port()));
+    private final List<ServerCallStreamObserver<String>> served = new CopyOnWriteArrayList<>();
+    private final Progress progress = new Progress();
+
+    ChannelCancellationTest() throws IOException {
+        registry.add("greeter", toServer.uri().toString());
+        server.answering("wait", response -> served.add((ServerCallStreamObserver<String>) response));
+    }
+
+    @AfterEach
+    void stop() {
+        fleet.close();
+        toServer.close();
+        toRegistry.close();
+        registry.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void callThatIsCancelledDuringLookupOrConnectIsNeverSent(boolean duringLookup) {
+        TcpProxy stalled = duringLookup ? toRegistry : toServer;
+        stalled.stall();
+        ManagedChannel channel = fleet.channel();
+        ClientCall<String, String> call = send(channel, CallOptions.DEFAULT, "wait");
+        await().until(() -> stalled.connections() > 0);
+
+        cancel(call);
+        stalled.heal();
+
+        assertReleased(channel);
+        assertThat(served).isEmpty();
+    }
+
+    @Test
+    void releasesCallThatIsCancelledWhileSending() {
+        ManagedChannel channel = fleet.channel();
+        GreeterServer.greet(channel);
+        toServer.stallRequests();
+        ClientCall<String, String> call = send(channel, CallOptions.DEFAULT, "x".repeat(3 << 20));
+        awaitInFlight(1);
+
+        call.cancel("enough", null);
+        toServer.heal();
+
+        assertThat(progress.closed).succeedsWithin(SOON).isEqualTo(Status.Code.CANCELLED);
+        assertReleased(channel);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"request", "headers", "message"})
+    void serverSeesCancellationAfter(String stage) {
+        ManagedChannel channel = fleet.channel();
+        ClientCall<String, String> call = send(channel, CallOptions.DEFAULT, "wait");
+        await().until(() -> !served.isEmpty());
+        if (!stage.equals("request")) {
+            served.get(0).onNext("first");
+            assertThat(progress.headers).succeedsWithin(SOON);
+        }
+        if (stage.equals("message")) {
+            call.request(1);
+            assertThat(progress.message).succeedsWithin(SOON);
+        }
+
+        cancel(call);
+
+        await().until(served.get(0)::isCancelled);
+        assertReleased(channel);
+        assertThat(fleet.outcomes).allMatch(outcome -> outcome.matches(".* (SUCCESS|CANCELLED)"));
+    }
+
+    @Test
+    void callThatIsCancelledDuringRetryDelayIsNotRetried() {
+        ManagedChannel channel =
+                fleet.channel(builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE")));
+        ClientCall<String, String> call = send(channel, CallOptions.DEFAULT, "wait");
+        await().until(() -> !served.isEmpty());
+        Metadata pushback = new Metadata();
+        pushback.put(Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER), "200000");
+        served.get(0).onError(Status.UNAVAILABLE.asException(pushback));
+        await().until(() -> !fleet.outcomes.isEmpty());
+        awaitInFlight(1); // gRPC picks the instance of the retry before the delay.
+
+        cancel(call);
+
+        assertReleased(channel);
+        assertThat(served).hasSize(1);
+    }
+
+    @Test
+    void releasesCallWhoseDeadlineExpires() {
+        ManagedChannel channel = fleet.channel();
+        GreeterServer.greet(channel);
+
+        send(channel, CallOptions.DEFAULT.withDeadlineAfter(200, TimeUnit.MILLISECONDS), "wait");
+
+        assertThat(progress.closed).succeedsWithin(SOON).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+        await().until(() -> served.stream().allMatch(ServerCallStreamObserver::isCancelled));
+        assertReleased(channel);
+    }
+
+    private ClientCall<String, String> send(ManagedChannel channel, CallOptions options, String request) {
+        ClientCall<String, String> call = channel.newCall(GreeterServer.LIST, options);
+        call.start(progress, new Metadata());
+        call.sendMessage(request);
+        call.halfClose();
+        return call;
+    }
+
+    private void cancel(ClientCall<String, String> call) {
+        call.cancel("enough", null);
+        assertThat(progress.closed).succeedsWithin(SOON).isEqualTo(Status.Code.CANCELLED);
+    }
+
+    private void assertReleased(ManagedChannel channel) {
+        assertThat(GreeterServer.greet(channel)).isEqualTo("a");
+        awaitInFlight(0);
+    }
+
+    private void awaitInFlight(int calls) {
+        await().untilAsserted(() -> assertThat(
+                        fleet.rollcall.service("greeter").explain().toString())
+                .contains(calls + " in flight"));
+    }
+
+    private static final class Progress extends ClientCall.Listener<String> {
+        final CompletableFuture<Metadata> headers = new CompletableFuture<>();
+        final CompletableFuture<String> message = new CompletableFuture<>();
+        final CompletableFuture<Status.Code> closed = new CompletableFuture<>();
+
+        @Override
+        public void onHeaders(Metadata received) {
+            headers.complete(received);
+        }
+
+        @Override
+        public void onMessage(String received) {
+            message.complete(received);
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            closed.complete(status.getCode());
+        }
+    }
+}
