@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.rollcall.call.AttemptFailure;
+import io.rollcall.call.CallRequest;
 import io.rollcall.call.Deadline;
+import io.rollcall.call.ObservedAttempt;
+import io.rollcall.call.ObservedCall;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.http.RollcallHeaders;
 import io.rollcall.http.ServiceCallException;
+import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.RecordingObserver;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -20,8 +26,11 @@ import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +40,39 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests calls whose attempts are sent by the application's own client. */
 class DelegatedCallTest extends DelegatedCalls {
+    @Test
+    void attemptThatIsClosedWhileItsResponseIsReportedKeepsTheOutcome() throws IOException {
+        List<Outcome> outcomes = new ArrayList<>();
+        LoadBalancer users = LoadBalancer.builder("users")
+                .listener(new LoadBalancerListener() {
+                    @Override
+                    public void onFinished(ServiceInstance instance, Outcome outcome) {
+                        outcomes.add(outcome);
+                    }
+                })
+                .build();
+        users.update(List.of(instance("u-1", UNUSED_PORT)));
+        AtomicReference<DelegatedAttempt> attempt = new AtomicReference<>();
+        ObservedAttempt closing = new ObservedAttempt() {
+            @Override
+            public void responded(int status) {
+                attempt.get().close();
+            }
+        };
+        observers.add(() -> (service, request, headers) -> new ObservedCall() {
+            @Override
+            public ObservedAttempt attempted(
+                    ServiceInstance to, CallAttemptEvent.Kind kind, BiConsumer<String, String> set) {
+                return closing;
+            }
+        });
+        attempt.set(new DelegatedCall(users, CallRequest.idempotent("GET"), environment()).first());
+
+        attempt.get().responded(200);
+
+        assertThat(outcomes).containsExactly(Outcome.SUCCESS);
+    }
+
     @Test
     void failureListsTheAttemptsAndWhyThereIsNoOther() throws IOException {
         retry(retry -> retry.attempts(2));

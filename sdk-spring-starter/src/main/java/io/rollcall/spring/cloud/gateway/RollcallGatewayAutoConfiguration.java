@@ -48,6 +48,12 @@ final class RollcallGatewayAutoConfiguration {
 
     @Bean
     @ConditionalOnBean(RollcallLoadBalancerClientFilter.class)
+    LateResponseFilter rollcallGatewayLateResponses() {
+        return new LateResponseFilter();
+    }
+
+    @Bean
+    @ConditionalOnBean(RollcallLoadBalancerClientFilter.class)
     static WebSocketClientInjector rollcallGatewayWebSockets() {
         return new WebSocketClientInjector();
     }

@@ -2,6 +2,7 @@ package io.rollcall.spring.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.http.RollcallHeaders;
 import java.net.ConnectException;
@@ -57,6 +58,32 @@ class WebClientExchangeTest {
                 .build();
 
         assertThat(execute(put, library)).isEqualTo("the body");
+    }
+
+    /** Reactor Netty releases the connection on that cancellation. With the JDK's client, the body stays readable. */
+    @Test
+    void cancellationAfterResponseReachesLibraryAndDoesNotDrainBody() {
+        List<String> signals = new CopyOnWriteArrayList<>();
+        ClientResponse received = ClientResponse.create(HttpStatus.OK)
+                .body(Flux.<DataBuffer>never().doOnSubscribe(read -> signals.add("read")))
+                .build();
+        ExchangeFunction library = request -> Mono.just(received).doOnCancel(() -> signals.add("cancelled"));
+        ClientRequest get = ClientRequest.create(HttpMethod.GET, URI.create("http://users/"))
+                .build();
+
+        try (Rollcall rollcall = Rollcall.connect("static:users=127.0.0.1:1")) {
+            DiscoveredService users = rollcall.service("users");
+            users.awaitInstances(1, SOON);
+            new WebClientExchange(BalancedService.of(users), (attempt, sent) -> sent, get, library)
+                    .execute(Context.empty())
+                    .doOnNext(response -> signals.add("response"))
+                    .flatMap(response -> Mono.never())
+                    .subscribe()
+                    .dispose();
+
+            assertThat(signals).containsExactly("response", "cancelled");
+            assertThat(users.explain().toString()).contains("0 in flight");
+        }
     }
 
     /** The JDK's connector asks for the body before it connects. */

@@ -69,6 +69,8 @@ final class Applications implements AutoCloseable {
         webFlux = builder(WebFlux.class, registry, listener)
                 .web(WebApplicationType.REACTIVE)
                 .properties("test.gateway=webflux")
+                .initializers(
+                        context -> context.getBeanFactory().registerSingleton("httpClient", libraries.gatewayNetty))
                 .run();
         addBuiltIn(caller.getBean(Rollcall.class));
         addRestClients("JDK", new JdkClientHttpRequestFactory(libraries.jdk), true);

@@ -25,6 +25,12 @@ final class Libraries implements AutoCloseable {
             .metrics(true, () -> (name, id, address, pool) -> nettyPools.add(pool))
             .build();
 
+    private final List<ConnectionPoolMetrics> gatewayPools = new CopyOnWriteArrayList<>();
+    private final ConnectionProvider gatewayPool = ConnectionProvider.builder("gateway")
+            .maxConnections(500)
+            .metrics(true, () -> (name, id, address, pool) -> gatewayPools.add(pool))
+            .build();
+
     private final ConnectionProvider blockingNettyPool = ConnectionProvider.create("blocking", 500);
 
     final HttpClient jdk =
@@ -37,6 +43,8 @@ final class Libraries implements AutoCloseable {
     final org.eclipse.jetty.client.HttpClient jetty = new org.eclipse.jetty.client.HttpClient();
     final reactor.netty.http.client.HttpClient netty =
             reactor.netty.http.client.HttpClient.create(nettyPool).runOn(loops);
+    final reactor.netty.http.client.HttpClient gatewayNetty =
+            reactor.netty.http.client.HttpClient.create(gatewayPool).runOn(loops);
 
     /**
      * The connections of this client are not counted. If a thread is interrupted just as its response arrives, Spring's
@@ -63,9 +71,13 @@ final class Libraries implements AutoCloseable {
                         .mapToInt(to -> ((AbstractConnectionPool) to.getConnectionPool()).getActiveConnectionCount())
                         .sum(),
                 "Reactor Netty",
-                nettyPools.stream()
-                        .mapToInt(ConnectionPoolMetrics::acquiredSize)
-                        .sum());
+                countAcquired(nettyPools),
+                "Gateway's Reactor Netty",
+                countAcquired(gatewayPools));
+    }
+
+    private static int countAcquired(List<ConnectionPoolMetrics> pools) {
+        return pools.stream().mapToInt(ConnectionPoolMetrics::acquiredSize).sum();
     }
 
     @Override
@@ -73,6 +85,7 @@ final class Libraries implements AutoCloseable {
         LifeCycle.stop(jetty);
         apache.close();
         nettyPool.dispose();
+        gatewayPool.dispose();
         blockingNettyPool.dispose();
         loops.dispose();
     }
