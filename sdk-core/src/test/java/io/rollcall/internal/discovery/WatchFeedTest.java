@@ -62,6 +62,44 @@ class WatchFeedTest {
     }
 
     @Test
+    void lateLookupsDoNotReadAllServicesEachTime() {
+        Set<OpenWatch> opened = new HashSet<>();
+        for (int i = 0; i < 30; i++) {
+            fixture.followed("service-" + i);
+            opened.addAll(registry.open);
+        }
+        fixture.advance(Duration.ofSeconds(11));
+
+        assertThat(opened.stream().mapToInt(watch -> watch.services.size()).sum())
+                .isLessThanOrEqualTo(3 * 30);
+        assertThat(registry.open.get(0).services).hasSize(30);
+    }
+
+    @Test
+    void pollsNewServiceUntilLargeWatchIsReplaced() {
+        List.of("a", "b", "c", "d", "e").forEach(fixture.discovery::follow);
+        fixture.advance(Duration.ofSeconds(1));
+        CachedService users = fixture.followed("users");
+
+        registry.holds("incarnation-1", 1, up("a"));
+        fixture.advance(Duration.ofSeconds(5));
+
+        assertThat(ids(users)).containsExactly("a");
+        assertThat(registry.watchRequests).hasSize(1);
+    }
+
+    @Test
+    void replacesLargeWatchWithoutDelayWhenRegistryMoves() {
+        List.of("a", "b", "c", "d", "e").forEach(fixture.discovery::follow);
+        fixture.advance(Duration.ofSeconds(1));
+
+        registry.open.get(0).listener.onAddressChange();
+        fixture.advance(Duration.ofSeconds(1));
+
+        assertThat(registry.watchRequests).hasSize(2);
+    }
+
+    @Test
     void opensOverlappingWatchWhenRegistryMoves() {
         fixture.followed("users");
         OpenWatch before = registry.open.get(0);
