@@ -116,6 +116,36 @@ class ServerAnswersTest {
     }
 
     @Test
+    void rejectedHeartbeatIsTransient() {
+        ServiceInstance instance =
+                ServiceInstance.named("orders").host("10.0.0.1").port(80).build();
+        server.answer(".*", aResponse().withStatus(400));
+
+        assertKind(Kind.INVALID, () -> backend.register(instance));
+        assertKind(Kind.UNAVAILABLE, () -> backend.renew(instance));
+        assertThatThrownBy(() -> backend.renew(instance)).hasMessageNotContaining("URL");
+    }
+
+    @Test
+    void keepsDetectedApiAfterTimeout() {
+        String oldList = "/nacos/v1/ns/instance/list";
+        server.answer(LIST, aResponse().withStatus(404));
+        server.answer(oldList, ok("{\"hosts\":[]}"));
+        try (NacosRegistry impatient = server.connect(BackendContext.of(TimeSource.system(), Duration.ofSeconds(1)))) {
+            await().ignoreExceptions()
+                    .until(() -> impatient.fetch("orders", null).isPresent());
+            server.answer(oldList, ok("").withFixedDelay(60_000));
+            assertKind(Kind.TIMEOUT, () -> impatient.fetch("orders", null));
+
+            server.answer(oldList, ok("{\"hosts\":[]}"));
+            await().ignoreExceptions()
+                    .until(() -> impatient.fetch("users", null).isPresent());
+
+            assertThat(server.requests(LIST + ".*users.*")).isZero();
+        }
+    }
+
+    @Test
     void weightsKeepTheirProportions() {
         server.list(entry(80, ",\"weight\":0.01") + "," + entry(81, ",\"weight\":1.0") + ","
                 + entry(82, ",\"weight\":100.0") + "," + entry(83, ",\"weight\":0.0"));
