@@ -19,9 +19,10 @@ public interface WatchListener {
     void onChange(ServiceView view);
 
     /**
-     * Reports that the last view of {@code service} is still current, according to the registry. If the watch reports
-     * neither a change nor a confirmation within {@code discoveryTtl}, the SDK fetches the service. The default
-     * {@code discoveryTtl} is one minute. The default implementation does nothing.
+     * Reports that the last view of {@code service} is still current, according to the registry. The SDK ignores the
+     * confirmation if it uses another view than this watch delivered. Do not confirm a view from a cache that may have
+     * stopped updating. If the watch reports neither a change nor a confirmation within {@code discoveryTtl}, the SDK
+     * fetches the service. The default {@code discoveryTtl} is one minute. The default implementation does nothing.
      */
     default void onConfirmation(String service) {}
 

@@ -30,7 +30,7 @@ public final class NacosProcess implements RegistryServer {
     private final Version version;
     private final boolean hasUsers;
     private final int port = freePorts();
-    private final ServerProcess process = new ServerProcess(Path.of("/usr/bin/unshare"));
+    private final ServerProcess process = new ServerProcess(Path.of("/usr/bin/env"));
     private final List<Tunnel> tunnels = new ArrayList<>();
 
     /** The Nacos versions that can be installed. */
@@ -53,6 +53,20 @@ public final class NacosProcess implements RegistryServer {
     }
 
     private NacosProcess(Version version, boolean hasUsers) {
+        this(
+                version,
+                hasUsers,
+                List.of("unshare", "root".equals(System.getProperty("user.name")) ? "-n" : "-rn"),
+                List.of("-Dnacos.standalone=true", "-Dnacos.inetutils.ip-address=127.0.0.1"));
+    }
+
+    /**
+     * Prepares a server without starting it.
+     *
+     * @param isolation the command that runs the server in a network namespace
+     * @param options the JVM options that make the server standalone or a member of a cluster
+     */
+    NacosProcess(Version version, boolean hasUsers, List<String> isolation, List<String> options) {
         this.version = version;
         this.hasUsers = hasUsers;
         Path home = Prerequisite.program(
@@ -65,14 +79,15 @@ public final class NacosProcess implements RegistryServer {
                 .getLocation()
                 .getPath();
         String classPath = String.join(":", own, home + "/first/*", home + "/classes", home + "/lib/*");
-        boolean isRoot = "root".equals(System.getProperty("user.name"));
         // Change the directory, because the embedded database writes its log to the working directory.
         String script = "ip link set lo up && cd \"$1\" && shift && exec \"$@\"";
-        process.with(isRoot ? "-n" : "-rn", "sh", "-c", script, "sh", folder.toString())
+        process.with(isolation.toArray(String[]::new))
+                .with("sh", "-c", script, "sh", folder.toString())
                 .with(Path.of(System.getProperty("java.home"), "bin", "java").toString())
                 .with("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
-                .with("-Dnacos.standalone=true", "-Dnacos.home=" + folder, "-Duser.home=" + folder)
-                .with("-Dnacos.inetutils.ip-address=127.0.0.1", "-Dnacos.deployment.type=server")
+                .with(options.toArray(String[]::new))
+                .with("-Dnacos.home=" + folder, "-Duser.home=" + folder)
+                .with("-Dnacos.deployment.type=server")
                 .with("-Dspring.config.additional-location=file:" + folder + "/conf/")
                 .with("-cp", classPath, IsolatedServer.class.getName(), folder.toString(), version.main);
     }
@@ -134,8 +149,16 @@ public final class NacosProcess implements RegistryServer {
     }
 
     private void launch() {
+        startProcess();
+        awaitReady();
+    }
+
+    void startProcess() {
         process.launch();
         openTunnels();
+    }
+
+    void awaitReady() {
         process.awaitReady(() -> get(version.state).isSuccessful());
     }
 

@@ -1,0 +1,64 @@
+package io.rollcall.internal.registry.guard;
+
+import io.rollcall.registry.RegistryBackend;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The order in which the endpoints of a registry are tried. Reads and new watches start with the endpoint whose watch
+ * connected last. They do not return to an endpoint that has recovered, because that node may still lack its peers'
+ * data, and its lists would contradict the watch.
+ *
+ * <p><b>Concurrency.</b> This object's monitor guards the state. No listener is called while the monitor is held.
+ */
+final class EndpointOrder {
+    private List<GuardedEndpoint> forWrites;
+    private List<GuardedEndpoint> forReads;
+    /** The watch that was opened last, or null if that watch must not attract the reads. */
+    private @Nullable WatchedEndpoint newestWatch;
+
+    EndpointOrder(List<GuardedEndpoint> endpoints) {
+        this.forWrites = endpoints;
+        this.forReads = endpoints;
+    }
+
+    synchronized List<GuardedEndpoint> forWrites() {
+        return forWrites;
+    }
+
+    synchronized List<GuardedEndpoint> forReads() {
+        return forReads;
+    }
+
+    synchronized void onWatchOpening(WatchedEndpoint watch) {
+        newestWatch = watch;
+    }
+
+    /** Records that a watch has received data, and is therefore connected. */
+    synchronized void onWatchActivity(WatchedEndpoint watch) {
+        if (watch == newestWatch && forReads.get(0) != watch.endpoint()) {
+            forReads = Stream.concat(Stream.of(watch.endpoint()), forWrites.stream())
+                    .distinct()
+                    .toList();
+        }
+    }
+
+    /** Tries {@code node} last from now on, and moves the watch away from it. */
+    void demoteNode(RegistryBackend node) {
+        Comparator<GuardedEndpoint> nodeLast =
+                Comparator.comparing(endpoint -> endpoint.backend().equals(node));
+        WatchedEndpoint watch;
+        synchronized (this) {
+            forWrites = forWrites.stream().sorted(nodeLast).toList();
+            forReads = forReads.stream().sorted(nodeLast).toList();
+            watch = newestWatch;
+            if (watch == null || !watch.endpoint().backend().equals(node)) {
+                return;
+            }
+            newestWatch = null;
+        }
+        watch.onAddressChange();
+    }
+}
