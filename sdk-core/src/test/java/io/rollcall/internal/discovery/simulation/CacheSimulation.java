@@ -1,0 +1,121 @@
+package io.rollcall.internal.discovery.simulation;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of the discovery cache against one or two simulated registries. Ten minutes of random changes and faults are
+ * followed by a quiet period. The run checks five promises:
+ *
+ * <ul>
+ *   <li><b>converges:</b> one TTL after the last fault, a list is right, apart from retained instances.
+ *   <li><b>follows:</b> later changes arrive within seconds, and removed instances are not retained.
+ *   <li><b>stays gone:</b> an instance that stopped long ago does not return.
+ *   <li><b>keeps:</b> the caller never drops a running instance that it has known for a minute.
+ *   <li><b>rests:</b> five quiet minutes cost no new watch, and few fetches.
+ * </ul>
+ */
+final class CacheSimulation {
+    private static final int FAULTY_MILLIS = 600_000;
+
+    private final Timeline time = new Timeline();
+    private final SplittableRandom random;
+    private final List<String> services;
+    private final List<Cluster> clusters = new ArrayList<>();
+    private final @Nullable Path folder;
+    private Caller caller;
+
+    /** Prepares a run. Some seeds store snapshots in {@code folder}, which must not exist yet. */
+    CacheSimulation(long seed, Path folder) {
+        this.random = new SplittableRandom(seed);
+        int count = random.nextInt(20) == 0 ? 10 : random.nextInt(1, 4); // Batch checks need ten services.
+        this.services = IntStream.range(0, count).mapToObj(i -> "service" + i).toList();
+        this.folder = count < 3 && random.nextInt(10) == 0 ? folder : null;
+        for (String name : random.nextInt(6) == 0 ? List.of("a", "b") : List.of("a")) {
+            clusters.add(new Cluster(name, services, time, random.split()));
+        }
+        time.advance(60_000);
+        this.caller = new Caller(clusters, time, random.split(), this.folder);
+    }
+
+    Timeline run() {
+        scheduleFaultsAndLookups();
+        checkListsRepeatedly();
+        time.advance(FAULTY_MILLIS + 50_000);
+        time.log("the faults are over");
+        clusters.forEach(cluster -> cluster.slow = false);
+        services.forEach(caller::useService);
+        time.advance(200_000);
+        for (Cluster cluster : clusters) {
+            cluster.nodes.forEach(node -> cluster.disturbWatches(node, SimulatedWatch::resume));
+        }
+        for (int round = 0; round < 3; round++) {
+            checkDeployment(clusters.get(round % clusters.size()), services.get(round % services.size()));
+        }
+        checkIdleCost();
+        caller.close();
+        return time;
+    }
+
+    private void scheduleFaultsAndLookups() {
+        int meanGap = List.of(5_000, 20_000, 60_000).get(random.nextInt(3));
+        for (Cluster cluster : clusters) {
+            for (long at = 0; at < FAULTY_MILLIS; at += random.nextInt(2 * meanGap)) {
+                time.schedule(at, cluster::disturb);
+            }
+        }
+        for (String service : services) {
+            long first = random.nextBoolean() ? 0 : random.nextInt(FAULTY_MILLIS);
+            for (long at = first; at < FAULTY_MILLIS; at += random.nextInt(120_000)) {
+                time.schedule(at, () -> caller.useService(service));
+            }
+        }
+        if (folder != null) {
+            time.schedule(random.nextInt(FAULTY_MILLIS), this::restartCallerDuringOutage);
+        }
+    }
+
+    private void restartCallerDuringOutage() {
+        time.log("the caller restarts");
+        caller.close();
+        clusters.forEach(cluster -> cluster.nodes.forEach(node -> cluster.failNode(node, 20_000)));
+        caller = new Caller(clusters, time, random.split(), folder);
+        services.forEach(caller::useService);
+    }
+
+    private void checkListsRepeatedly() {
+        caller.checkLists();
+        time.schedule(5_000, this::checkListsRepeatedly);
+    }
+
+    private void checkDeployment(Cluster cluster, String service) {
+        time.log("a deployment starts");
+        caller.useService(service);
+        cluster.startProvider(service);
+        cluster.startProvider(service);
+        cluster.stopProvider(cluster.running(service).get(0));
+        time.advance(cluster.cacheMillis() + Caller.MARGIN_MILLIS);
+        cluster.providers.forEach(one -> time.check("follows", caller.calls(one) == one.isRunning(), one));
+        time.advance(100_000);
+    }
+
+    private void checkIdleCost() {
+        for (Cluster cluster : clusters) {
+            cluster.fetches = 0;
+            cluster.openedWatches = 0;
+        }
+        time.advance(5 * Caller.TTL_MILLIS);
+        for (Cluster cluster : clusters) {
+            boolean confirms = cluster.nodes.stream()
+                    .flatMap(node -> node.watches.stream())
+                    .allMatch(SimulatedWatch::confirmsLists);
+            // Without confirmations, each service is fetched once per TTL, which jitter shortens by up to 20%.
+            int allowed = services.size() * (confirms ? 2 : 7);
+            time.check("rests", cluster.fetches <= allowed && cluster.openedWatches == 0, cluster.fetches + " fetches");
+        }
+    }
+}

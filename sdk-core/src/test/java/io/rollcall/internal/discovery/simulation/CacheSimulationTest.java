@@ -1,0 +1,43 @@
+package io.rollcall.internal.discovery.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@link CacheSimulation}. {@code -Drollcall.fuzz.only=SEED} repeats one run. */
+class CacheSimulationTest {
+    private static final int NIGHTLY_SEEDS = 20_000;
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void keepsPromises() {
+        Long only = Long.getLong("rollcall.fuzz.only");
+        runSeeds(only == null ? LongStream.range(0, 200) : LongStream.of(only));
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void keepsPromisesWithNewSeeds() {
+        long first = NIGHTLY_SEEDS * Long.getLong("rollcall.fuzz.seed", 1);
+        runSeeds(LongStream.range(first, first + NIGHTLY_SEEDS));
+    }
+
+    private void runSeeds(LongStream seeds) {
+        seeds.forEach(seed -> {
+            Timeline run = new CacheSimulation(seed, folder.resolve("seed-" + seed)).run();
+            assertThat(run.violations)
+                    .as(() -> "Repeat with -Dtest=CacheSimulationTest#keepsPromises -Drollcall.fuzz.only=" + seed + "\n"
+                            + run.trace())
+                    .isEmpty();
+        });
+    }
+}
