@@ -320,6 +320,30 @@ public abstract class RegistryFaultsContract {
         assertThat(known).allMatch(size -> size == FLEET);
     }
 
+    @Test
+    @Tag("F12")
+    @Tag("F14")
+    void twoEndpointsShareOneHistory() {
+        needsItsServer();
+        Rollcall provider = opened(to(server().uri()).drainDelay(Duration.ZERO).build());
+        List<Registration> running = new ArrayList<>();
+        TwoEndpoints endpoints = opened(new TwoEndpoints(server().uri(), port -> {
+            Registration next = provider.register(ServiceInstance.named(TwoEndpoints.SERVICE)
+                    .host("127.0.0.1")
+                    .port(port)
+                    .build());
+            next.awaitUp(TIMEOUT);
+            running.forEach(Registration::close);
+            running.add(next);
+        }));
+
+        endpoints.verifyContract(() -> {
+            running.forEach(Registration::close);
+            server().kill();
+            server().restartEmpty();
+        });
+    }
+
     /** Waits until the registry lists this many instances, ignoring instances that callers only retain. */
     private static void awaitListed(DiscoveredService service, int count) {
         await().atMost(TIMEOUT)

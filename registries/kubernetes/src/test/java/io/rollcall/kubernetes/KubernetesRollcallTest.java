@@ -9,9 +9,11 @@ import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.TwoEndpoints;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -36,6 +38,17 @@ class KubernetesRollcallTest {
         for (HttpInstance instance : instances) {
             ServiceInstance own = instance.instance().build();
             SERVER.put(Slice.of("orders", own.id()).port("http", own.port()).pod(own.id(), "127.0.0.1", conditions));
+        }
+    }
+
+    @Test
+    @Tag("F14")
+    @Tag("process")
+    void twoEndpointsShareOneHistory() {
+        IntConsumer deployment = port -> SERVER.put(
+                Slice.of(TwoEndpoints.SERVICE, "1").port("http", port).pod("pod-" + port, "127.0.0.1", "ready"));
+        try (TwoEndpoints endpoints = new TwoEndpoints(SERVER.uri(""), deployment)) {
+            endpoints.verifyContract(() -> SERVER.put(Slice.of(TwoEndpoints.SERVICE, "1")));
         }
     }
 

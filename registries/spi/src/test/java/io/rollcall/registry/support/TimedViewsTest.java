@@ -76,6 +76,24 @@ class TimedViewsTest {
     }
 
     @Test
+    void lateResponseDoesNotAnnounceRestart() {
+        ServiceView before = listed("one", "other");
+        long requested = views.revision();
+        fail(RegistryException.Kind.UNAVAILABLE);
+        // Another service reveals the restart.
+        ServiceView users =
+                ServiceView.builder("users").instances(before.instances()).build();
+        views.view("users", views.revision(), new InvalidEntries.Entries<>(List.of(), List.of()), Set.of(), users);
+
+        ServiceView late = views.view(
+                "orders", requested, new InvalidEntries.Entries<>(before.instances(), List.of()), Set.of(), before);
+
+        assertThat(late.incarnation()).isEqualTo(before.incarnation());
+        assertThat(views.isOutdated(late)).isTrue();
+        assertThat(listed("one").incarnation()).isNotEqualTo(before.incarnation());
+    }
+
+    @Test
     void registryThatRefusesARequestHasNotRestarted() {
         ServiceView before = listed("one", "other");
         fail(RegistryException.Kind.UNAUTHORIZED);
