@@ -281,20 +281,21 @@ class DiscoveryTest {
     void doesNotBlockCallersAfterFailedLookup() {
         registry.isDown();
         CachedService users = fixture.discovery.follow("users");
-        assertThatThrownBy(users::awaitKnown).hasMessageContaining("did not respond within 50ms");
+        assertThatThrownBy(() -> users.awaitKnown(new CompletableFuture<>()))
+                .hasMessageContaining("did not respond within 50ms");
         CompletableFuture<ServiceSnapshot> attempt = users.ready().toCompletableFuture();
         fixture.time.runDue();
 
         assertThat(attempt).isCompletedExceptionally();
         assertThat(users.ready().toCompletableFuture()).isNotDone();
-        assertThatThrownBy(users::awaitKnown)
+        assertThatThrownBy(() -> users.awaitKnown(new CompletableFuture<>()))
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContainingAll("The instances of users are not known yet", "The registry is down.");
 
         registry.isUp();
         fixture.advance(Duration.ofSeconds(6));
 
-        users.awaitKnown();
+        users.awaitKnown(new CompletableFuture<>());
         assertThat(users.ready().toCompletableFuture()).isCompleted();
     }
 

@@ -71,7 +71,7 @@ class PausedWatchTest {
         watch.onPause("users");
         fixture.io = task -> {};
 
-        users.awaitKnown();
+        users.awaitKnown(new CompletableFuture<>());
 
         assertThat(ids(users)).containsExactly("old");
         assertThat(users.isReady()).isTrue();
@@ -102,7 +102,7 @@ class PausedWatchTest {
 
         registry.holds("a", 3);
         fixture.io = Runnable::run;
-        users.awaitKnown();
+        users.awaitKnown(new CompletableFuture<>());
 
         assertThat(users.balancer().snapshot().revision()).isEqualTo(3);
         assertThat(ids(users)).isEmpty();

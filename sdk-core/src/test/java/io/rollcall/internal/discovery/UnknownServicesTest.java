@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.registry.RegistryException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,7 +110,7 @@ class UnknownServicesTest {
 
         IntStream.range(0, 2 * MAX_EMPTY).forEach(i -> fixture.discovery.follow("unknown-" + i));
 
-        assertThatThrownBy(first::awaitKnown)
+        assertThatThrownBy(() -> first.awaitKnown(new CompletableFuture<>()))
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContaining("Too many other services");
     }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * {@link #isEmpty()} takes no lock. The {@code refreshed} future may complete while a thread holds the service's lock.
  * Application callbacks on that future must therefore run on another thread.
  */
-final class PausedViews {
+final class PausedWatches {
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(1);
 
-    private final List<RegistryView> views = new ArrayList<>();
-    /** Completes when the paused views have been refreshed. The field is null if no view is paused. */
+    private final List<ServiceUpdater> updaters = new ArrayList<>();
+    /** Completes when the paused watches have been refreshed. The field is null if no watch is paused. */
     private volatile @Nullable CompletableFuture<Void> refreshed;
 
     private boolean refreshing;
@@ -32,55 +31,55 @@ final class PausedViews {
         return refreshed == null;
     }
 
-    synchronized void add(RegistryView view) {
-        if (!views.contains(view)) {
-            views.add(view);
+    synchronized void add(ServiceUpdater updater) {
+        if (!updaters.contains(updater)) {
+            updaters.add(updater);
         }
         if (refreshed == null) {
             refreshed = new CompletableFuture<>();
         }
     }
 
-    /** Stops waiting for a refresh of {@code view}, because the watch has resumed or the registry is down. */
-    synchronized void remove(RegistryView view) {
+    /** Stops waiting for a refresh of {@code updater}, because the watch has resumed or the registry is down. */
+    synchronized void remove(ServiceUpdater updater) {
         CompletableFuture<Void> waiting = refreshed;
-        if (views.remove(view) && views.isEmpty() && waiting != null) {
+        if (updaters.remove(updater) && updaters.isEmpty() && waiting != null) {
             clear(waiting);
             waiting.complete(null);
         }
     }
 
     /**
-     * Records that a fetch has completed. If no caller was waiting for this fetch, the view stays paused, and the next
+     * Records that a fetch has completed. If no caller was waiting for this fetch, the watch stays paused, and the next
      * caller still triggers a refresh.
      */
-    synchronized void onFetchEnd(RegistryView view) {
+    synchronized void onFetchEnd(ServiceUpdater updater) {
         if (refreshing) {
-            remove(view);
+            remove(updater);
         }
     }
 
     /**
-     * Fetches the instance lists of all paused views. Concurrent callers share the same fetches. The returned future
+     * Fetches the instance lists of all paused watches. Concurrent callers share the same fetches. The returned future
      * completes when the fetches finish or time out.
      */
-    CompletableFuture<Void> refresh(Consumer<RegistryView> fetch) {
+    CompletableFuture<Void> refresh() {
         CompletableFuture<Void> waiting;
-        List<RegistryView> toFetch;
+        List<ServiceUpdater> toFetch;
         synchronized (this) {
             waiting = refreshed;
             if (waiting == null || refreshing) {
                 return waiting == null ? CompletableFuture.completedFuture(null) : waiting;
             }
             refreshing = true;
-            toFetch = List.copyOf(views);
+            toFetch = List.copyOf(updaters);
         }
         CompletableFuture.delayedExecutor(REFRESH_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
                 .execute(() -> {
                     clear(waiting);
                     waiting.complete(null);
                 });
-        toFetch.forEach(fetch);
+        toFetch.forEach(ServiceUpdater::startFetch);
         return waiting;
     }
 
@@ -88,9 +87,9 @@ final class PausedViews {
      * Waits until {@link #refresh} or {@code end} completes. If the refresh fails, the caller continues with the cached
      * instances.
      */
-    void awaitRefresh(Consumer<RegistryView> fetch, CompletableFuture<?> end) {
+    void awaitRefresh(CompletableFuture<?> end) {
         try {
-            CompletableFuture.anyOf(refresh(fetch), end).get();
+            CompletableFuture.anyOf(refresh(), end).get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
@@ -100,7 +99,7 @@ final class PausedViews {
 
     private synchronized void clear(CompletableFuture<Void> waiting) {
         if (refreshed == waiting) {
-            views.clear();
+            updaters.clear();
             refreshed = null;
             refreshing = false;
         }
