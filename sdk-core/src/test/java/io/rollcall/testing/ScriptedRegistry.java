@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class ScriptedRegistry implements RegistryBackend {
     /** A request, and when it was received. */
     public record Received(RequestKind kind, ServiceInstance instance, Duration at) {}
 
+    private final List<ServiceInstance> released = new CopyOnWriteArrayList<>();
     private final VirtualScheduler time;
     private final Map<String, ServiceInstance> registered = new LinkedHashMap<>();
     private final Map<String, Duration> deadlines = new LinkedHashMap<>();
@@ -200,6 +202,16 @@ public final class ScriptedRegistry implements RegistryBackend {
 
     private static String key(ServiceInstance instance) {
         return instance.service() + "/" + instance.id();
+    }
+
+    @Override
+    public void release(ServiceInstance instance) {
+        released.add(instance);
+    }
+
+    /** Returns the instances that the SDK has released. */
+    public List<ServiceInstance> released() {
+        return List.copyOf(released);
     }
 
     @Override

@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
+import io.rollcall.mock.net.TcpProxy;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registration.Registration;
+import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.RegistryBackend;
 import io.rollcall.testing.Fleet;
 import io.rollcall.testing.process.EurekaProcess;
+import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +34,70 @@ class EurekaPeersTest {
     private static void awaitAllAt(EurekaProcess peer) {
         try (Rollcall caller = Rollcall.connect(peer.uri())) {
             caller.service("orders").awaitInstances(SIZE, AWAIT_TIMEOUT);
+        }
+    }
+
+    private static void awaitAt(EurekaProcess peer, String... expected) {
+        BackendContext context = BackendContext.of(TimeSource.system(), AWAIT_TIMEOUT);
+        try (RegistryBackend backend = new EurekaRegistryProvider().create(peer.uri(), context)) {
+            await().during(Duration.ofSeconds(3))
+                    .atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() -> assertThat(
+                                    backend.fetch("stock", null).orElseThrow().instances())
+                            .map(instance -> instance.status() + "/" + instance.weight())
+                            .containsExactly(expected));
+        }
+    }
+
+    private void awaitAtBoth(String... expected) {
+        peers.forEach(peer -> awaitAt(peer, expected));
+    }
+
+    private static String urlOf(TcpProxy network) {
+        return "eureka://127.0.0.1:" + network.address().getPort() + "?ttl=90s";
+    }
+
+    private static void move(TcpProxy from, TcpProxy to) {
+        long before = to.requests();
+        from.refuse();
+        to.heal();
+        await().atMost(AWAIT_TIMEOUT).until(() -> to.requests() > before);
+    }
+
+    @Test
+    void rewriteAtAnotherPeerKeepsUpdatesOverridesAndNewerGenerations() {
+        ServiceInstance stock = ServiceInstance.named("stock")
+                .id("s-1")
+                .host("127.0.0.1")
+                .port(80)
+                .build();
+        try (TcpProxy first = TcpProxy.to(peers.get(0).uri());
+                TcpProxy second = TcpProxy.to(peers.get(1).uri());
+                Rollcall successor = Rollcall.connect(peers.get(0).uri("ttl=90s"));
+                Rollcall provider = Rollcall.builder()
+                        .registry(urlOf(first), urlOf(second))
+                        .heartbeatInterval(Duration.ofSeconds(1))
+                        .build()) {
+            second.refuse();
+            Registration registration = provider.register(stock);
+            awaitAtBoth("UP/100");
+            move(first, second);
+            registration.update(instance -> instance.weight(5));
+            move(second, first);
+            awaitAtBoth("UP/5");
+
+            peers.get(0).takeOutOfService("stock", "s-1");
+            move(first, second);
+            awaitAtBoth("DRAINING/5");
+            move(second, first);
+            awaitAtBoth("DRAINING/5");
+
+            first.refuse();
+            successor.register(stock);
+            awaitAtBoth("DRAINING/100");
+            second.heal();
+            await().atMost(AWAIT_TIMEOUT).until(() -> registration.state() == Registration.State.SUPERSEDED);
+            awaitAtBoth("DRAINING/100");
         }
     }
 

@@ -167,15 +167,18 @@ class RegistrationLoopTest extends OnVirtualTime {
     }
 
     @Test
-    void failFastTriesOnceToRemoveWhatMayBeRegistered() {
+    void failFastEndsAfterOneRemovalAndRetriesInTheBackground() {
         OnVirtualTime strict = with(new RegistrationConfig(null, ofSeconds(1), ofSeconds(5), true));
         strict.registry.fails(Kind.TIMEOUT);
 
         assertThatThrownBy(() -> strict.register(orders())).isInstanceOf(RegistryException.class);
-        strict.time.advance(ofSeconds(60));
+        strict.time.advance(ofSeconds(5));
 
         assertThat(strict.registry.requestKinds()).containsExactly(REGISTER, DEREGISTER);
         assertThat(strict.registrar.registrations()).isEmpty();
+        strict.registry.heals();
+        strict.time.advance(ofSeconds(60));
+        assertThat(strict.registry.requestKinds()).containsExactly(REGISTER, DEREGISTER, DEREGISTER);
     }
 
     @Test

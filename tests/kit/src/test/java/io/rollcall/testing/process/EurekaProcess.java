@@ -131,7 +131,19 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
 
     @Override
     public URI uri() {
-        return URI.create("eureka://127.0.0.1:" + port + "?poll=1s&ttl=3s");
+        return uri("poll=1s&ttl=3s");
+    }
+
+    /** Returns the server's URL with the given query. */
+    public URI uri(String query) {
+        return URI.create("eureka://127.0.0.1:" + port + "?" + query);
+    }
+
+    /** Overrides the status of an instance, as an operator would. */
+    public void takeOutOfService(String service, String id) {
+        call(request("/" + service.toUpperCase(Locale.ROOT) + "/" + id + "/status?value=OUT_OF_SERVICE")
+                .put(RequestBody.EMPTY)
+                .build());
     }
 
     private Request.Builder request(String path) {

@@ -1,0 +1,119 @@
+package io.rollcall.internal.lease;
+
+import static io.rollcall.registry.support.RegistryFailures.describeInstance;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.Lease;
+import io.rollcall.registry.RegistryException;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ScheduledFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Cleans up after registrations that have ended. If closing gave up on the registry, this class keeps trying to
+ * deregister the instance. Waiting for an expiry is not enough, because an entry may live as long as a session or a
+ * lease that the process still uses. During an outage, all removals together cost one attempt per heartbeat interval.
+ *
+ * <p><b>Concurrency.</b> This class is thread-safe. Its monitor guards the timer and the {@code closed} flag. One I/O
+ * thread at a time takes registrations from the queue.
+ */
+final class EndedRegistrations {
+    private static final Logger LOG = LoggerFactory.getLogger(EndedRegistrations.class);
+
+    private final LeaseContext context;
+    private final Predicate<ServiceInstance> isIdInUse;
+    private final Queue<Ended> pending = new ConcurrentLinkedQueue<>();
+    /** The timer of the round that is scheduled or running, or null. */
+    private @Nullable ScheduledFuture<?> timer;
+
+    private boolean closed;
+
+    private record Ended(LeaseLoop loop, boolean needsRemoval) {}
+
+    /** @param isIdInUse whether this process has registered the id of an instance again */
+    EndedRegistrations(LeaseContext context, Predicate<ServiceInstance> isIdInUse) {
+        this.context = context;
+        this.isIdInUse = isIdInUse;
+    }
+
+    /** Takes over a registration that has ended. Does not block. */
+    void add(LeaseLoop loop, boolean needsRemoval) {
+        if (needsRemoval || loop.isSending()) {
+            pending.add(new Ended(loop, needsRemoval));
+            scheduleRound();
+        } else {
+            context.backend().release(loop.instance());
+        }
+    }
+
+    private void scheduleRound() {
+        Ended first = pending.peek();
+        if (first == null) {
+            return;
+        }
+        Lease lease = Objects.requireNonNullElse(first.loop.lease(), LeaseRequest.UNLISTED);
+        synchronized (this) {
+            if (timer == null && !closed) {
+                timer = context.after(context.timing().untilNextHeartbeat(lease), this::startRound);
+            }
+        }
+    }
+
+    private void startRound() {
+        try {
+            context.runtime().io().execute(LeaseContext.withFailureLogging(this::runRound));
+        } catch (RuntimeException | OutOfMemoryError e) { // The JVM throws this error if it cannot create a thread.
+            endRound();
+            throw e;
+        }
+    }
+
+    private void runRound() {
+        try {
+            for (int left = pending.size(); left > 0; left--) {
+                Ended next = pending.remove();
+                ServiceInstance instance = next.loop.instance();
+                if (next.loop.isSending() || isIdInUse.test(instance)) {
+                    pending.add(next);
+                } else if (!next.needsRemoval || tryRemoval(instance)) {
+                    context.backend().release(instance);
+                } else {
+                    pending.add(next);
+                    return;
+                }
+            }
+        } finally {
+            endRound();
+        }
+    }
+
+    private void endRound() {
+        synchronized (this) {
+            timer = null;
+        }
+        scheduleRound();
+    }
+
+    /** Deregisters the instance. Returns false if the request should be retried. */
+    private boolean tryRemoval(ServiceInstance instance) {
+        try {
+            context.backend().deregister(instance);
+            return true;
+        } catch (RegistryException e) {
+            LOG.debug("Failed to deregister {}", describeInstance(instance), e);
+            return !e.kind().isTransient();
+        }
+    }
+
+    synchronized void close() {
+        closed = true;
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.rollcall.internal.lease;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.RegistryException.Kind;
+import io.rollcall.testing.ScriptedRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class EndedRegistrationsTest extends OnVirtualTime {
+
+    private void closeDuringOutage(ServiceInstance... instances) {
+        registry.grants(Duration.ofHours(1), ofSeconds(10));
+        List<LeaseLoop> loops = Stream.of(instances).map(this::register).toList();
+        time.advance(ofSeconds(1));
+        registry.fails(Kind.UNAVAILABLE);
+        loops.forEach(LeaseLoop::closeAsync);
+        time.advance(ofSeconds(7));
+    }
+
+    private int countRequestsInOneMinute() {
+        int before = registry.received().size();
+        time.advance(ofMinutes(1));
+        return registry.received().size() - before;
+    }
+
+    @Test
+    @Tag("F05")
+    void removesClosedInstanceAfterOutage() {
+        closeDuringOutage(orders(), orders().toBuilder().id("o-2").build());
+        assertThat(countRequestsInOneMinute()).as("one attempt per heartbeat").isBetween(5, 7);
+
+        registry.heals();
+        time.advance(ofSeconds(11));
+
+        assertThat(registry.registered()).isEmpty();
+        assertThat(registry.released()).hasSize(2);
+        assertThat(countRequestsInOneMinute()).isZero();
+    }
+
+    @Test
+    void keepsInstanceThatIsRegisteredAgainWithTheSameGeneration() {
+        ServiceInstance instance = orders().toBuilder().generation(7).build();
+        closeDuringOutage(instance);
+        registry.heals();
+        int before = registry.received().size();
+
+        register(instance);
+        time.advance(ofMinutes(1));
+
+        assertThat(registry.requestKinds().stream().skip(before))
+                .doesNotContain(ScriptedRegistry.RequestKind.DEREGISTER);
+    }
+
+    @Test
+    void leavesForwardedInstanceToTheRelay() {
+        closeDuringOutage(orders().toBuilder().generation(7).registeredAt(7).build());
+
+        assertThat(countRequestsInOneMinute()).isZero();
+        assertThat(registry.released()).hasSize(1);
+    }
+
+    @Test
+    void stopsAfterRejection() {
+        closeDuringOutage(orders());
+        registry.fails(Kind.UNAUTHORIZED);
+
+        assertThat(countRequestsInOneMinute()).isOne();
+    }
+
+    @Test
+    void stopsWhenRegistrarIsClosed() {
+        closeDuringOutage(orders());
+        registrar.close();
+
+        assertThat(countRequestsInOneMinute()).isZero();
+    }
+
+    @Test
+    void releasesAbandonedInstanceAfterItsLastRequest() {
+        LeaseLoop loop = register(orders());
+        time.advance(ofSeconds(1));
+        List<ServiceInstance> releasedEarly = new ArrayList<>();
+        registry.before(request -> {
+            loop.abandon();
+            releasedEarly.addAll(registry.released());
+        });
+
+        assertThat(countRequestsInOneMinute()).isOne();
+        assertThat(releasedEarly).isEmpty();
+        assertThat(registry.released()).containsExactly(loop.instance());
+    }
+}

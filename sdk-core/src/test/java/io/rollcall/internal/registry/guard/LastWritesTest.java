@@ -1,0 +1,79 @@
+package io.rollcall.internal.registry.guard;
+
+import static io.rollcall.testing.ScriptedRegistry.RequestKind.REGISTER;
+import static io.rollcall.testing.ScriptedRegistry.RequestKind.RENEW;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.RegistryException.Kind;
+import io.rollcall.testing.ScriptedRegistry;
+import io.rollcall.testing.VirtualScheduler;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LastWritesTest {
+    private static final ServiceInstance ORDERS =
+            ServiceInstance.named("orders").id("o-1").host("10.0.0.1").port(80).build();
+
+    private final VirtualScheduler time = new VirtualScheduler();
+    private final ScriptedRegistry a = new ScriptedRegistry(time);
+    private final ScriptedRegistry b = new ScriptedRegistry(time);
+    private final LastWrites writes = new LastWrites();
+
+    LastWritesTest() {
+        writes.register(a, ORDERS);
+    }
+
+    private static void failAt(ScriptedRegistry endpoint, Runnable request) {
+        endpoint.fails(Kind.TIMEOUT);
+        assertThatThrownBy(request::run).isInstanceOf(RegistryException.class);
+        endpoint.heals();
+    }
+
+    @Test
+    void rewritesOnceAfterEachMove() {
+        List.of(b, b, a, a).forEach(endpoint -> writes.renew(endpoint, ORDERS));
+
+        assertThat(b.requestKinds()).containsExactly(REGISTER, RENEW);
+        assertThat(a.requestKinds()).containsExactly(REGISTER, REGISTER, RENEW);
+    }
+
+    @Test
+    void writesNothingAfterFailedHeartbeats() {
+        failAt(a, () -> writes.renew(a, ORDERS));
+        failAt(b, () -> writes.renew(b, ORDERS));
+
+        writes.renew(a, ORDERS);
+
+        assertThat(a.requestKinds()).containsExactly(REGISTER, RENEW, RENEW);
+    }
+
+    @Test
+    void correctsFailedChangeThatIsAppliedAfterALaterChange() {
+        ServiceInstance late = ORDERS.toBuilder().weight(0).build();
+        ServiceInstance last = ORDERS.toBuilder().weight(5).build();
+        failAt(a, () -> writes.register(a, late));
+        writes.register(a, last);
+        a.register(late);
+
+        writes.renew(a, last);
+
+        assertThat(a.registered()).containsExactly(last);
+        assertThat(a.requestKinds()).endsWith(REGISTER);
+    }
+
+    @Test
+    void removesOnlyTheGivenGeneration() {
+        ServiceInstance newer = ORDERS.toBuilder().generation(2).build();
+        writes.register(b, newer);
+
+        writes.remove(ORDERS);
+        writes.renew(a, ORDERS);
+        writes.renew(b, newer);
+
+        assertThat(a.requestKinds()).containsExactly(REGISTER, REGISTER);
+        assertThat(b.requestKinds()).containsExactly(REGISTER, RENEW);
+    }
+}
