@@ -27,7 +27,7 @@ import tools.jackson.databind.node.ObjectNode;
  * <p>An instance can be renewed through any member of the cluster, because a renewal reads the lease id from the
  * instance's key.
  *
- * <p>This class is thread-safe. The lease for new registrations is guarded by this object's monitor.
+ * <p>This class is thread-safe. Its monitor keeps concurrent registrations from each requesting a lease.
  */
 final class EtcdRegistrations implements JointHeartbeats.Sender {
     private static final int MAX_ATTEMPTS = 5;
@@ -36,13 +36,13 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
     private final Gateway gateway;
     private final Keys keys;
     private final Duration ttl;
-    /** The lease id of this process, or 0 before the first registration. The lease may have expired. */
-    private long own;
+    private final SharedLease shared;
 
-    EtcdRegistrations(Gateway gateway, Keys keys, Duration ttl) {
+    EtcdRegistrations(Gateway gateway, Keys keys, Duration ttl, SharedLease shared) {
         this.gateway = gateway;
         this.keys = keys;
         this.ttl = ttl;
+        this.shared = shared;
     }
 
     /** The current state of an instance's key. All fields are 0 or empty if the key does not exist. */
@@ -66,17 +66,18 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
 
     /** Renews and returns the lease of this process. Requests a new lease if there is no valid lease. */
     private synchronized Granted lease(String operation) {
-        long seconds = own == 0 ? 0 : renewLease(operation, own);
+        long id = shared.id();
+        long seconds = id == 0 ? 0 : renewLease(operation, id);
         if (seconds < 1) {
             JsonNode granted =
                     gateway.call(operation, "lease/grant", Json.newObject().put("TTL", Long.toString(ttl.toSeconds())));
-            own = Ranges.number(granted, "ID");
+            id = shared.replace(id, Ranges.number(granted, "ID"));
             seconds = Ranges.number(granted, "TTL");
         }
-        if (own == 0 || seconds < 1) {
+        if (id == 0 || seconds < 1) {
             throw gateway.unreadable(operation, "the response contains no lease");
         }
-        return new Granted(own, seconds);
+        return new Granted(id, seconds);
     }
 
     /**
@@ -93,7 +94,7 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
     @Override
     public Set<String> send(List<ServiceInstance> instances) {
         String operation = "renewing leases";
-        long lease = own();
+        long lease = shared.id();
         Set<String> kept = new HashSet<>();
         if (renewLease(operation, lease) > 0) {
             ObjectNode query = Json.newObject().put("ID", Long.toString(lease)).put("keys", true);
@@ -108,25 +109,23 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
     }
 
     /**
-     * Deletes the key of an instance that the SDK no longer renews. Does nothing if another process has since
-     * registered the same instance with its own lease.
+     * Deletes the keys of the instances that the SDK abandoned at least one TTL ago. Keeps a key if the instance has
+     * since been registered again, by this process or with another process's lease.
      */
-    @Override
-    public boolean end(ServiceInstance abandoned) {
-        try {
-            long lease = own();
-            change(
-                    "removing " + describeInstance(abandoned),
-                    abandoned,
-                    now -> now.lease == lease ? delete(abandoned) : null);
-            return true;
-        } catch (RegistryException e) {
-            return !e.kind().isTransient();
+    void deleteExpiredKeys() {
+        for (ServiceInstance instance : shared.expired(ttl)) {
+            try {
+                change(
+                        "removing " + describeInstance(instance),
+                        instance,
+                        now -> now.lease == shared.id() && shared.isAbandoned(instance) ? delete(instance) : null);
+            } catch (RegistryException e) {
+                if (e.kind().isTransient()) {
+                    return; // The next heartbeat tries again.
+                }
+            }
+            shared.remove(instance);
         }
-    }
-
-    private synchronized long own() {
-        return own;
     }
 
     void renew(ServiceInstance instance) {

@@ -9,6 +9,7 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
+import io.rollcall.registry.RegistryScope;
 import io.rollcall.testing.VirtualScheduler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,10 +34,10 @@ class SharedLeaseTest {
     private final VirtualScheduler time = new VirtualScheduler();
 
     private final TcpProxy line = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), ETCD.port()));
+    private final BackendContext context =
+            BackendContext.of(time, Duration.ofSeconds(20)).withScope(new RegistryScope());
     private final RegistryBackend process = new EtcdRegistryProvider()
-            .create(
-                    URI.create("etcd://127.0.0.1:" + line.address().getPort()),
-                    BackendContext.of(time, Duration.ofSeconds(20)));
+            .create(URI.create("etcd://127.0.0.1:" + line.address().getPort()), context);
 
     @AfterEach
     void close() {
@@ -70,7 +71,9 @@ class SharedLeaseTest {
 
     @Test
     void removesAbandonedInstanceFromSharedLease() {
-        ServiceInstance renewed = registered(2).get(0);
+        List<ServiceInstance> instances = registered(2);
+        ServiceInstance renewed = instances.get(0);
+        process.release(instances.get(1));
 
         for (int i = 0; i < 3; i++) {
             time.advance(HEARTBEAT);
@@ -78,6 +81,36 @@ class SharedLeaseTest {
         }
 
         assertThat(process.fetch("till", null).orElseThrow().instances()).containsExactly(renewed);
+    }
+
+    @Test
+    void keepsInstanceWhoseHeartbeatsAreLateOrThatIsRegisteredAgain() {
+        List<ServiceInstance> instances = registered(3);
+        process.release(instances.get(1));
+        process.register(instances.get(1));
+
+        time.advance(HEARTBEAT.multipliedBy(4));
+        process.renew(instances.get(0));
+
+        assertThat(process.fetch("till", null).orElseThrow().instances()).hasSize(3);
+    }
+
+    @Test
+    void removesAbandonedInstanceThroughAnotherEndpoint() {
+        List<ServiceInstance> instances = registered(2);
+        process.release(instances.get(1));
+        try (RegistryBackend other = new EtcdRegistryProvider().create(ETCD.uri(""), context)) {
+            other.register(instances.get(0));
+            other.renew(instances.get(0));
+            assertThat(other.fetch("till", null).orElseThrow().instances())
+                    .as("another relay may take over")
+                    .hasSize(2);
+
+            time.advance(HEARTBEAT.multipliedBy(3));
+            other.renew(instances.get(0));
+
+            assertThat(other.fetch("till", null).orElseThrow().instances()).containsExactly(instances.get(0));
+        }
     }
 
     @Test
