@@ -1,0 +1,111 @@
+package io.rollcall.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.mock.net.TcpProxy;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.RegistryBackend;
+import io.rollcall.registry.RegistryScope;
+import io.rollcall.testing.process.ConsulAgent;
+import java.net.URI;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests what happens to the former entry when an instance moves to another URL. */
+@Tag("process")
+class AgentFailoverTest {
+    @AutoClose
+    private static ConsulAgent server;
+
+    @AutoClose
+    private static ConsulAgent client;
+
+    private final BackendContext context = Backend.CONTEXT.withScope(new RegistryScope());
+
+    @AutoClose
+    private final TcpProxy network = TcpProxy.to(server.uri());
+
+    @AutoClose
+    private final RegistryBackend former = connect(network.address().getPort());
+
+    @AutoClose
+    private final RegistryBackend next = connect(client.port());
+
+    @BeforeAll
+    static void start() {
+        server = ConsulAgent.inMemory();
+        client = ConsulAgent.clientOf(server);
+    }
+
+    private RegistryBackend connect(int port) {
+        return new ConsulRegistryProvider().create(URI.create("consul://127.0.0.1:" + port + "?ttl=10m"), context);
+    }
+
+    private ServiceInstance registerAtFormerAgent(String id) {
+        ServiceInstance instance =
+                ServiceInstance.named("orders").id(id).host("10.0.0.1").port(80).build();
+        former.register(instance);
+        return instance;
+    }
+
+    private static boolean isAtFormerAgent(ServiceInstance instance) {
+        return server.get("/v1/agent/services").has("orders:" + instance.id());
+    }
+
+    @Test
+    void removesFormerEntry() {
+        ServiceInstance instance = registerAtFormerAgent("moved");
+
+        next.register(instance);
+
+        assertThat(isAtFormerAgent(instance)).isFalse();
+    }
+
+    @Test
+    void keepsEntryIfBothUrlsLeadToOneAgent() {
+        ServiceInstance instance = registerAtFormerAgent("same");
+
+        try (RegistryBackend same = connect(server.port())) {
+            same.register(instance);
+        }
+
+        assertThat(isAtFormerAgent(instance)).isTrue();
+    }
+
+    @Test
+    void keepsEntryInMaintenanceUntilDeregistration() {
+        ServiceInstance instance = registerAtFormerAgent("maintained");
+        server.put("/v1/agent/service/maintenance/orders:maintained?enable=true", "");
+
+        next.register(instance);
+        assertThat(isAtFormerAgent(instance)).isTrue();
+
+        next.deregister(instance);
+        assertThat(isAtFormerAgent(instance)).isFalse();
+    }
+
+    @Test
+    void keepsNewerGenerationAtFormerAgent() {
+        ServiceInstance instance = registerAtFormerAgent("replaced");
+        former.register(instance.toBuilder().generation(2).build());
+
+        next.register(instance);
+
+        assertThat(isAtFormerAgent(instance)).isTrue();
+    }
+
+    @Test
+    void triesOnlyOnceIfFormerAgentIsUnreachable() {
+        ServiceInstance instance = registerAtFormerAgent("stranded");
+        network.refuse();
+        next.register(instance);
+        network.heal();
+
+        next.renew(instance);
+
+        assertThat(isAtFormerAgent(instance)).isTrue();
+    }
+}
