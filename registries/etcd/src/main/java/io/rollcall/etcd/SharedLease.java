@@ -1,0 +1,84 @@
+package io.rollcall.etcd;
+
+import static io.rollcall.registry.support.RegistryFailures.describeInstance;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.BackendContext;
+import io.rollcall.time.TimeSource;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The etcd lease of this process, and the instances that may be attached to it. The key of an abandoned instance does
+ * not expire while other instances renew the lease, so this class tracks when such a key must be deleted.
+ *
+ * <p>All endpoints of a registry share one object, which is thread-safe.
+ */
+final class SharedLease {
+    private final TimeSource time;
+    private final Set<String> running = new HashSet<>();
+    private final Map<String, Abandoned> abandoned = new HashMap<>();
+    private long id;
+
+    private record Abandoned(ServiceInstance instance, long sinceNanos) {}
+
+    private SharedLease(TimeSource time) {
+        this.time = time;
+    }
+
+    static SharedLease of(BackendContext context) {
+        return context.scope().get(SharedLease.class, () -> new SharedLease(context.clock()));
+    }
+
+    /** Returns the lease id, or 0 before the first registration. The lease may have expired. */
+    synchronized long id() {
+        return id;
+    }
+
+    /** Replaces an expired lease, unless another endpoint has already done so. Returns the lease id to use. */
+    synchronized long replace(long expired, long granted) {
+        if (id == expired) {
+            id = granted;
+        }
+        return id;
+    }
+
+    /** Records a running instance. Call this method before a write, because a failed write may have been applied. */
+    synchronized void add(ServiceInstance instance) {
+        abandoned.remove(key(instance));
+        running.add(key(instance));
+    }
+
+    /** Records that the SDK no longer renews {@code instance}. */
+    synchronized void abandon(ServiceInstance instance) {
+        if (running.remove(key(instance))) {
+            abandoned.put(key(instance), new Abandoned(instance, time.nanoTime()));
+        }
+    }
+
+    synchronized boolean isAbandoned(ServiceInstance instance) {
+        return abandoned.containsKey(key(instance));
+    }
+
+    /** Returns the instances that were abandoned at least {@code ttl} ago. */
+    synchronized List<ServiceInstance> expired(Duration ttl) {
+        long now = time.nanoTime();
+        return abandoned.values().stream()
+                .filter(one -> now - one.sinceNanos >= ttl.toNanos())
+                .map(Abandoned::instance)
+                .toList();
+    }
+
+    /** Records that the key of an abandoned instance no longer needs to be deleted. */
+    synchronized void remove(ServiceInstance instance) {
+        abandoned.remove(key(instance));
+    }
+
+    private static String key(ServiceInstance instance) {
+        return describeInstance(instance) + "/" + instance.generation();
+    }
+}

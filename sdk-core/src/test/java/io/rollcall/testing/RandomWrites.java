@@ -1,0 +1,261 @@
+package io.rollcall.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.internal.SdkRuntime;
+import io.rollcall.internal.event.Listeners;
+import io.rollcall.internal.health.Health;
+import io.rollcall.internal.lease.Registrar;
+import io.rollcall.internal.lease.RegistrationConfig;
+import io.rollcall.internal.registry.guard.GuardedRegistry;
+import io.rollcall.internal.registry.guard.ReadRetry;
+import io.rollcall.model.InstanceStatus;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.random.Randomness;
+import io.rollcall.registration.Registration;
+import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.RegistryBackend;
+import io.rollcall.registry.RegistryScope;
+import io.rollcall.time.TimeSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** One run of the {@link RandomWritesContract}: a process with two endpoints and up to three registrations. */
+final class RandomWrites implements AutoCloseable {
+    private static final int ROUNDS = 3;
+    private static final int STEPS_PER_ROUND = 8;
+    /** A real time that is shorter than the TTL, so that an expiry cannot hide a missing removal. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final VirtualScheduler time = new VirtualScheduler();
+    private final Queue<Runnable> requests = new ArrayDeque<>();
+    private final List<String> trace = new ArrayList<>();
+    private final List<FaultyEndpoint> endpoints = new ArrayList<>();
+    private final List<Registration> running = new ArrayList<>();
+    private final Set<String> overridden = new HashSet<>();
+    /** The endpoint of the last confirmed write, by instance id. */
+    private final Map<String, Integer> lastEndpoints = new HashMap<>();
+
+    private final RandomWritesContract server;
+    private final String service;
+    private final Randomness random;
+    private final Duration heartbeat;
+    private final RegistryBackend observer;
+    private final Registrar registrar;
+    private int nextPort = 8080;
+
+    RandomWrites(RandomWritesContract server, long seed) throws IOException {
+        this.server = server;
+        this.service = "seed-" + seed;
+        this.random = Randomness.seeded(seed);
+        this.heartbeat = server.ttl().dividedBy(3).multipliedBy(11).dividedBy(10); // Includes the jitter.
+        this.observer = FaultyEndpoint.connect(server.url(0), BackendContext.of(TimeSource.system(), TIMEOUT));
+        BackendContext context = BackendContext.of(server.usesHttp() ? time : TimeSource.system(), TIMEOUT)
+                .withScope(new RegistryScope());
+        for (int i = 0; i < 2; i++) {
+            endpoints.add(new FaultyEndpoint(server.url(i), server.usesHttp(), context, this::onWrite));
+        }
+        Randomness inGivenOrder = () -> -1L;
+        Listeners listeners = new Listeners(List.of());
+        this.registrar = new Registrar(
+                new GuardedRegistry(
+                        endpoints,
+                        time,
+                        inGivenOrder,
+                        time::advance,
+                        new ReadRetry(null, null, inGivenOrder),
+                        listeners),
+                new SdkRuntime(time, Randomness.seeded(~seed), time, requests::add, Runnable::run),
+                RegistrationConfig.defaults(),
+                () -> "127.0.0.1",
+                listeners);
+    }
+
+    void run() {
+        try {
+            int size = 1 + random.nextInt(3);
+            for (int round = 0; round < ROUNDS; round++) {
+                while (running.size() < size) {
+                    register();
+                }
+                for (int step = 0; step < STEPS_PER_ROUND && !running.isEmpty(); step++) {
+                    changeNetwork();
+                    changeRegistration(running.get(random.nextInt(running.size())));
+                    advance(
+                            random.nextInt(8) == 0
+                                    ? server.ttl().plus(heartbeat)
+                                    : Duration.ofSeconds(random.nextInt(8)));
+                }
+                checkRecovery();
+            }
+            checkQuietRequests();
+        } catch (AssertionError | RuntimeException e) {
+            throw new AssertionError(service + " failed after these steps:\n" + String.join("\n", trace), e);
+        }
+    }
+
+    private void register() {
+        int port = nextPort++;
+        ServiceInstance instance = ServiceInstance.named(service)
+                .id(service + "-" + port)
+                .host("127.0.0.1")
+                .port(port)
+                .weight(100)
+                .build();
+        trace.add("register " + instance.id());
+        running.add(registrar.register(registrar.complete(instance), () -> Health.UNCHECKED));
+    }
+
+    private void changeNetwork() {
+        for (int i = 0; i < 2; i++) {
+            int choice = random.nextInt(6);
+            if (choice < 2) {
+                int number = 1 + random.nextInt(4);
+                trace.add("endpoint " + i + " will lose response " + number);
+                endpoints.get(i).loseResponse(number);
+            } else if (choice < 5) {
+                setDown(i, choice == 2);
+            }
+        }
+    }
+
+    private void setDown(int endpoint, boolean down) {
+        trace.add("endpoint " + endpoint + (down ? " is down" : " is up"));
+        endpoints.get(endpoint).setDown(down);
+    }
+
+    /** Makes a change. Values alternate, because a return to an earlier value is what a backend can overlook. */
+    private void changeRegistration(Registration registration) {
+        ServiceInstance before = registration.instance();
+        int choice = random.nextInt(20);
+        if (choice < 7) {
+            registration.update(instance -> instance.weight(100 - before.weight()));
+            trace.add("set " + describe(registration.instance()));
+        } else if (choice < 15) {
+            registration.setStatus(before.status() == InstanceStatus.UP ? InstanceStatus.DRAINING : InstanceStatus.UP);
+            trace.add("set " + describe(registration.instance()));
+        } else if (choice < 17) {
+            trace.add("close " + before.id());
+            running.remove(registration);
+            overridden.remove(before.id());
+            registration.closeAsync();
+        } else if (choice < 19 && lastEndpoints.getOrDefault(before.id(), -1) == 0 && server.override(before)) {
+            trace.add("override " + before.id());
+            overridden.add(before.id());
+        }
+    }
+
+    private void onWrite(FaultyEndpoint endpoint, ServiceInstance instance) {
+        int index = endpoints.indexOf(endpoint);
+        trace.add("  endpoint " + index + " confirms a request for " + describe(instance));
+        lastEndpoints.put(instance.id(), index);
+        if (endpoints.get(1 - index).isDown()) {
+            server.expireFormerEntry(1 - index, instance);
+        }
+    }
+
+    private void advance(Duration duration) {
+        trace.add("wait " + duration.toSeconds() + " s");
+        sendRequests();
+        for (long tenths = duration.toMillis() / 100; tenths > 0; tenths--) {
+            time.advance(Duration.ofMillis(100));
+            sendRequests();
+        }
+    }
+
+    private void sendRequests() {
+        while (!requests.isEmpty()) {
+            requests.remove().run();
+            List<String> registered =
+                    runningIds().stream().filter(lastEndpoints::containsKey).toList();
+            awaitList(listed -> assertThat(listed)
+                    .as("no running instance is deleted")
+                    .map(ServiceInstance::id)
+                    .containsAll(registered));
+        }
+    }
+
+    private void checkRecovery() {
+        // One endpoint may stay down. An override needs endpoint 0, because Consul's maintenance mode does not move.
+        int staysDown = random.nextInt(4);
+        setDown(0, staysDown == 0 && overridden.isEmpty());
+        setDown(1, staysDown == 1);
+        advance(heartbeat.multipliedBy(2));
+        checkRunningInstances();
+
+        advance(server.ttl().minus(heartbeat).multipliedBy(2));
+        awaitList(listed -> assertThat(listed)
+                .as("closed instances are gone")
+                .filteredOn(instance -> instance.status() != InstanceStatus.DOWN) // An expired former entry is DOWN.
+                .map(ServiceInstance::id)
+                .containsExactlyInAnyOrderElementsOf(runningIds()));
+    }
+
+    private void checkRunningInstances() {
+        List<String> expected = running.stream()
+                .map(Registration::instance)
+                .map(instance -> overridden.contains(instance.id()) ? server.withOverride(instance) : instance)
+                .map(RandomWrites::describe)
+                .toList();
+        awaitList(listed -> assertThat(listed)
+                .as("running instances are current")
+                .map(RandomWrites::describe)
+                .containsAll(expected));
+    }
+
+    private void checkQuietRequests() {
+        setDown(0, false);
+        setDown(1, false);
+        advance(server.ttl().plus(heartbeat));
+        checkRunningInstances();
+        endpoints.forEach(FaultyEndpoint::resetCounts);
+
+        advance(server.ttl());
+
+        FaultyEndpoint preferred = endpoints.get(0);
+        assertThat(preferred.registrations).as("rewrites").isZero();
+        assertThat(preferred.heartbeats).as("heartbeats in one TTL").isLessThanOrEqualTo(4 * running.size());
+        assertThat(preferred.requests)
+                .as("requests")
+                .hasValueLessThanOrEqualTo(preferred.heartbeats * server.requestsPerHeartbeat() + preferred.checks);
+        assertThat(endpoints.get(1).requests)
+                .as("requests to the other endpoint")
+                .hasValue(0);
+    }
+
+    /** Waits for a registry that shows writes late. Virtual time stands still, so the SDK cannot correct anything. */
+    private void awaitList(Consumer<List<ServiceInstance>> assertion) {
+        await().pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertion.accept(
+                        observer.fetch(service, null).orElseThrow().instances()));
+    }
+
+    private List<String> runningIds() {
+        return running.stream()
+                .map(registration -> registration.instance().id())
+                .toList();
+    }
+
+    private static String describe(ServiceInstance instance) {
+        return instance.id() + " " + instance.status() + "/" + instance.weight();
+    }
+
+    @Override
+    public void close() {
+        endpoints.forEach(FaultyEndpoint::close);
+        observer.close();
+    }
+}
