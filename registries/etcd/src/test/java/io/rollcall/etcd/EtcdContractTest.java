@@ -1,8 +1,10 @@
 package io.rollcall.etcd;
 
 import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.Departure;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.test.RegistryBackendContract;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -11,6 +13,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class EtcdContractTest extends RegistryBackendContract {
     @RegisterExtension
     static final EtcdServer ETCD = EtcdServer.shared();
+
+    @Override
+    protected Optional<Departure> removalReason() {
+        return Optional.of(Departure.EXPIRED);
+    }
 
     @Override
     protected RegistryBackend connect(BackendContext context) {

@@ -1,13 +1,20 @@
 package io.rollcall.gossip;
 
 import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.Departure;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.test.RegistryBackendContract;
 import io.rollcall.testing.process.ServerProcess;
 import java.net.URI;
+import java.util.Optional;
 
 /** Runs the backend contract on real sockets, with the backend as the first member of a cluster. */
 class GossipContractTest extends RegistryBackendContract {
+
+    @Override
+    protected Optional<Departure> removalReason() {
+        return Optional.of(Departure.EXPIRED);
+    }
 
     @Override
     protected RegistryBackend connect(BackendContext context) {

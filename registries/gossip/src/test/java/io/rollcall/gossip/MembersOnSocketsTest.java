@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
-import io.rollcall.registry.Departure;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
@@ -74,23 +73,6 @@ class MembersOnSocketsTest {
 
         await().atMost(AWAIT_TIMEOUT).ignoreExceptions().until(() -> lost.register(ORDERS) != null);
         await().atMost(AWAIT_TIMEOUT).until(() -> orders(first).equals(List.of(ORDERS)));
-    }
-
-    @Test
-    void instanceThatDisappearsWithoutDrainingHasExpired() {
-        RegistryBackend caller = first("");
-        caller.services();
-        RegistryBackend owner = member("gossip://127.0.0.1:" + port);
-        ServiceInstance instance = ORDERS.toBuilder().generation(1).build();
-        owner.register(instance);
-        await().atMost(AWAIT_TIMEOUT).until(() -> orders(caller).size() == 1);
-
-        owner.deregister(instance);
-
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(
-                                caller.fetch("orders", null).orElseThrow().departures())
-                        .containsEntry("o-1", Departure.EXPIRED));
     }
 
     @Test

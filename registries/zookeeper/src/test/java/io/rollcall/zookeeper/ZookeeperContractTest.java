@@ -3,9 +3,11 @@ package io.rollcall.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.Departure;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.test.RegistryBackendContract;
 import java.io.IOException;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -17,6 +19,11 @@ class ZookeeperContractTest extends RegistryBackendContract {
 
     @RegisterExtension
     static final ZookeeperServer ZOOKEEPER = ZookeeperServer.start();
+
+    @Override
+    protected Optional<Departure> removalReason() {
+        return Optional.of(Departure.EXPIRED);
+    }
 
     @Override
     protected RegistryBackend connect(BackendContext context) {
