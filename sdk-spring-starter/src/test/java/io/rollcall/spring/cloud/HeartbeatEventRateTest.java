@@ -109,6 +109,14 @@ class HeartbeatEventRateTest {
         assertThat(eventMillis).containsExactly(10_000L);
     }
 
+    @Test
+    void keepsWatchingServiceThatWasRequestedInUpperCase() {
+        catalog.instances("USERS");
+        time.advance(Duration.ofSeconds(10));
+
+        assertThat(catalog.follows("USERS")).isTrue();
+    }
+
     private long lists() {
         return registry.requests().stream()
                 .filter(entry -> entry.request().operation() == Operation.SERVICES)
