@@ -32,7 +32,11 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.client.DefaultServiceInstance;
+import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClient;
+import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryProperties;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.loadbalancer.RequestData;
@@ -45,6 +49,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
+import org.springframework.stereotype.Component;
 import org.springframework.util.CollectionUtils;
 
 /**
@@ -210,6 +215,24 @@ class OldStarterBehaviorTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"spring.cloud.nacos.server-addr=, 7002", "rollcall.registry=nacos://, 7001"})
+    void customBalancerGetsInstancesOfAlibabasClientWhileOldKeysApply(String setting, int port) {
+        registry.add("users", "http://127.0.0.1:7001");
+        try (var app = application(setting + "127.0.0.1:" + registry.port())
+                .sources(AlibabaClient.class)
+                .run()) {
+            ServiceInstanceListSupplier supplier = app.getBean(LoadBalancerClientFactory.class)
+                    .getInstance("users", ServiceInstanceListSupplier.class);
+
+            assertThat(supplier.get().blockFirst(SOON))
+                    .extracting(ServiceInstance::getPort)
+                    .containsExactly(port);
+            assertThat(app.getBean(LoadBalancerClient.class).choose("users").getPort())
+                    .isEqualTo(7001);
+        }
+    }
+
     private void awaitStatus(String status) {
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(registry.instances("orders"))
@@ -233,6 +256,18 @@ class OldStarterBehaviorTest {
         return new SpringApplicationBuilder(OldSettingsTest.OnlyRollcall.class)
                 .web(WebApplicationType.NONE)
                 .properties(settings);
+    }
+
+    @Component("nacosDiscoveryClient")
+    static class AlibabaClient extends SimpleDiscoveryClient {
+        AlibabaClient() {
+            super(new SimpleDiscoveryProperties());
+        }
+
+        @Override
+        public List<ServiceInstance> getInstances(String service) {
+            return List.of(new DefaultServiceInstance("u-2", service, "127.0.0.1", 7002, false));
+        }
     }
 
     static class CheckNamedLikeIndicator implements RegistrationOptionsCustomizer {
