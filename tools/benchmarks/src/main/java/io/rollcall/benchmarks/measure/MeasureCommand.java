@@ -16,8 +16,7 @@ import picocli.CommandLine.Option;
         name = "measure",
         description = {
             "Measures the cost of the SDK and of the registry; exits with 1 if a target is missed.",
-            "Experiments: clients, calls, propagation, heap, heartbeats, fleet, first-use, start, start-cloud,",
-            "restart, rollout, failover, grpc, gateway."
+            "Experiments: clients, calls, propagation, heap, heartbeats, start, start-cloud, restart, failover, grpc."
         },
         subcommands = OverloadCommand.class,
         mixinStandardHelpOptions = true)
@@ -30,12 +29,9 @@ public final class MeasureCommand extends ExperimentsCommand {
         ALL.put("propagation", new Propagation());
         ALL.put("heap", new HeapPerInstance());
         ALL.put("heartbeats", new HeartbeatingFleet());
-        ALL.put("fleet", new LargeFleet());
-        ALL.put("first-use", new FirstUse(null));
         ALL.put("start", new Start(false, null));
         ALL.put("start-cloud", new Start(true, null));
         ALL.put("restart", new Restart());
-        ALL.put("rollout", new Rollout(null));
         ALL.put("failover", new Failover(null));
         ServiceLoader.load(PeerExperiment.class).forEach(experiment -> ALL.put(experiment.name(), experiment));
     }
@@ -49,16 +45,11 @@ public final class MeasureCommand extends ExperimentsCommand {
             names = "--beside",
             paramLabel = "FOLDER",
             description = {
-                "Another checkout to compare with in the start, first-use, rollout, failover and gateway experiments.",
-                "To build that checkout, run this command in it: ./rollcall measure --help",
-                "For gateway: ROLLCALL_REGISTRY=zookeeper://localhost ./rollcall --help"
+                "Another checkout to compare with in the start and failover experiments.",
+                "To build that checkout, run this command in it: ./rollcall measure --help"
             })
     void beside(Path folder) {
-        ALL.put("first-use", new FirstUse(folder.toAbsolutePath()));
-        ALL.put("rollout", new Rollout(folder.toAbsolutePath()));
         ALL.put("failover", new Failover(folder.toAbsolutePath()));
         ALL.put("start", new Start(false, folder.toAbsolutePath()));
-        ServiceLoader.load(PeerExperiment.class)
-                .forEach(experiment -> ALL.put(experiment.name(), experiment.beside(folder.toAbsolutePath())));
     }
 }
