@@ -47,6 +47,11 @@ class ReadmeTest {
                 assertThat(caller.lines()).first().asString().startsWith("user 42, from port ");
             }
 
+            try (ChildProcess caller = run("Caller.java", callerOfHomePage(), registry)) {
+                assertThat(caller.awaitExit()).as(caller.lines()::toString).isZero();
+                assertThat(caller.lines()).first().asString().startsWith("user 42, from port ");
+            }
+
             Path yaml = save("application.yaml", shown("yaml", "rollcall:"), registry);
             try (ChildProcess app = startOrderService(yaml, registry)) {
                 RegisteredInstance own = awaitRegistration(app, registry);
@@ -140,10 +145,25 @@ class ReadmeTest {
 
     /** Saves a program from the README, and runs the README's command for it in the repository root. */
     private ChildProcess run(String program, MockRegistry registry) throws IOException {
-        Path file = save(program, shown("java", "class " + program.replace(".java", " ")), registry);
+        return run(program, shown("java", "class " + program.replace(".java", " ")), registry);
+    }
+
+    private ChildProcess run(String program, String source, MockRegistry registry) throws IOException {
+        Path file = save(program, source, registry);
         String command = found("(java -cp \\S+) " + program) + " " + file;
         return ChildProcess.startScript(
                 Path.of("/bin/bash"), "-c", "cd " + ROOT + " && PATH=$JAVA_HOME/bin:$PATH exec " + command);
+    }
+
+    /** Wraps the call on the site's home page in a program. */
+    private static String callerOfHomePage() {
+        String call =
+                JavaExamples.of(ROOT.resolve("docs/README.md")).findFirst().orElseThrow();
+        return """
+                import io.rollcall.Rollcall;
+                import okhttp3.*;
+                class Caller { public static void main(String[] args) throws Exception { %s } }
+                """.formatted(call);
     }
 
     private Path save(String name, String content, MockRegistry registry) throws IOException {
