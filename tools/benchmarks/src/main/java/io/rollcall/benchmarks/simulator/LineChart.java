@@ -1,5 +1,7 @@
 package io.rollcall.benchmarks.simulator;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +18,8 @@ final class LineChart {
     private static final int RIGHT = 20;
     private static final int TOP = 72;
     private static final int BOTTOM = 44;
-    private static final int TICKS = 5;
+    private static final int Y_INTERVALS = 5;
+    private static final int MAX_X_INTERVALS = 8;
     private static final int COLOURS = 6;
     private static final int LEGEND_GAP = 40;
     private static final double LETTER = 6.8;
@@ -72,13 +75,15 @@ final class LineChart {
         svg.append(STYLE);
         add("<rect class=\"page\" width=\"%d\" height=\"%d\" rx=\"6\"/>", WIDTH, HEIGHT);
         text(LEFT, 26, "start", "text", title);
-        for (int tick = 0; tick <= TICKS; tick++) {
-            double value = top * tick / TICKS;
+        for (int tick = 0; tick <= Y_INTERVALS; tick++) {
+            double value = top * tick / Y_INTERVALS;
             add(
                     "<line class=\"grid\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>",
                     x(0), y(value), x(steps), y(value));
             text(LEFT - 8, y(value) + 4, "end", "soft", label(value));
-            long step = Math.round((double) steps * tick / TICKS);
+        }
+        long interval = (long) roundedUp(Math.max(1, (double) steps / MAX_X_INTERVALS));
+        for (long step = 0; step <= steps; step += interval) {
             text(x(step), HEIGHT - BOTTOM + 20, "middle", "soft", Long.toString(step));
         }
         text(WIDTH - RIGHT, HEIGHT - 8, "end", "soft", axis);
@@ -104,7 +109,7 @@ final class LineChart {
     }
 
     private static String label(double value) {
-        return String.format(Locale.ROOT, value == Math.rint(value) ? "%.0f" : value >= 1 ? "%.1f" : "%.3g", value);
+        return new BigDecimal(value, new MathContext(3)).stripTrailingZeros().toPlainString();
     }
 
     private String points(List<Double> values) {
