@@ -32,7 +32,8 @@ final class AddedInstances {
                 "http://host:port or https://host:port, without a path");
         URI url = URI.create(baseUrl);
         boolean secure = url.getScheme().equals("https");
-        int port = url.getPort() >= 0 ? url.getPort() : secure ? 443 : 80;
+        int defaultPort = secure ? 443 : 80;
+        int port = url.getPort() >= 0 ? url.getPort() : defaultPort;
         return RegistrationRequest.of(service, url.getHost().replaceAll("[\\[\\]]", ""), port)
                 .secure(secure);
     }

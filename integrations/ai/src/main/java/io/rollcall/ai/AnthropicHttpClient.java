@@ -117,13 +117,15 @@ public final class AnthropicHttpClient implements HttpClient {
         HttpRequestBody body = request.body().orElse(null);
         Request.Builder sent = new Request.Builder()
                 .url(request.url())
-                .method(
-                        request.method().name(),
-                        body != null ? new Body(body) : BODILESS.contains(request.method()) ? null : RequestBody.EMPTY);
+                .method(request.method().name(), body != null ? new Body(body) : emptyBodyFor(request));
         request.headers()
                 .names()
                 .forEach(name -> request.headers().values(name).forEach(value -> sent.addHeader(name, value)));
         return timed.build().newCall(sent.build());
+    }
+
+    private static @Nullable RequestBody emptyBodyFor(HttpRequest request) {
+        return BODILESS.contains(request.method()) ? null : RequestBody.EMPTY;
     }
 
     private static final class Body extends RequestBody {

@@ -204,9 +204,10 @@ final class LoadPoller implements Runnable, Callback {
             return slots.contains("false") ? 0 : Math.min(MAX_ESTIMATED_LOAD, Math.max(0, before) + 2 * slots.size());
         }
         long waiting = sum(WAITING, page);
-        return waiting > 0
-                ? (int) Math.min(MAX_LOAD, 2 * sum(RUNNING, page) + waiting)
-                : RUNNING.matcher(page).find() ? 0 : UNKNOWN;
+        if (waiting > 0) {
+            return (int) Math.min(MAX_LOAD, 2 * sum(RUNNING, page) + waiting);
+        }
+        return RUNNING.matcher(page).find() ? 0 : UNKNOWN;
     }
 
     private static long sum(Pattern metric, String page) {

@@ -81,10 +81,8 @@ final class ModuleFile {
             return "is disabled: " + aside + "; least-request picks instead";
         }
         String reason = rejection;
-        return reason == null
-                ? null
-                : "is refused: " + reason + "; " + (now == null ? "least-request" : "the previous module")
-                        + " picks instead";
+        String substitute = now == null ? "least-request" : "the previous module";
+        return reason == null ? null : "is refused: " + reason + "; " + substitute + " picks instead";
     }
 
     /** Registers {@code follower} for changes, and notifies it once immediately. */

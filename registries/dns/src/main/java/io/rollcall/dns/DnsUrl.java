@@ -60,7 +60,10 @@ record DnsUrl(RegistryUrl url, @Nullable String domain, int port, boolean isTcp,
     }
 
     String nameOf(String service) {
-        String pattern = domain == null ? SERVICE : domain.contains(SERVICE) ? domain : SERVICE + "." + domain;
+        if (domain == null) {
+            return service;
+        }
+        String pattern = domain.contains(SERVICE) ? domain : SERVICE + "." + domain;
         return pattern.replace(SERVICE, service);
     }
 

@@ -176,11 +176,11 @@ record GossipUrl(
     public String toString() {
         return seeds.equals(local("127.0.0.1"))
                 ? "gossip:"
-                : seeds.stream()
-                        .map(seed -> (seed.getHostString().indexOf(':') < 0
-                                        ? seed.getHostString()
-                                        : "[" + seed.getHostString() + "]")
-                                + ":" + seed.getPort())
-                        .collect(Collectors.joining(",", "gossip://", ""));
+                : seeds.stream().map(GossipUrl::formatSeed).collect(Collectors.joining(",", "gossip://", ""));
+    }
+
+    private static String formatSeed(InetSocketAddress seed) {
+        String host = seed.getHostString();
+        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + seed.getPort();
     }
 }

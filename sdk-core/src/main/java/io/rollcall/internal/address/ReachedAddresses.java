@@ -30,9 +30,10 @@ final class ReachedAddresses {
         if (begins(bytes, MAPPED) || (begins(bytes, COMPATIBLE) && !isLoopbackOrUnspecified(address))) {
             return List.of(ipv4(bytes, 12));
         }
-        InetAddress behind =
-                begins(bytes, NAT64) ? ipv4(bytes, 12) : begins(bytes, SIX_TO_FOUR) ? ipv4(bytes, 2) : null;
-        return behind == null ? List.of(address) : List.of(address, behind);
+        if (begins(bytes, NAT64)) {
+            return List.of(address, ipv4(bytes, 12));
+        }
+        return begins(bytes, SIX_TO_FOUR) ? List.of(address, ipv4(bytes, 2)) : List.of(address);
     }
 
     private static boolean isLoopbackOrUnspecified(InetAddress address) {

@@ -1,6 +1,7 @@
 package io.rollcall.internal.library;
 
 import java.security.CodeSource;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,7 +23,7 @@ record FoundJar(String version, String location) {
         Matcher name = VERSION_IN_NAME.matcher(location);
         String inManifest = type.getPackage().getImplementationVersion();
         return new FoundJar(
-                name.find() ? name.group(1) : inManifest == null ? "unknown version" : inManifest, location);
+                name.find() ? name.group(1) : Objects.requireNonNullElse(inManifest, "unknown version"), location);
     }
 
     @Override

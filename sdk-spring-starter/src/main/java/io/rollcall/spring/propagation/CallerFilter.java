@@ -37,8 +37,8 @@ final class CallerFilter extends OncePerRequestFilter {
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
         Deadline known = (Deadline) request.getAttribute(ATTRIBUTE);
-        Deadline left =
-                known != null ? known : Deadline.fromHeader(deadline == null ? null : request.getHeader(deadline));
+        String header = deadline == null ? null : request.getHeader(deadline);
+        Deadline left = known != null ? known : Deadline.fromHeader(header);
         if (known == null && left.isExpired()) {
             response.setStatus(HttpServletResponse.SC_GATEWAY_TIMEOUT);
             return;

@@ -87,7 +87,11 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
         Request request = chain.request();
         boolean ends = request.method().equals("DELETE");
         // The notification stream (GET) has no timeout, because it may be idle indefinitely.
-        int readTimeout = ends ? 1 : request.method().equals("GET") ? 0 : READ_TIMEOUT_SECONDS;
+        int readTimeout = switch (request.method()) {
+            case "DELETE" -> 1;
+            case "GET" -> 0;
+            default -> READ_TIMEOUT_SECONDS;
+        };
         Chain timed = chain.withReadTimeout(readTimeout, TimeUnit.SECONDS);
         String service = request.url().host() + " ";
         if (request.header(ID) == null) {

@@ -48,7 +48,8 @@ final class Lease {
         this.held = origin == Origin.HELD;
         this.terms = held ? LeaseTerms.UNLIMITED : time.terms(instance);
         this.since = since;
-        this.heardHere = origin == Origin.CLIENT ? now : replaced == null ? ENDED : replaced.heardHere;
+        long heardBefore = replaced == null ? ENDED : replaced.heardHere;
+        this.heardHere = origin == Origin.CLIENT ? now : heardBefore;
         this.deadline = now + terms.ttl();
     }
 

@@ -55,7 +55,11 @@ public abstract class ExperimentsCommand extends MeasuringCommand {
                 number(figure.floor(), "%.3f"),
                 number(figure.ratio(), "%.3f×"),
                 figure.target() == null ? "" : figure.target(),
-                figure.target() == null ? "" : figure.pass() ? "ok" : "MISSED");
+                figure.target() == null ? "" : verdictOf(figure));
+    }
+
+    private static String verdictOf(MeasuredValue figure) {
+        return figure.pass() ? "ok" : "MISSED";
     }
 
     private static String number(@Nullable Double value, String format) {

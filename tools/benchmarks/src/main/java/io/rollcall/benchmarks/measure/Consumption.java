@@ -24,7 +24,10 @@ record Consumption(Map<Long, Taken> threads) {
         CALLER;
 
         private static Owner of(String thread) {
-            return isOfRegistry(thread) ? REGISTRY : thread.equals(ParsingCaller.THREAD) ? FLOOR : CALLER;
+            if (isOfRegistry(thread)) {
+                return REGISTRY;
+            }
+            return thread.equals(ParsingCaller.THREAD) ? FLOOR : CALLER;
         }
     }
 

@@ -71,7 +71,11 @@ final class ParsingCaller extends Caller {
             int depth = 0;
             do {
                 JsonToken token = json.nextToken();
-                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+                if (token.isStructStart()) {
+                    depth++;
+                } else if (token.isStructEnd()) {
+                    depth--;
+                }
                 if (token == JsonToken.VALUE_NUMBER_INT && revision == 0) {
                     revision = json.getLongValue();
                 }

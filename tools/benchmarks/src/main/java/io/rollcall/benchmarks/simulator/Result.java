@@ -20,7 +20,10 @@ record Result(
     @Override
     public String toString() {
         String gate = figure.gate() == null ? "" : figure.gate().toString();
-        String passes = gate.isEmpty() ? "" : figure.passes() ? "ok" : "MISSED";
+        String passes = "";
+        if (!gate.isEmpty()) {
+            passes = figure.passes() ? "ok" : "MISSED";
+        }
         String value = String.format(Locale.ROOT, "%.5g", figure.value());
         return String.format(Locale.ROOT, FORMAT, scenario, strategy, figure.metric(), value, gate, passes);
     }

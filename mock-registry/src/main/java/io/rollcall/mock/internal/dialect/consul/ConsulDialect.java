@@ -275,11 +275,12 @@ public final class ConsulDialect implements Dialect {
     }
 
     private static List<Check> replaceCheck(List<Check> checks, Check updated) {
-        return checks.isEmpty()
-                ? List.of(updated)
-                : checks.stream()
-                        .map(check -> check.id().equals(updated.id()) ? updated : check)
-                        .toList();
+        if (checks.isEmpty()) {
+            return List.of(updated);
+        }
+        return checks.stream()
+                .map(check -> check.id().equals(updated.id()) ? updated : check)
+                .toList();
     }
 
     /** An operation on an existing instance. */

@@ -46,7 +46,8 @@ final class Queries {
             throw RejectedRequestException.invalid("index", index, "a whole number, at least 0");
         }
         long known = Long.parseLong(index);
-        Duration atMost = longest.isZero() ? DEFAULT_WAIT : longest.compareTo(MAX_WAIT) < 0 ? longest : MAX_WAIT;
+        Duration capped = longest.compareTo(MAX_WAIT) < 0 ? longest : MAX_WAIT;
+        Duration atMost = longest.isZero() ? DEFAULT_WAIT : capped;
         return known == 0 ? null : new Action.Change(service, known - 1, atMost);
     }
 }

@@ -140,11 +140,12 @@ record InstanceInfos(LeaseConfig leases) {
             String remaining = existing == null ? "" : KEPT.get(existing, OVERRIDE, "");
             EurekaStatus override = EurekaStatus.of(remaining.isEmpty() ? sent : remaining);
             EurekaStatus reported = EurekaStatus.of(DialectJson.text(info, STATUS, "UP"));
-            EurekaStatus status = reported.ignoresOverride()
-                    ? reported
-                    : override == EurekaStatus.UNKNOWN
-                            ? operatorStatus(existing).orElse(reported)
-                            : override;
+            EurekaStatus status = reported;
+            if (!reported.ignoresOverride()) {
+                status = override == EurekaStatus.UNKNOWN
+                        ? operatorStatus(existing).orElse(reported)
+                        : override;
+            }
             // Rollcall's Eureka backend reports a draining instance as DOWN, with the metadata entry rollcall.draining.
             boolean drains = status == EurekaStatus.DOWN
                     && info.path("metadata").path("rollcall.draining").asBoolean(false);

@@ -53,11 +53,12 @@ record Ports(Port plain, Port secure) {
      */
     static Ports of(String text, RegisteredInstance instance) {
         Matcher ports = TEXT.matcher(text);
-        return ports.matches()
-                ? new Ports(port(ports, 1), port(ports, 3))
-                : new Ports(
-                        new Port(instance.port(), !instance.secure()),
-                        new Port(instance.secure() ? instance.port() : HTTPS, instance.secure()));
+        if (ports.matches()) {
+            return new Ports(port(ports, 1), port(ports, 3));
+        }
+        return new Ports(
+                new Port(instance.port(), !instance.secure()),
+                new Port(instance.secure() ? instance.port() : HTTPS, instance.secure()));
     }
 
     private static Port port(Matcher text, int group) {

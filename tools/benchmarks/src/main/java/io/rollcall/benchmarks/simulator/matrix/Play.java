@@ -158,7 +158,7 @@ final class Play {
             if (measured) {
                 boolean leftZone = !("z" + caller % 3).equals(instance.zone());
                 attempts++;
-                watched += (owner >= 0 ? server != owner : situation.zones ? leftZone : server == 0) ? 1 : 0;
+                watched += isWatched(server, owner, leftZone) ? 1 : 0;
             }
             fleet.handle(server, otherPath, owner, reply);
         }
@@ -182,5 +182,12 @@ final class Play {
                 failuresBySecond[(int) start] += succeeded ? 0 : 1;
             }
         }
+    }
+
+    private boolean isWatched(int server, int owner, boolean leftZone) {
+        if (owner >= 0) {
+            return server != owner;
+        }
+        return situation.zones ? leftZone : server == 0;
     }
 }

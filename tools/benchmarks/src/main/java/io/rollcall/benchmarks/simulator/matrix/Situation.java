@@ -83,7 +83,14 @@ final class Situation {
         this.servers = servers;
         this.rate = rate;
         this.fault = fault;
-        this.callers = rate <= 3 ? 20 : rate <= 30 ? 4 : 1;
+        this.callers = callersFor(rate);
+    }
+
+    private static int callersFor(double rate) {
+        if (rate <= 3) {
+            return 20;
+        }
+        return rate <= 30 ? 4 : 1;
     }
 
     Situation with(Consumer<Situation> change) {

@@ -64,7 +64,8 @@ final class ScenarioGenerator {
     private Size size(Hardware hardware) {
         boolean fewCalls = family == Family.FEW_CALLS;
         boolean isBusy = family == Family.SHORT_TIMEOUTS || (!fewCalls && chance(0.75));
-        int instances = (int) (chance(0.6) ? logUniform(2, 12) : logUniform(8, fewCalls ? 50 : 200));
+        int maxInstances = fewCalls ? 50 : 200;
+        int instances = (int) (chance(0.6) ? logUniform(2, 12) : logUniform(8, maxInstances));
         double load = random.nextDouble(0.1, 0.9);
         while (true) {
             int callers = (int) logUniform(1, 51);
