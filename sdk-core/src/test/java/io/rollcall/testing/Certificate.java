@@ -66,7 +66,7 @@ public final class Certificate {
     }
 
     /** Returns the certificate and its key. */
-    public HeldCertificate own() {
+    public HeldCertificate heldCertificate() {
         return own;
     }
 

@@ -153,7 +153,7 @@ class ConnectionSettingsTest {
     @Test
     void aRegistryIsCalledWithTheKeysAndTrustOfTheBundle(@TempDir Path folder) throws Exception {
         Certificate certificate = Certificate.of("127.0.0.1");
-        Path store = stored(certificate.own(), folder.resolve("own.p12"));
+        Path store = stored(certificate.heldCertificate(), folder.resolve("own.p12"));
         HttpsServer registry = registry(certificate);
         try {
             withBundle(registry, store)
@@ -168,8 +168,8 @@ class ConnectionSettingsTest {
     @Test
     void usesReloadedSslBundleForNextConnection(@TempDir Path folder) throws Exception {
         Certificate renewed = Certificate.of("127.0.0.1");
-        Path expired = stored(Certificate.of("127.0.0.1").own(), folder.resolve("expired.p12"));
-        Path store = stored(renewed.own(), folder.resolve("own.p12"));
+        Path expired = stored(Certificate.of("127.0.0.1").heldCertificate(), folder.resolve("expired.p12"));
+        Path store = stored(renewed.heldCertificate(), folder.resolve("own.p12"));
         HttpsServer registry = registry(renewed);
         try {
             withBundle(registry, expired).run(context -> {

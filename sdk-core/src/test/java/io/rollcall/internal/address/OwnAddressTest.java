@@ -26,17 +26,17 @@ class OwnAddressTest {
     @Test
     @Tag("F21")
     void explicitHostComesFirst() {
-        assertThat(own("orders.example", List.of("10.0.0.0/8"), "eth0", "192.0.2.5")
+        assertThat(ownAddress("orders.example", List.of("10.0.0.0/8"), "eth0", "192.0.2.5")
                         .get())
                 .isEqualTo("orders.example");
     }
 
     @Test
     void reportsDetectedAddressAsGoneOnlyIfNoInterfaceHasIt() {
-        OwnAddress detecting = own(null, List.of(), null, null);
+        OwnAddress detecting = ownAddress(null, List.of(), null, null);
 
         assertThat(detecting.isGone("203.0.113.77")).isTrue();
-        assertThat(own("203.0.113.77", List.of(), null, null).isGone("203.0.113.77"))
+        assertThat(ownAddress("203.0.113.77", List.of(), null, null).isGone("203.0.113.77"))
                 .isFalse();
         assertThat(NetworkInterfaceInfo.all())
                 .flatMap(NetworkInterfaceInfo::addresses)
@@ -60,29 +60,30 @@ class OwnAddressTest {
 
     @Test
     void replacementIsNeverLoopback() {
-        assertThat(own(null, List.of(), null, "127.0.0.1").replacementFor("203.0.113.77"))
+        assertThat(ownAddress(null, List.of(), null, "127.0.0.1").replacementFor("203.0.113.77"))
                 .isEqualTo("192.0.2.5");
-        assertThat(own(null, List.of(), "lo", null).replacementFor("203.0.113.77"))
+        assertThat(ownAddress(null, List.of(), "lo", null).replacementFor("203.0.113.77"))
                 .isNull();
     }
 
     @Test
     void replacementStaysInTheConfiguredNetworkOrInterface() {
-        assertThat(own(null, List.of("10.0.0.0/8"), null, "192.0.2.5").replacementFor("10.9.9.9"))
+        assertThat(ownAddress(null, List.of("10.0.0.0/8"), null, "192.0.2.5").replacementFor("10.9.9.9"))
                 .isEqualTo("10.1.2.3");
-        assertThat(own(null, List.of("203.0.113.0/24"), null, "192.0.2.5").replacementFor("203.0.113.77"))
+        assertThat(ownAddress(null, List.of("203.0.113.0/24"), null, "192.0.2.5")
+                        .replacementFor("203.0.113.77"))
                 .isNull();
-        assertThat(own(null, List.of(), "tun0", "192.0.2.5").replacementFor("203.0.113.77"))
+        assertThat(ownAddress(null, List.of(), "tun0", "192.0.2.5").replacementFor("203.0.113.77"))
                 .isNull();
     }
 
     @Test
     @Tag("F21")
     void preferredNetworksComeNext() {
-        assertThat(own(null, List.of("10.0.0.0/8", "192.0.2.0/24"), "eth0", "192.0.2.5")
+        assertThat(ownAddress(null, List.of("10.0.0.0/8", "192.0.2.0/24"), "eth0", "192.0.2.5")
                         .get())
                 .isEqualTo("10.1.2.3");
-        assertThat(own(null, List.of("203.0.113.0/24", "2001:db8::/32"), null, null)
+        assertThat(ownAddress(null, List.of("203.0.113.0/24", "2001:db8::/32"), null, null)
                         .get())
                 .isEqualTo("2001:db8:0:0:0:0:0:5");
     }
@@ -90,21 +91,21 @@ class OwnAddressTest {
     @Test
     @Tag("F21")
     void interfaceComesBeforeRoute() {
-        assertThat(own(null, List.of(), "eth1", "192.0.2.5").get()).isEqualTo("10.1.2.3");
-        assertThat(own(null, List.of(), null, "10.1.2.3").get()).isEqualTo("10.1.2.3");
+        assertThat(ownAddress(null, List.of(), "eth1", "192.0.2.5").get()).isEqualTo("10.1.2.3");
+        assertThat(ownAddress(null, List.of(), null, "10.1.2.3").get()).isEqualTo("10.1.2.3");
     }
 
     @Test
     @Tag("F21")
     void skipsContainerBridges() {
-        assertThat(own(null, List.of(), null, "172.17.0.1").get()).isEqualTo("192.0.2.5");
-        assertThat(own(null, List.of(), null, null).get()).isEqualTo("192.0.2.5");
+        assertThat(ownAddress(null, List.of(), null, "172.17.0.1").get()).isEqualTo("192.0.2.5");
+        assertThat(ownAddress(null, List.of(), null, null).get()).isEqualTo("192.0.2.5");
     }
 
     @Test
     @Tag("F21")
     void usesLoopbackOnlyIfRegistryIsOnLoopback() {
-        assertThat(own(null, List.of(), null, "127.0.0.1").get()).isEqualTo("127.0.0.1");
+        assertThat(ownAddress(null, List.of(), null, "127.0.0.1").get()).isEqualTo("127.0.0.1");
     }
 
     @Test
@@ -125,7 +126,9 @@ class OwnAddressTest {
         assertThat(new OwnAddress(null, List.of(), "eth0", () -> List.of(eth0), () -> null).get())
                 .isEqualTo("2001:db8:0:0:0:0:0:5");
         for (String useless : List.of("fe80::1", "169.254.0.7", "0.0.0.0")) {
-            assertThat(own(null, List.of(), null, useless).get()).as(useless).isEqualTo("192.0.2.5");
+            assertThat(ownAddress(null, List.of(), null, useless).get())
+                    .as(useless)
+                    .isEqualTo("192.0.2.5");
         }
     }
 
@@ -160,9 +163,13 @@ class OwnAddressTest {
         OwnAddress alone = new OwnAddress(
                 null, List.of(), null, () -> List.of(nic("lo", true, "127.0.0.1")), () -> address("127.0.0.1"));
 
-        assertThat(own(null, List.of(), null, "127.0.0.1").loopbackLast(true).get())
+        assertThat(ownAddress(null, List.of(), null, "127.0.0.1")
+                        .loopbackLast(true)
+                        .get())
                 .isEqualTo("192.0.2.5");
-        assertThat(own(null, List.of(), null, "10.1.2.3").loopbackLast(true).get())
+        assertThat(ownAddress(null, List.of(), null, "10.1.2.3")
+                        .loopbackLast(true)
+                        .get())
                 .isEqualTo("10.1.2.3");
         assertThat(alone.loopbackLast(true).get()).isEqualTo("127.0.0.1");
     }
@@ -238,7 +245,7 @@ class OwnAddressTest {
         return new OwnAddress(null, List.of(), null, () -> List.of(interfaces), () -> null).get();
     }
 
-    private static OwnAddress own(
+    private static OwnAddress ownAddress(
             @Nullable String host, List<String> networks, @Nullable String nic, @Nullable String route) {
         return new OwnAddress(host, networks, nic, () -> HOST, () -> route == null ? null : address(route));
     }

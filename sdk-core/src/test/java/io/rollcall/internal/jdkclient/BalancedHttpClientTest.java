@@ -79,10 +79,12 @@ class BalancedHttpClientTest {
             ServiceNames.declared(Set.of()),
             new SdkRuntime(TimeSource.system(), Randomness.perThread(), scheduler, Runnable::run, Runnable::run),
             CallConfig.on(Thread::new).withAttempts(attempts::add));
-    private final BalancedHttpClient client = BalancedHttpClient.over(clients.own());
+    private final BalancedHttpClient client = BalancedHttpClient.over(clients.builtInClient());
     /** A client without a read timeout. */
-    private final BalancedHttpClient patient = BalancedHttpClient.over(
-            clients.own().newBuilder().readTimeout(Duration.ofMinutes(2)).build());
+    private final BalancedHttpClient patient = BalancedHttpClient.over(clients.builtInClient()
+            .newBuilder()
+            .readTimeout(Duration.ofMinutes(2))
+            .build());
 
     private final List<HttpInstance> running = new ArrayList<>();
 
@@ -174,8 +176,10 @@ class BalancedHttpClientTest {
                 }
             }
         };
-        HttpClient eager = BalancedHttpClient.over(
-                clients.own().newBuilder().dispatcher(new Dispatcher(threads)).build());
+        HttpClient eager = BalancedHttpClient.over(clients.builtInClient()
+                .newBuilder()
+                .dispatcher(new Dispatcher(threads))
+                .build());
 
         assertThat(eager.sendAsync(to("/").build(), BodyHandlers.ofLines())
                         .thenApply(response -> response.body().toList()))
@@ -266,8 +270,9 @@ class BalancedHttpClientTest {
 
         call.cancel(true);
 
-        await().untilAsserted(() ->
-                assertThat(clients.own().dispatcher().runningCallsCount()).isZero());
+        await().untilAsserted(
+                        () -> assertThat(clients.builtInClient().dispatcher().runningCallsCount())
+                                .isZero());
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
         never.countDown();
     }
@@ -288,8 +293,9 @@ class BalancedHttpClientTest {
         body.close();
 
         await().atMost(SOON)
-                .untilAsserted(() -> assertThat(clients.own().dispatcher().runningCallsCount())
-                        .isZero());
+                .untilAsserted(
+                        () -> assertThat(clients.builtInClient().dispatcher().runningCallsCount())
+                                .isZero());
         ended.countDown();
     }
 
@@ -332,8 +338,9 @@ class BalancedHttpClientTest {
 
         assertThat(cancelled).succeedsWithin(SOON);
         await().atMost(SOON)
-                .untilAsserted(() -> assertThat(clients.own().dispatcher().runningCallsCount())
-                        .isZero());
+                .untilAsserted(
+                        () -> assertThat(clients.builtInClient().dispatcher().runningCallsCount())
+                                .isZero());
     }
 
     @Test

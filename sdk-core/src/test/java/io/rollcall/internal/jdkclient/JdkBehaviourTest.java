@@ -45,7 +45,7 @@ class JdkBehaviourTest {
             ServiceNames.declared(Set.of()),
             new SdkRuntime(TimeSource.system(), Randomness.perThread(), scheduler, Runnable::run, Runnable::run),
             CallConfig.on(Thread::new));
-    private final HttpClient client = BalancedHttpClient.over(clients.own());
+    private final HttpClient client = BalancedHttpClient.over(clients.builtInClient());
     private final HttpInstance instance = HttpInstance.start("users", "u-1", exchange -> {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         HttpInstance.answer(

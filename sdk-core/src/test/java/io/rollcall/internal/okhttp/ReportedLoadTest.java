@@ -78,7 +78,7 @@ class ReportedLoadTest {
 
     private static void call(BalancedClients clients) throws IOException {
         Request request = new Request.Builder().url("http://user-service/").build();
-        try (Response response = clients.own().newCall(request).execute()) {
+        try (Response response = clients.builtInClient().newCall(request).execute()) {
             assertThat(response.code()).isEqualTo(200);
         }
     }

@@ -76,7 +76,7 @@ class SecureInstanceTest {
 
         assertThat(call(client, "http://user-service/"))
                 .isEqualTo(certificate
-                                .own()
+                                .heldCertificate()
                                 .certificate()
                                 .getSubjectX500Principal()
                                 .getName() + " over https");
@@ -119,7 +119,7 @@ class SecureInstanceTest {
         instance.close();
         instance = HttpInstance.start("user-service", "u-1");
         balancer.update(List.of(instance.instance().build()));
-        OkHttpClient client = clients.own(() -> {
+        OkHttpClient client = clients.builtInClient(() -> {
             throw new AssertionError("TLS was prepared");
         });
 
@@ -130,11 +130,11 @@ class SecureInstanceTest {
     @Test
     void responsesHaveTheInstancesCertificateFromTheFirstCallOn() throws Exception {
         Certificate certificate = start("user-service");
-        OkHttpClient client = clients.own(() -> plainClient(certificate));
+        OkHttpClient client = clients.builtInClient(() -> plainClient(certificate));
 
         for (String url : List.of("http://user-service/", "http://user-service/", "https://user-service/")) {
             assertThat(certificates(client, url))
-                    .containsExactly(certificate.own().certificate());
+                    .containsExactly(certificate.heldCertificate().certificate());
         }
     }
 
@@ -142,7 +142,7 @@ class SecureInstanceTest {
     void responsesHaveTheCertificateOfTheHostToWhichAnotherOneRedirects() throws Exception {
         Certificate certificate = start("localhost");
         String there = "https://localhost:" + instance.instance().build().port() + "/";
-        OkHttpClient client = clients.own(() -> plainClient(certificate));
+        OkHttpClient client = clients.builtInClient(() -> plainClient(certificate));
         try (HttpInstance elsewhere = HttpInstance.start("elsewhere", "e-1", exchange -> {
             exchange.getResponseHeaders().set("Location", there);
             HttpInstance.answer(exchange, 302, "there");
@@ -150,7 +150,7 @@ class SecureInstanceTest {
             String here = "http://localhost:" + elsewhere.instance().build().port() + "/";
 
             assertThat(certificates(client, here))
-                    .containsExactly(certificate.own().certificate());
+                    .containsExactly(certificate.heldCertificate().certificate());
         }
     }
 
@@ -158,23 +158,25 @@ class SecureInstanceTest {
     void builtInClientExposesTrustedIssuers() {
         Certificate certificate = Certificate.of("user-service");
 
-        X509TrustManager trust =
-                requireNonNull(clients.own(() -> plainClient(certificate)).x509TrustManager());
+        X509TrustManager trust = requireNonNull(
+                clients.builtInClient(() -> plainClient(certificate)).x509TrustManager());
 
-        X509Certificate[] trusted = {certificate.own().certificate()};
+        X509Certificate[] trusted = {certificate.heldCertificate().certificate()};
         assertThat(trust.getAcceptedIssuers()).containsExactly(trusted);
         assertThatCode(() -> trust.checkServerTrusted(trusted, "UNKNOWN")).doesNotThrowAnyException();
-        X509Certificate[] unknown = {Certificate.of("user-service").own().certificate()};
+        X509Certificate[] unknown = {
+            Certificate.of("user-service").heldCertificate().certificate()
+        };
         assertThatThrownBy(() -> trust.checkServerTrusted(unknown, "UNKNOWN")).isInstanceOf(CertificateException.class);
     }
 
     @Test
     void pinsHoldForCallsToServices() throws Exception {
         Certificate certificate = start("user-service");
-        OkHttpClient client = clients.own(() -> plainClient(certificate));
-        X509Certificate other = Certificate.of("user-service").own().certificate();
+        OkHttpClient client = clients.builtInClient(() -> plainClient(certificate));
+        X509Certificate other = Certificate.of("user-service").heldCertificate().certificate();
 
-        assertThat(call(pinned(client, certificate.own().certificate()), "http://user-service/"))
+        assertThat(call(pinned(client, certificate.heldCertificate().certificate()), "http://user-service/"))
                 .isEqualTo("u-1 over https");
         clients.pools().evictAll();
         assertThatThrownBy(() -> call(pinned(client, other), "http://user-service/"))
@@ -219,7 +221,7 @@ class SecureInstanceTest {
     }
 
     private OkHttpClient trusting(Certificate certificate) {
-        return clients.own()
+        return clients.builtInClient()
                 .newBuilder()
                 .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust())
                 .build();

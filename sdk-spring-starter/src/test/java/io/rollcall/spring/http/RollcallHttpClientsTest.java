@@ -380,7 +380,7 @@ class RollcallHttpClientsTest {
                     .withPropertyValues(
                             "spring.http.clients.ssl.bundle=own",
                             "spring.ssl.bundle.pem.own.truststore.certificate="
-                                    + certificate.own().certificatePem())
+                                    + certificate.heldCertificate().certificatePem())
                     .run(context -> assertThat(get(context.getBean("rollcallRestClientBuilder"), url))
                             .isEqualTo("v-1"));
         }

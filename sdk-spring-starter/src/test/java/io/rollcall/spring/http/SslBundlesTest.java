@@ -141,8 +141,8 @@ class SslBundlesTest {
 
     private static SslBundle bundle(Certificate certificate, boolean withKey) {
         PemSslStoreDetails trusted =
-                PemSslStoreDetails.forCertificate(certificate.own().certificatePem());
+                PemSslStoreDetails.forCertificate(certificate.heldCertificate().certificatePem());
         return SslBundle.of(new PemSslStoreBundle(
-                withKey ? trusted.withPrivateKey(certificate.own().privateKeyPkcs8Pem()) : null, trusted));
+                withKey ? trusted.withPrivateKey(certificate.heldCertificate().privateKeyPkcs8Pem()) : null, trusted));
     }
 }

@@ -275,7 +275,7 @@ class OkHttpRetryLoopTest {
     }
 
     private Response call(Request.Builder request) throws IOException {
-        return clients.own().newCall(request.build()).execute();
+        return clients.builtInClient().newCall(request.build()).execute();
     }
 
     /** A request body that can be written only once. */

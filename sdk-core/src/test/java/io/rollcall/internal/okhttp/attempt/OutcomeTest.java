@@ -78,8 +78,10 @@ class OutcomeTest {
     @Test
     void aCallThatTakesTooLongCountsAgainstTheInstance() {
         serve(exchange -> hang());
-        OkHttpClient impatient =
-                clients.own().newBuilder().callTimeout(Duration.ofSeconds(2)).build();
+        OkHttpClient impatient = clients.builtInClient()
+                .newBuilder()
+                .callTimeout(Duration.ofSeconds(2))
+                .build();
 
         assertThatThrownBy(() -> impatient.newCall(request()).execute()).isInstanceOf(IOException.class);
 
@@ -103,8 +105,10 @@ class OutcomeTest {
     @Test
     void aPostWhoseResponseDoesNotComeInTimeIsNotSentElsewhere() {
         serve(exchange -> hang());
-        OkHttpClient impatient =
-                clients.own().newBuilder().readTimeout(Duration.ofMillis(300)).build();
+        OkHttpClient impatient = clients.builtInClient()
+                .newBuilder()
+                .readTimeout(Duration.ofMillis(300))
+                .build();
 
         assertThatThrownBy(() -> impatient.newCall(TestedService.post("order")).execute())
                 .isInstanceOf(SocketTimeoutException.class);
@@ -140,7 +144,7 @@ class OutcomeTest {
     }
 
     private Call call() {
-        return clients.own().newCall(request());
+        return clients.builtInClient().newCall(request());
     }
 
     private static Request request() {

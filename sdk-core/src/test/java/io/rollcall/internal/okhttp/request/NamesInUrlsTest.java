@@ -151,7 +151,7 @@ class NamesInUrlsTest {
     }
 
     private String get(String url) throws IOException {
-        OkHttpClient client = clients.own().newBuilder().dns(NO_DNS).build();
+        OkHttpClient client = clients.builtInClient().newBuilder().dns(NO_DNS).build();
         try (Response response =
                 client.newCall(new Request.Builder().url(url).build()).execute()) {
             return response.body().string();

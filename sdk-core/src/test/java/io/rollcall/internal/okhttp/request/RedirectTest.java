@@ -216,7 +216,8 @@ class RedirectTest {
     @Test
     void redirectIsReturnedWhereTheClientFollowsNone() throws IOException {
         offer(users, redirecting(302, "http://orders/"));
-        OkHttpClient still = clients.own().newBuilder().followRedirects(false).build();
+        OkHttpClient still =
+                clients.builtInClient().newBuilder().followRedirects(false).build();
 
         try (Response response = still.newCall(get("http://users/")).execute()) {
             assertThat(response.code()).isEqualTo(302);
@@ -230,7 +231,7 @@ class RedirectTest {
         offer(users, redirecting(302, "http://orders/7"));
         offer(orders, start("orders", "o-1", exchange -> HttpInstance.answer(exchange, 200, "order 7")));
 
-        HttpResponse<String> response = BalancedHttpClient.over(clients.own())
+        HttpResponse<String> response = BalancedHttpClient.over(clients.builtInClient())
                 .send(HttpRequest.newBuilder(URI.create("http://users/")).build(), BodyHandlers.ofString());
 
         assertThat(response.body()).isEqualTo("order 7");
@@ -243,7 +244,7 @@ class RedirectTest {
     void jdksClientThrowsIfRedirectNeedsConsumedBody(String method, int status) {
         offer(users, redirectingUpload(status));
 
-        assertThatThrownBy(() -> upload(clients.own(), method))
+        assertThatThrownBy(() -> upload(clients.builtInClient(), method))
                 .isInstanceOfSatisfying(
                         ServiceCallException.class,
                         e -> assertThat(e.mayHaveBeenProcessed()).isTrue())
@@ -255,7 +256,12 @@ class RedirectTest {
     void jdksClientThatFollowsNoRedirectsReturnsRedirectOfUpload() throws Exception {
         offer(users, redirectingUpload(307));
 
-        assertThat(upload(clients.own().newBuilder().followRedirects(false).build(), "POST"))
+        assertThat(upload(
+                        clients.builtInClient()
+                                .newBuilder()
+                                .followRedirects(false)
+                                .build(),
+                        "POST"))
                 .isEqualTo(307);
     }
 
@@ -264,7 +270,7 @@ class RedirectTest {
         offer(users, redirectingUpload(303));
         offer(orders, start("orders", "o-1", RedirectTest::echo));
 
-        assertThat(upload(clients.own(), "POST")).isEqualTo(200);
+        assertThat(upload(clients.builtInClient(), "POST")).isEqualTo(200);
     }
 
     private HttpInstance redirectingUpload(int status) {
@@ -324,7 +330,7 @@ class RedirectTest {
     }
 
     private Response call(Request request) throws IOException {
-        return clients.own().newCall(request).execute();
+        return clients.builtInClient().newCall(request).execute();
     }
 
     private String text(Request request) throws IOException {

@@ -31,7 +31,7 @@ class SocketTimeoutsTest {
         return chain.proceed(chain.request());
     };
     private final OkHttpClient.Builder derived =
-            users.clients.own().newBuilder().addNetworkInterceptor(recording);
+            users.clients.builtInClient().newBuilder().addNetworkInterceptor(recording);
 
     SocketTimeoutsTest() {
         users.start();

@@ -88,7 +88,7 @@ class RollcallGatewayTest {
     @Configuration(proxyBeanMethods = false)
     static class Own {
         @Bean
-        ReactiveLoadBalancerClientFilter own(
+        ReactiveLoadBalancerClientFilter customFilter(
                 LoadBalancerClientFactory factory, GatewayLoadBalancerProperties properties) {
             return new ReactiveLoadBalancerClientFilter(factory, properties);
         }

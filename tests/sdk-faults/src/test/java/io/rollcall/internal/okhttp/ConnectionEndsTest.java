@@ -185,13 +185,13 @@ class ConnectionEndsTest {
     /** Returns the response status or the exception, as a string. */
     private static String send(OkHttpClient client, Client through, Sent sent) throws InterruptedException {
         try {
-            return Integer.toString(through == Client.OWN ? own(client, sent) : jdk(client, sent));
+            return Integer.toString(through == Client.OWN ? sendWithOkHttp(client, sent) : jdk(client, sent));
         } catch (IOException e) {
             return e.toString();
         }
     }
 
-    private static int own(OkHttpClient client, Sent sent) throws IOException {
+    private static int sendWithOkHttp(OkHttpClient client, Sent sent) throws IOException {
         try (Response response = client.newCall(
                         switch (sent) {
                             case GET -> TestedService.request().build();
