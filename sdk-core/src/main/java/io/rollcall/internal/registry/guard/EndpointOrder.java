@@ -36,9 +36,8 @@ final class EndpointOrder {
         newestWatch = watch;
     }
 
-    /** Records that a watch has received data, and is therefore connected. */
-    synchronized void onWatchActivity(WatchedEndpoint watch) {
-        if (watch == newestWatch && forReads.get(0) != watch.endpoint()) {
+    synchronized void onWatchConnection(WatchedEndpoint watch) {
+        if (watch == newestWatch) {
             forReads = Stream.concat(Stream.of(watch.endpoint()), forWrites.stream())
                     .distinct()
                     .toList();
