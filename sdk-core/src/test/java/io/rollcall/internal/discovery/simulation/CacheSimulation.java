@@ -93,14 +93,28 @@ final class CacheSimulation {
     }
 
     private void checkDeployment(Cluster cluster, String service) {
+        cluster.startProvider(service);
+        cluster.startProvider(service);
+        if (services.size() > 1 && random.nextBoolean()) {
+            removeInstanceDuringOutage(cluster, services.get((services.indexOf(service) + 1) % services.size()));
+        }
         time.log("a deployment starts");
         caller.useService(service);
+        cluster.stopProvider(cluster.running(service).get(0));
         cluster.startProvider(service);
+        time.advance(cluster.cacheMillis() + Caller.MARGIN_MILLIS);
+        cluster.providers.stream()
+                .filter(one -> one.instance.service().equals(service))
+                .forEach(one -> time.check("follows", caller.calls(one) == one.isRunning(), one));
+        time.advance(100_000);
+    }
+
+    /** Causes what looks like a restart. That must not delay later removals from other services. */
+    private void removeInstanceDuringOutage(Cluster cluster, String service) {
+        cluster.nodes.forEach(node -> cluster.failNode(node, 6_000));
         cluster.startProvider(service);
         cluster.stopProvider(cluster.running(service).get(0));
-        time.advance(cluster.cacheMillis() + Caller.MARGIN_MILLIS);
-        cluster.providers.forEach(one -> time.check("follows", caller.calls(one) == one.isRunning(), one));
-        time.advance(100_000);
+        time.advance(25_000);
     }
 
     private void checkIdleCost() {
