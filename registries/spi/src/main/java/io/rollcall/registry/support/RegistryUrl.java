@@ -241,8 +241,11 @@ public final class RegistryUrl {
      */
     public int number(String name, int absent, int max) {
         String value = parameter(name);
-        int number = value == null ? absent : value.matches("[0-9]{1,9}") ? Integer.parseInt(value) : 0;
-        if (value != null && (number < 1 || number > max)) {
+        if (value == null) {
+            return absent;
+        }
+        int number = value.matches("[0-9]{1,9}") ? Integer.parseInt(value) : 0;
+        if (number < 1 || number > max) {
             throw new IllegalArgumentException("registry: query " + name + " (expected: 1 to " + max + ")");
         }
         return number;
@@ -250,9 +253,10 @@ public final class RegistryUrl {
 
     private static String text(Duration duration) {
         long millis = duration.toMillis();
-        return millis % 60_000 == 0
-                ? millis / 60_000 + "m"
-                : millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
+        if (millis % 60_000 == 0) {
+            return millis / 60_000 + "m";
+        }
+        return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
     }
 
     /** Returns the scheme, host, port and path. The result contains no secrets and is identical in every process. */
