@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NodeComparisonTest {
@@ -43,6 +44,7 @@ class NodeComparisonTest {
     }
 
     @Test
+    @Tag("F96")
     void leavesNodeThatIsOutvotedTwice() {
         GuardedRegistry registry = connect(first, second, third);
         time.advance(Duration.ofSeconds(4));
