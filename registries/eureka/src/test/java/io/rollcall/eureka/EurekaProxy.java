@@ -76,7 +76,6 @@ final class EurekaProxy implements AutoCloseable {
             requests.add(path);
             Reply reply = Optional.ofNullable(replies.get(path)).orElseGet(() -> forward(path));
             Optional.ofNullable(actions.remove(path)).ifPresent(Runnable::run);
-            exchange.getResponseHeaders().set("Connection", "close"); // Avoids the wait for a delayed TCP ACK.
             exchange.sendResponseHeaders(reply.status(), 0);
             exchange.getResponseBody().write(reply.body());
         }

@@ -1,5 +1,7 @@
 package io.rollcall.testing.process;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -44,8 +46,9 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         return SHARED;
     }
 
-    public static EurekaProcess start() {
+    public static EurekaProcess start(String... options) {
         EurekaProcess server = new EurekaProcess();
+        server.process.with(options);
         server.restart();
         return server;
     }
@@ -163,6 +166,12 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
 
     private JsonNode applications() {
         return call(request("").build());
+    }
+
+    /** Waits until the server has discarded all recent changes. */
+    public void awaitEmptyDelta() {
+        await().until(() ->
+                call(request("/delta").build()).findParents("instanceId").isEmpty());
     }
 
     /** Starts the server, or empties it if it is already running. */

@@ -118,7 +118,7 @@ public final class NacosProcess implements RegistryServer {
     }
 
     /** Returns a free HTTP port whose matching gRPC port is also free. */
-    private static int freePorts() {
+    public static int freePorts() {
         while (true) {
             int port = ServerProcess.freePort();
             try (ServerSocketChannel second = listen(port + GRPC_OFFSET)) {

@@ -1,0 +1,41 @@
+package io.rollcall.dns;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.RegistryBackendProvider;
+import io.rollcall.testing.RegistryCostContract;
+import java.net.URI;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Runs the cost contract against a real name server, over TCP. */
+@Tag("process")
+class DnsCostTest extends RegistryCostContract {
+    @RegisterExtension
+    static final KnotServer KNOT = new KnotServer();
+
+    @Override
+    protected RegistryBackendProvider provider() {
+        return new DnsRegistryProvider();
+    }
+
+    @Override
+    protected URI uri() {
+        return KNOT.uri("domain=shop.test&transport=tcp&port=8080");
+    }
+
+    @Override
+    protected int maxIdleKilobytes() {
+        return 180;
+    }
+
+    @Override
+    protected boolean polls() {
+        return true;
+    }
+
+    @Override
+    protected void addService(String service, List<ServiceInstance> instances) {
+        KNOT.address(service, instances.stream().map(ServiceInstance::host).toArray(String[]::new));
+    }
+}

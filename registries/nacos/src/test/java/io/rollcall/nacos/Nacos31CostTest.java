@@ -1,0 +1,55 @@
+package io.rollcall.nacos;
+
+import io.rollcall.mock.net.TcpProxy;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.RegistryBackend;
+import io.rollcall.registry.RegistryBackendProvider;
+import io.rollcall.testing.RegistryCostContract;
+import io.rollcall.testing.process.NacosProcess;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+
+/** Runs the cost contract against a real Nacos 3.1 server, with push. */
+@Tag("slow")
+class Nacos31CostTest extends RegistryCostContract {
+    private static final int GRPC_OFFSET = 1_000;
+
+    @AutoClose
+    private final NacosProcess nacos = NacosProcess.start(NacosProcess.Version.V3_1);
+
+    @Override
+    protected RegistryBackendProvider provider() {
+        return new NacosRegistryProvider();
+    }
+
+    @Override
+    protected URI uri() {
+        return nacos.uri("ttl=90s");
+    }
+
+    @Override
+    protected int maxIdleKilobytes() {
+        return 260;
+    }
+
+    @Override
+    protected boolean polls() {
+        return true;
+    }
+
+    @Override
+    protected void keepRegistered(RegistryBackend backend, List<ServiceInstance> instances) {
+        instances.forEach(backend::renew);
+    }
+
+    @Override
+    protected List<TcpProxy> startProxies() {
+        int port = NacosProcess.freePorts();
+        return List.of(
+                TcpProxy.to(new InetSocketAddress("127.0.0.1", nacos.port()), port),
+                TcpProxy.to(new InetSocketAddress("127.0.0.1", nacos.port() + GRPC_OFFSET), port + GRPC_OFFSET));
+    }
+}

@@ -1,0 +1,228 @@
+package io.rollcall.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.DiscoveredService;
+import io.rollcall.Rollcall;
+import io.rollcall.mock.net.TcpProxy;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.Capability;
+import io.rollcall.registry.RegistryBackend;
+import io.rollcall.registry.RegistryBackendProvider;
+import io.rollcall.registry.ServiceView;
+import io.rollcall.registry.Watch;
+import io.rollcall.registry.test.RecordingListener;
+import io.rollcall.time.TimeSource;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests what a client costs a registry, by counting its traffic in a TCP proxy. Services that a client does not use
+ * must cost nothing after one full read. The list of services is exempt, because it grows with the registry.
+ */
+public abstract class RegistryCostContract {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final List<ServiceInstance> registered = new ArrayList<>();
+    private List<TcpProxy> proxies = List.of();
+    private RegistryBackend writer;
+
+    /** The traffic of a client. The proxy counts each read from a client's socket as a request. */
+    private record Cost(long requests, long bytes) {
+        Cost minus(Cost other) {
+            return new Cost(requests - other.requests, bytes - other.bytes);
+        }
+    }
+
+    protected abstract RegistryBackendProvider provider();
+
+    /** Returns the server's URL, with the longest lease and the default polling interval. */
+    protected abstract URI uri();
+
+    /** Returns whether the URL has a {@code poll} parameter. */
+    protected boolean polls() {
+        return false;
+    }
+
+    /** Returns whether the protocol sends the changes of unused services to a watch. */
+    protected boolean sendsAllChanges() {
+        return false;
+    }
+
+    /** Waits until the registry no longer repeats past changes in its responses. */
+    protected void expireRecentChanges() {}
+
+    /** Starts a proxy for each port of the server. The first proxy replaces the port of the URL. */
+    protected List<TcpProxy> startProxies() {
+        return List.of(TcpProxy.to(uri()));
+    }
+
+    /** Adds a service without using the proxy. */
+    protected void addService(String service, List<ServiceInstance> instances) {
+        instances.forEach(writer::register);
+        registered.addAll(instances);
+    }
+
+    @BeforeEach
+    final void connect() {
+        proxies = startProxies();
+        writer = createBackend(uri());
+    }
+
+    @AfterEach
+    final void disconnect() {
+        proxies.forEach(TcpProxy::close);
+        if (writer != null) {
+            writer.close();
+        }
+    }
+
+    /** Compares the client with itself, so the test needs no expected figure for any backend. */
+    @Test
+    final void unusedServicesCostNothingAfterFirstWatch() {
+        // With more than 8 services, etcd watches one range. The unused names sort between the used names.
+        List<String> used = addServices("used", 12, 1);
+        Cost alone = measureClient(used, () -> {});
+
+        addServices("unused", 100, 2);
+        Cost crowded = measureClient(used, () -> addServices("changing", sendsAllChanges() ? 0 : 50, 2));
+
+        System.out.printf("%s: %s alone, %s with unused services%n", getClass().getSimpleName(), alone, crowded);
+        // The margins allow for keep-alives, for requests that race with close(), and for the splitting of TCP reads.
+        assertThat(crowded.bytes()).isLessThan(alone.bytes() * 3 / 2);
+        assertThat(crowded.requests()).isLessThan(alone.requests() + 75);
+    }
+
+    /** Returns the cost of late lookups, a registration and a reconnect. No step waits for a time. */
+    private Cost measureClient(List<String> used, Runnable whileWatching) {
+        expireRecentChanges();
+        URI uri = proxiedUri();
+        String separator = uri.getQuery() == null ? "?" : "&";
+        try (RegistryBackend client = createBackend(polls() ? URI.create(uri + separator + "poll=60m") : uri)) {
+            openWatch(client, used.subList(0, 1)).close();
+            Cost firstWatch = totalCost();
+
+            used.forEach(service -> client.fetch(service, null));
+            openWatch(client, used.subList(0, 4)).close();
+            Watch watch = openWatch(client, used);
+            whileWatching.run();
+            client.fetch("unknown", null);
+            ServiceView known = client.fetch(used.get(0), null).orElseThrow();
+            client.fetch(known.service(), known);
+            if (client.capabilities().contains(Capability.REGISTRATION)) {
+                ServiceInstance own = instance("own", 1);
+                client.register(own);
+                client.renew(own);
+                client.deregister(own);
+            }
+            watch.close();
+
+            proxies.forEach(TcpProxy::cut);
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> client.fetch(used.get(0), null).isPresent());
+            openWatch(client, used).close();
+            return totalCost().minus(firstWatch);
+        }
+    }
+
+    /** Prints the figures for performance.md. */
+    @Test
+    @Tag("slow")
+    final void idleClientWith20ServicesCostsLittle() {
+        List<String> names = addServices("idle", 20, 10);
+        expireRecentChanges();
+        try (Rollcall client = Patient.to(proxiedUri()).build()) {
+            List<DiscoveredService> services =
+                    names.stream().map(client::service).toList();
+            services.forEach(service -> service.awaitInstances(10, TIMEOUT));
+            stayIdle(services, Duration.ofSeconds(20));
+            Cost startup = totalCost();
+            long start = System.nanoTime();
+
+            stayIdle(services, Duration.ofMinutes(2));
+
+            Cost idle = totalCost().minus(startup);
+            double minutes = (System.nanoTime() - start) / 60e9;
+            Cost perMinute = new Cost(Math.round(idle.requests() / minutes), Math.round(idle.bytes() / minutes));
+            System.out.printf("%s: %s per idle minute%n", getClass().getSimpleName(), perMinute);
+            assertThat(perMinute.bytes()).isLessThan(maxIdleKilobytes() * 1_000L);
+        }
+    }
+
+    /** Returns the limit for an idle minute, which is about twice the figure in performance.md. */
+    protected abstract int maxIdleKilobytes();
+
+    /** Keeps the added instances registered, if the registry's longest lease is shorter than a test. */
+    protected void keepRegistered(RegistryBackend backend, List<ServiceInstance> instances) {}
+
+    private void stayIdle(List<DiscoveredService> services, Duration duration) {
+        await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(10))
+                .during(duration)
+                .atMost(duration.plus(TIMEOUT))
+                .until(() -> {
+                    keepRegistered(writer, registered);
+                    return services.stream()
+                            .noneMatch(service -> service.instances().isEmpty());
+                });
+    }
+
+    private static Watch openWatch(RegistryBackend client, List<String> services) {
+        RecordingListener listener = new RecordingListener();
+        Watch watch = client.watch(Set.copyOf(services), listener);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(listener.views())
+                        .filteredOn(view -> !view.instances().isEmpty())
+                        .extracting(ServiceView::service)
+                        .containsAll(services));
+        return watch;
+    }
+
+    private List<String> addServices(String suffix, int count, int instances) {
+        List<String> names = IntStream.range(0, count)
+                .mapToObj(i -> "svc" + i + "-" + suffix)
+                .toList();
+        for (String name : names) {
+            addService(
+                    name,
+                    IntStream.rangeClosed(1, instances)
+                            .mapToObj(i -> instance(name, i))
+                            .toList());
+        }
+        return names;
+    }
+
+    private static ServiceInstance instance(String service, int number) {
+        return ServiceInstance.named(service)
+                .id(service + "-" + number)
+                .host("10.0.0." + number)
+                .port(8080)
+                .build();
+    }
+
+    protected final RegistryBackend createBackend(URI uri) {
+        return provider().create(uri, BackendContext.of(TimeSource.system(), TIMEOUT));
+    }
+
+    private URI proxiedUri() {
+        return URI.create(uri().toString()
+                .replace(":" + uri().getPort(), ":" + proxies.get(0).address().getPort()));
+    }
+
+    private Cost totalCost() {
+        return new Cost(
+                proxies.stream().mapToLong(TcpProxy::requests).sum(),
+                proxies.stream().mapToLong(TcpProxy::bytes).sum());
+    }
+}
