@@ -72,6 +72,19 @@ class QueuedCallTest {
     }
 
     @Test
+    void explainsCallTimeoutThatExpiresBeforeRejectionIsDelivered() {
+        change(policy -> policy.bulkhead(limits -> limits.maxConcurrentCalls(1).maxQueuedCalls(0)));
+        OkHttpClient.Builder late = client.newBuilder().callTimeout(Duration.ofMillis(1));
+        late.interceptors().add(0, chain -> {
+            await().atMost(SOON).until(chain.call()::isCanceled);
+            return chain.proceed(chain.request());
+        });
+
+        assertThat(reason(enqueue(late.build().newCall(TestedService.request().build()))))
+                .isEqualTo(Reason.TIMEOUT);
+    }
+
+    @Test
     void timeInQueueCountsTowardTimeout() {
         change(policy -> policy.timeout(Duration.ofSeconds(1)));
         enqueue(newCall());
