@@ -32,8 +32,7 @@ import java.util.function.Consumer;
 
 /** One run of the {@link RandomWritesContract}: a process with two endpoints and up to three registrations. */
 final class RandomWrites implements AutoCloseable {
-    private static final int ROUNDS = 3;
-    private static final int STEPS_PER_ROUND = 8;
+    private static final int ROUNDS = 10;
     /** A real time that is shorter than the TTL, so that an expiry cannot hide a missing removal. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -88,19 +87,39 @@ final class RandomWrites implements AutoCloseable {
                 while (running.size() < size) {
                     register();
                 }
-                for (int step = 0; step < STEPS_PER_ROUND && !running.isEmpty(); step++) {
-                    changeNetwork();
-                    changeRegistration(running.get(random.nextInt(running.size())));
-                    advance(
-                            random.nextInt(8) == 0
-                                    ? server.ttl().plus(heartbeat)
-                                    : Duration.ofSeconds(random.nextInt(8)));
-                }
-                checkRecovery();
+                runRound();
             }
             checkQuietRequests();
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(service + " failed after these steps:\n" + String.join("\n", trace), e);
+        }
+    }
+
+    /** Keeps to a few changes of one kind, because further writes would repair an error before it is checked. */
+    private void runRound() {
+        Registration registration = running.get(random.nextInt(running.size()));
+        boolean changesWeight = random.nextInt(3) == 0;
+        for (int steps = 1 + random.nextInt(2); steps > 0; steps--) {
+            changeNetwork();
+            toggle(registration, changesWeight);
+            advance(random.nextInt(10) == 0 ? server.ttl().plus(heartbeat) : Duration.ofSeconds(random.nextInt(8)));
+        }
+        boolean closes = random.nextInt(4) == 0;
+        if (closes) {
+            closeRegistration(registration);
+            advance(Duration.ofSeconds(random.nextInt(20)));
+        }
+        endFaults();
+        if (!closes && random.nextInt(4) > 0) {
+            toggle(registration, changesWeight);
+        }
+        advance(heartbeat.multipliedBy(2));
+        checkRunningInstances();
+        if (closes) {
+            advance(server.ttl().minus(heartbeat).multipliedBy(2));
+            checkClosedInstances();
+        } else if (random.nextInt(10) == 0) {
+            override(registration.instance());
         }
     }
 
@@ -118,13 +137,13 @@ final class RandomWrites implements AutoCloseable {
 
     private void changeNetwork() {
         for (int i = 0; i < 2; i++) {
-            int choice = random.nextInt(6);
-            if (choice < 2) {
-                int number = 1 + random.nextInt(4);
+            // The preferred endpoint fails more often, because only its faults cause a failover.
+            int choice = random.nextInt(i == 0 ? 5 : 8);
+            setDown(i, choice < 2);
+            if (choice == 2 || choice == 3) {
+                int number = 1 + random.nextInt(2 * server.requestsPerHeartbeat());
                 trace.add("endpoint " + i + " will lose response " + number);
                 endpoints.get(i).loseResponse(number);
-            } else if (choice < 5) {
-                setDown(i, choice == 2);
             }
         }
     }
@@ -135,23 +154,27 @@ final class RandomWrites implements AutoCloseable {
     }
 
     /** Makes a change. Values alternate, because a return to an earlier value is what a backend can overlook. */
-    private void changeRegistration(Registration registration) {
+    private void toggle(Registration registration, boolean changesWeight) {
         ServiceInstance before = registration.instance();
-        int choice = random.nextInt(20);
-        if (choice < 7) {
+        if (changesWeight) {
             registration.update(instance -> instance.weight(100 - before.weight()));
-            trace.add("set " + describe(registration.instance()));
-        } else if (choice < 15) {
+        } else {
             registration.setStatus(before.status() == InstanceStatus.UP ? InstanceStatus.DRAINING : InstanceStatus.UP);
-            trace.add("set " + describe(registration.instance()));
-        } else if (choice < 17) {
-            trace.add("close " + before.id());
-            running.remove(registration);
-            overridden.remove(before.id());
-            registration.closeAsync();
-        } else if (choice < 19 && lastEndpoints.getOrDefault(before.id(), -1) == 0 && server.override(before)) {
-            trace.add("override " + before.id());
-            overridden.add(before.id());
+        }
+        trace.add("set " + describe(registration.instance()));
+    }
+
+    private void closeRegistration(Registration registration) {
+        trace.add("close " + registration.instance().id());
+        running.remove(registration);
+        overridden.remove(registration.instance().id());
+        registration.closeAsync();
+    }
+
+    private void override(ServiceInstance instance) {
+        if (lastEndpoints.get(instance.id()) == 0 && server.override(instance)) {
+            trace.add("override " + instance.id());
+            overridden.add(instance.id());
         }
     }
 
@@ -185,15 +208,14 @@ final class RandomWrites implements AutoCloseable {
         }
     }
 
-    private void checkRecovery() {
+    private void endFaults() {
         // One endpoint may stay down. An override needs endpoint 0, because Consul's maintenance mode does not move.
-        int staysDown = random.nextInt(4);
+        int staysDown = random.nextInt(6);
         setDown(0, staysDown == 0 && overridden.isEmpty());
         setDown(1, staysDown == 1);
-        advance(heartbeat.multipliedBy(2));
-        checkRunningInstances();
+    }
 
-        advance(server.ttl().minus(heartbeat).multipliedBy(2));
+    private void checkClosedInstances() {
         awaitList(listed -> assertThat(listed)
                 .as("closed instances are gone")
                 .filteredOn(instance -> instance.status() != InstanceStatus.DOWN) // An expired former entry is DOWN.

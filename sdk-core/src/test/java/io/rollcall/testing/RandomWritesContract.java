@@ -5,6 +5,7 @@ import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
@@ -27,6 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("process")
 public abstract class RandomWritesContract {
     private static final int NIGHTLY_SEEDS = 50;
+
+    /** JUnit's pool adds a thread for each run that waits, and ZooKeeper allows only 60 connections per host. */
+    private final Semaphore concurrentRuns = new Semaphore(4);
 
     /** For subclasses. */
     protected RandomWritesContract() {}
@@ -73,8 +77,11 @@ public abstract class RandomWritesContract {
     @MethodSource("fewSeeds")
     @Execution(ExecutionMode.CONCURRENT)
     void showsWhatTheApplicationLastSaid(long seed) throws IOException {
+        concurrentRuns.acquireUninterruptibly();
         try (RandomWrites writes = new RandomWrites(this, seed)) {
             writes.run();
+        } finally {
+            concurrentRuns.release();
         }
     }
 
