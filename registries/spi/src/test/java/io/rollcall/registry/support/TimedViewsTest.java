@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.Departure;
 import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.RegistryScope;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.time.TimeSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -91,6 +94,32 @@ class TimedViewsTest {
         assertThat(late.incarnation()).isEqualTo(before.incarnation());
         assertThat(views.isOutdated(late)).isTrue();
         assertThat(listed("one").incarnation()).isNotEqualTo(before.incarnation());
+    }
+
+    @Test
+    void completeListOfPeerDoesNotHideRestartOfFailedNode() {
+        BackendContext context =
+                BackendContext.of(TimeSource.system(), Duration.ofSeconds(1)).withScope(new RegistryScope());
+        TimedViews failedNode = TimedViews.of(context);
+        views = failedNode;
+        ServiceView before = listed("one", "other");
+        fail(RegistryException.Kind.UNAVAILABLE);
+        views = TimedViews.of(context);
+        assertThat(listed("one", "other").incarnation()).isEqualTo(before.incarnation());
+
+        views = failedNode;
+
+        assertThat(listed("one").incarnation()).isNotEqualTo(before.incarnation());
+    }
+
+    @Test
+    void interruptedRequestIsNoRestart() {
+        ServiceView before = listed("one", "other");
+        Thread.currentThread().interrupt();
+        fail(RegistryException.Kind.TIMEOUT);
+        assertThat(Thread.interrupted()).isTrue();
+
+        assertThat(listed("one").incarnation()).isEqualTo(before.incarnation());
     }
 
     @Test
