@@ -132,6 +132,19 @@ class RegisteredStatusTest {
         }
     }
 
+    @Test
+    void allIndicatorsExcludeTheRegistry() {
+        HealthIndicator down = () -> Health.down().build();
+
+        try (ConfigurableApplicationContext app = TestApplication.builder(
+                        "order-service", registry.uri(), "rollcall.registration.health-indicators=*")
+                .initializers(context -> context.getBeanFactory().registerSingleton("consulHealthIndicator", down))
+                .run()) {
+            awaitStatus(RegisteredStatus.UP);
+            assertThat(registration(app).problem()).isNull();
+        }
+    }
+
     private void awaitStatus(RegisteredStatus status) {
         await().atMost(SOON)
                 .until(() -> registry.instances("order-service").stream()
