@@ -12,7 +12,8 @@ final class RegistryFailureAnalyzer extends AbstractFailureAnalyzer<RegistryExce
         return new FailureAnalysis(
                 "A registry request failed, and this application requires the registry to start. " + cause.getMessage(),
                 "Check that the registry at rollcall.registry is running and reachable. To start while the registry is down"
-                        + " and register later, remove rollcall.fail-fast.",
+                        + " and register later, remove rollcall.fail-fast. If the registry is needed to find a config server,"
+                        + " also remove spring.cloud.config.fail-fast.",
                 cause);
     }
 }
