@@ -1,10 +1,13 @@
 package io.rollcall.mock.net;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,9 @@ public final class HeldPort implements AutoCloseable {
     /** macOS ignores connection attempts to a port that is only bound. It refuses them if the socket is connected. */
     private static final boolean NEEDS_PEER = System.getProperty("os.name", "").startsWith("Mac");
 
+    private static final int MAX_ATTEMPTS = 100;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(10);
+
     private final Socket bound;
     private final @Nullable Socket peer;
 
@@ -29,12 +35,21 @@ public final class HeldPort implements AutoCloseable {
     }
 
     /**
-     * Reserves an address. This method succeeds even if connections of a previous server are still closing.
+     * Reserves an address. This method succeeds even if connections of a previous server are still closing. It waits up
+     * to about 1 s for the address to become free.
      *
      * @param address the address to reserve, where port 0 selects a free port
      * @throws IOException if a server is listening on the address, or the address is not local
      */
     public static HeldPort at(InetSocketAddress address) throws IOException {
+        for (int attempt = 1; attempt < MAX_ATTEMPTS; attempt++) {
+            try {
+                return at(address, NEEDS_PEER);
+            } catch (BindException e) {
+                // A child process that this JVM is starting briefly holds a copy of a socket that was just closed.
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
+            }
+        }
         return at(address, NEEDS_PEER);
     }
 

@@ -21,7 +21,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests the proxy in front of an echo server. */
 class TcpProxyTest {
@@ -41,6 +44,25 @@ class TcpProxyTest {
         proxy.close();
         server.close();
         threads.shutdownNow();
+    }
+
+    @Test
+    @Tag("process")
+    @EnabledOnOs(OS.LINUX)
+    void keepsItsPortWhileChildProcessesStart() throws Exception {
+        Future<?> children = threads.submit(() -> {
+            for (int i = 0; i < 100; i++) {
+                new ProcessBuilder("true").start().waitFor();
+            }
+            return null;
+        });
+
+        while (!children.isDone()) {
+            proxy.refuse();
+            proxy.heal();
+        }
+
+        children.get();
     }
 
     @Test
