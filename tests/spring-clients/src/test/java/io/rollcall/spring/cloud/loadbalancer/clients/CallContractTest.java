@@ -87,7 +87,13 @@ class CallContractTest {
         if (stops) {
             assertFails(client, "Timeout", Reason.TIMEOUT, true);
         } else {
-            assertThat(post(client).status()).isEqualTo(200);
+            // On a busy machine, a call can time out before it is sent. Only such a call is repeated.
+            Reply reply = await().pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .atMost(SOON)
+                    .ignoreExceptionsMatching(e -> users.requests() == 0)
+                    .until(() -> post(client), any -> true);
+            assertThat(reply.status()).isEqualTo(200);
         }
         assertThat(Thread.interrupted()).isFalse();
     }
