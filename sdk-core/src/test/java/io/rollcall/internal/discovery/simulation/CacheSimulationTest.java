@@ -18,7 +18,7 @@ class CacheSimulationTest {
     Path folder;
 
     @Test
-    @Tag("F95")
+    @Tag("F91")
     void keepsPromises() {
         Long only = Long.getLong("rollcall.fuzz.only");
         runSeeds(only == null ? LongStream.range(0, 200) : LongStream.of(only));

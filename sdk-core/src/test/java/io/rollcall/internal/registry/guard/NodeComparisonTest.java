@@ -44,7 +44,7 @@ class NodeComparisonTest {
     }
 
     @Test
-    @Tag("F96")
+    @Tag("F92")
     void leavesNodeThatIsOutvotedTwice() {
         GuardedRegistry registry = connect(first, second, third);
         time.advance(Duration.ofSeconds(4));
