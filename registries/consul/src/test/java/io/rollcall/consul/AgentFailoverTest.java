@@ -1,11 +1,13 @@
 package io.rollcall.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
+import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryScope;
 import io.rollcall.testing.process.ConsulAgent;
 import java.net.URI;
@@ -95,6 +97,19 @@ class AgentFailoverTest {
         next.register(instance);
 
         assertThat(isAtFormerAgent(instance)).isTrue();
+    }
+
+    @Test
+    void waitsForNextHeartbeatIfFormerAgentHasJustFailed() {
+        ServiceInstance instance = registerAtFormerAgent("interrupted");
+        network.refuse();
+        assertThatThrownBy(() -> former.renew(instance)).isInstanceOf(RegistryException.class);
+        next.register(instance);
+        network.heal();
+
+        next.renew(instance);
+
+        assertThat(isAtFormerAgent(instance)).isFalse();
     }
 
     @Test
