@@ -1,0 +1,51 @@
+package io.rollcall.spring.internal.call;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
+import reactor.util.context.ContextView;
+
+/**
+ * Subscribes to the attempts of one reactive call, and keeps the last subscription for a cancellation. This code is
+ * separate from {@link SpringCall}, which must load without Reactor. This class is thread-safe.
+ */
+final class ReactiveAttempts {
+    private final Disposable.Swap lastAttempt = Disposables.swap();
+
+    <R> CompletableFuture<R> startAttempt(
+            SpringAttempt attempt, ContextView context, Function<SpringAttempt, Mono<R>> sender) {
+        Disposable.Swap exchange = Disposables.swap();
+        lastAttempt.replace(Disposables.composite(attempt::close, exchange));
+        return subscribe(send(attempt, sender).contextWrite(context), exchange);
+    }
+
+    /** Returns the result of {@code call}. A cancellation also cancels and closes the last attempt. */
+    <R> Mono<R> toMono(CompletableFuture<R> call) {
+        // A completed future ignores a cancellation, but Reactor Netty needs it to release an unread response.
+        // Wait for the call to complete, so that the call cannot mistake the cancellation for a failed attempt.
+        return Mono.fromFuture(call).doOnCancel(() -> call.whenComplete((reply, failure) -> lastAttempt.dispose()));
+    }
+
+    private static <R> Mono<R> send(SpringAttempt attempt, Function<SpringAttempt, Mono<R>> sender) {
+        return Mono.defer(() -> sender.apply(attempt))
+                .doOnError(attempt::reportFailure)
+                .doOnCancel(attempt::reportCancellation);
+    }
+
+    /**
+     * Subscribes like {@link Mono#toFuture}, but lets {@code exchange} cancel the subscription even after the reply.
+     */
+    private static <R> CompletableFuture<R> subscribe(Mono<R> attempt, Disposable.Swap exchange) {
+        CompletableFuture<R> reply = new CompletableFuture<>();
+        reply.whenComplete((value, failure) -> {
+            if (reply.isCancelled()) {
+                exchange.dispose();
+            }
+        });
+        attempt.doOnSubscribe(subscription -> exchange.update(subscription::cancel))
+                .subscribe(reply::complete, reply::completeExceptionally, () -> reply.complete(null));
+        return reply;
+    }
+}
