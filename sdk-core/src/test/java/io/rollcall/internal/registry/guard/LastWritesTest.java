@@ -65,18 +65,18 @@ class LastWritesTest {
     }
 
     @Test
-void correctsFirstRegistrationThatIsAppliedAfterAChange() {
-ServiceInstance first = ORDERS.toBuilder().id("o-2").build();
-ServiceInstance last = first.toBuilder().weight(0).build();
-failAt(b, () -> writes.register(b, first));
-writes.register(b, last);
+    void correctsFirstRegistrationThatIsAppliedAfterAChange() {
+        ServiceInstance first = ORDERS.toBuilder().id("o-2").build();
+        ServiceInstance last = first.toBuilder().weight(0).build();
+        failAt(b, () -> writes.register(b, first));
+        writes.register(b, last);
 
-writes.renew(b, last);
+        writes.renew(b, last);
 
-assertThat(b.requestKinds()).containsExactly(REGISTER, REGISTER, REGISTER);
-}
+        assertThat(b.requestKinds()).containsExactly(REGISTER, REGISTER, REGISTER);
+    }
 
-@Test
+    @Test
     void removesOnlyTheGivenGeneration() {
         ServiceInstance newer = ORDERS.toBuilder().generation(2).build();
         writes.register(b, newer);
