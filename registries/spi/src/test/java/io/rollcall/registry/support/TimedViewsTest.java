@@ -113,6 +113,18 @@ class TimedViewsTest {
     }
 
     @Test
+    void lateResponseRemovesNoInstanceThatWasListedSince() {
+        ServiceView cached = listed("one");
+        long requested = views.revision();
+        listed(cached, "one");
+
+        ServiceView late =
+                views.view("orders", requested, new InvalidEntries.Entries<>(List.of(), List.of()), Set.of(), null);
+
+        assertThat(late.supersedes(cached)).isFalse();
+    }
+
+    @Test
     void interruptedRequestIsNoRestart() {
         ServiceView before = listed("one", "other");
         Thread.currentThread().interrupt();

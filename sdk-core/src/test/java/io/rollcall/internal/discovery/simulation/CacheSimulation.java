@@ -100,11 +100,14 @@ final class CacheSimulation {
         }
         time.log("a deployment starts");
         caller.useService(service);
-        cluster.stopProvider(cluster.running(service).get(0));
+        Cluster.Provider stopped = cluster.running(service).get(0);
+        // If a cached response lacked the instance during the outage, the caller cannot see the instance leave.
+        boolean isInvisible = cluster.cacheMillis() > 0 && caller.isRetained(stopped);
+        cluster.stopProvider(stopped);
         cluster.startProvider(service);
         time.advance(cluster.cacheMillis() + Caller.MARGIN_MILLIS);
         cluster.providers.stream()
-                .filter(one -> one.instance.service().equals(service))
+                .filter(one -> one.instance.service().equals(service) && !(one == stopped && isInvisible))
                 .forEach(one -> time.check("follows", caller.calls(one) == one.isRunning(), one));
         time.advance(100_000);
     }
