@@ -27,13 +27,11 @@ final class EndedRegistrations {
 
     private final LeaseContext context;
     private final Predicate<ServiceInstance> isIdInUse;
-    private final Queue<Ended> pending = new ConcurrentLinkedQueue<>();
+    private final Queue<LeaseLoop> pending = new ConcurrentLinkedQueue<>();
     /** The timer of the round that is scheduled or running, or null. */
     private @Nullable ScheduledFuture<?> timer;
 
     private boolean closed;
-
-    private record Ended(LeaseLoop loop, boolean needsRemoval) {}
 
     /** @param isIdInUse whether this process has registered the id of an instance again */
     EndedRegistrations(LeaseContext context, Predicate<ServiceInstance> isIdInUse) {
@@ -42,9 +40,9 @@ final class EndedRegistrations {
     }
 
     /** Takes over a registration that has ended. Does not block. */
-    void add(LeaseLoop loop, boolean needsRemoval) {
-        if (needsRemoval || loop.isSending()) {
-            pending.add(new Ended(loop, needsRemoval));
+    void add(LeaseLoop loop) {
+        if (loop.needsLateRemoval() || loop.isSending()) {
+            pending.add(loop);
             scheduleRound();
         } else {
             context.backend().release(loop.instance());
@@ -52,11 +50,11 @@ final class EndedRegistrations {
     }
 
     private void scheduleRound() {
-        Ended first = pending.peek();
+        LeaseLoop first = pending.peek();
         if (first == null) {
             return;
         }
-        Lease lease = Objects.requireNonNullElse(first.loop.lease(), LeaseRequest.UNLISTED);
+        Lease lease = Objects.requireNonNullElse(first.lease(), LeaseRequest.UNLISTED);
         synchronized (this) {
             if (timer == null && !closed) {
                 timer = context.after(context.timing().untilNextHeartbeat(lease), this::startRound);
@@ -76,11 +74,11 @@ final class EndedRegistrations {
     private void runRound() {
         try {
             for (int left = pending.size(); left > 0; left--) {
-                Ended next = pending.remove();
-                ServiceInstance instance = next.loop.instance();
-                if (next.loop.isSending() || isIdInUse.test(instance)) {
+                LeaseLoop next = pending.remove();
+                ServiceInstance instance = next.instance();
+                if (next.isSending() || isIdInUse.test(instance)) {
                     pending.add(next);
-                } else if (!next.needsRemoval || tryRemoval(instance)) {
+                } else if (!next.needsLateRemoval() || tryRemoval(instance)) {
                     context.backend().release(instance);
                 } else {
                     pending.add(next);

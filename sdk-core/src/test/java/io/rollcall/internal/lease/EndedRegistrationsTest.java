@@ -10,6 +10,7 @@ import io.rollcall.testing.ScriptedRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,11 +18,15 @@ import org.junit.jupiter.api.Test;
 class EndedRegistrationsTest extends OnVirtualTime {
 
     private void closeDuringOutage(ServiceInstance... instances) {
+        closeDuringOutage(LeaseLoop::closeAsync, instances);
+    }
+
+    private void closeDuringOutage(Consumer<LeaseLoop> close, ServiceInstance... instances) {
         registry.grants(Duration.ofHours(1), ofSeconds(10));
         List<LeaseLoop> loops = Stream.of(instances).map(this::register).toList();
         time.advance(ofSeconds(1));
         registry.fails(Kind.UNAVAILABLE);
-        loops.forEach(LeaseLoop::closeAsync);
+        loops.forEach(close);
         time.advance(ofSeconds(7));
     }
 
@@ -60,8 +65,18 @@ class EndedRegistrationsTest extends OnVirtualTime {
     }
 
     @Test
+    void removesInstanceThatWasCopiedFromAnEarlierRegistration() {
+        closeDuringOutage(registrar.complete(orders()).instance());
+
+        registry.heals();
+        time.advance(ofSeconds(11));
+
+        assertThat(registry.registered()).isEmpty();
+    }
+
+    @Test
     void leavesForwardedInstanceToTheRelay() {
-        closeDuringOutage(orders().toBuilder().generation(7).registeredAt(7).build());
+        closeDuringOutage(LeaseLoop::closeWithoutLateRemoval, orders());
 
         assertThat(countRequestsInOneMinute()).isZero();
         assertThat(registry.released()).hasSize(1);

@@ -61,7 +61,7 @@ final class Forwarding implements AutoCloseable {
             } else if (inSite.contains(id)) {
                 registration.abandon();
             } else {
-                registration.closeAsync();
+                registration.closeWithoutLateRemoval(); // The instance may return through the other relay.
             }
         });
         here.forEach((id, instance) -> next.compute(id, (key, registration) -> current(registration, instance)));
