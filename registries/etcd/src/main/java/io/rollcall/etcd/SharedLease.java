@@ -1,9 +1,8 @@
 package io.rollcall.etcd;
 
-import static io.rollcall.registry.support.RegistryFailures.describeInstance;
-
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.internal.lease.RegistrationKey;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,8 +19,8 @@ import java.util.Set;
  */
 final class SharedLease {
     private final TimeSource time;
-    private final Set<String> running = new HashSet<>();
-    private final Map<String, Abandoned> abandoned = new HashMap<>();
+    private final Set<RegistrationKey> running = new HashSet<>();
+    private final Map<RegistrationKey, Abandoned> abandoned = new HashMap<>();
     private long id;
 
     private record Abandoned(ServiceInstance instance, long sinceNanos) {}
@@ -49,19 +48,19 @@ final class SharedLease {
 
     /** Records a running instance. Call this method before a write, because a failed write may have been applied. */
     synchronized void add(ServiceInstance instance) {
-        abandoned.remove(key(instance));
-        running.add(key(instance));
+        abandoned.remove(RegistrationKey.of(instance));
+        running.add(RegistrationKey.of(instance));
     }
 
     /** Records that the SDK no longer renews {@code instance}. */
     synchronized void abandon(ServiceInstance instance) {
-        if (running.remove(key(instance))) {
-            abandoned.put(key(instance), new Abandoned(instance, time.nanoTime()));
+        if (running.remove(RegistrationKey.of(instance))) {
+            abandoned.put(RegistrationKey.of(instance), new Abandoned(instance, time.nanoTime()));
         }
     }
 
     synchronized boolean isAbandoned(ServiceInstance instance) {
-        return abandoned.containsKey(key(instance));
+        return abandoned.containsKey(RegistrationKey.of(instance));
     }
 
     /** Returns the instances that were abandoned at least {@code ttl} ago. */
@@ -75,10 +74,6 @@ final class SharedLease {
 
     /** Records that the key of an abandoned instance no longer needs to be deleted. */
     synchronized void remove(ServiceInstance instance) {
-        abandoned.remove(key(instance));
-    }
-
-    private static String key(ServiceInstance instance) {
-        return describeInstance(instance) + "/" + instance.generation();
+        abandoned.remove(RegistrationKey.of(instance));
     }
 }

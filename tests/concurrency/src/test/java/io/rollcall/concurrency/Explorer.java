@@ -53,8 +53,7 @@ public final class Explorer {
         if (scenarios.isEmpty()) {
             throw new IllegalArgumentException("scenario: " + args[2] + " (expected: a part of a scenario's name)");
         }
-        // Fray can switch threads inside this class's initializer, and then waits forever for the next user of the
-        // class.
+        // Fray can switch threads inside this class's initializer, and then waits forever for its next user.
         Class.forName("java.math.BigDecimal");
         System.setOut(new PrintStream(OutputStream.nullOutputStream())); // Fray prints its progress for each schedule.
         boolean passed = true;
