@@ -53,7 +53,7 @@ final class Users implements LoadBalancerListener {
     }
 
     void checkSelectionsComplete() {
-        world.check(outcomes.size() == selections, "a selection does not complete exactly once");
+        world.check(outcomes.size() == selections, selections + " selections have the outcomes " + outcomes);
     }
 
     void checkReleased(CallEnvironment calls) {

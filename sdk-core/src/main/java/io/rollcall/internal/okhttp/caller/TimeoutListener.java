@@ -7,6 +7,7 @@ import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import okhttp3.Call;
@@ -23,10 +24,17 @@ public final class TimeoutListener extends EventListener {
     /** The message for a call that exceeded OkHttp's call timeout. */
     public static final String EXPIRED = "OkHttp's call timeout has expired";
 
-    private final Consumer<Boolean> late;
+    private final CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
 
-    private TimeoutListener(Consumer<Boolean> late) {
-        this.late = late;
+    private TimeoutListener() {}
+
+    /** Adds a listener to {@code call} unless it has one, and returns that listener. */
+    public static TimeoutListener addTo(Call call) {
+        return call.tag(TimeoutListener.class, () -> {
+            TimeoutListener listener = new TimeoutListener();
+            call.addEventListener(listener);
+            return listener;
+        });
     }
 
     /**
@@ -65,19 +73,20 @@ public final class TimeoutListener extends EventListener {
 
     /**
      * Tells {@code late} whether {@code call} was cancelled by a timeout. If the cause is not known yet, {@code late}
-     * is invoked when the call ends.
+     * is invoked when the call ends. A thread that can outlive the call needs an earlier {@link #addTo}, because OkHttp
+     * does not repeat events for a late listener.
      */
     public static void whenKnown(Call call, Consumer<Boolean> late) {
         if (call.tag(TimedOut.class) != null) {
             late.accept(true);
         } else {
-            call.addEventListener(new TimeoutListener(late));
+            addTo(call).timedOut.thenAccept(late);
         }
     }
 
     @Override
     public void callFailed(Call call, IOException e) {
-        late.accept(OkHttpFailures.isCallTimeout(e));
+        timedOut.complete(OkHttpFailures.isCallTimeout(e));
     }
 
     /**
@@ -86,7 +95,7 @@ public final class TimeoutListener extends EventListener {
      */
     @Override
     public void callEnd(Call call) {
-        late.accept(false);
+        timedOut.complete(false);
     }
 
     /** The tag of a call that timed out. */
