@@ -81,6 +81,7 @@ class EurekaHttpTest {
                 "<!DOCTYPE a [<!ENTITY x SYSTEM \"file:///etc/hostname\">]><instance><hostName>&x;</hostName></instance>",
                 "<!DOCTYPE a [<!ENTITY x \"xx\"><!ENTITY y \"&x;&x;\">]><instance><hostName>&y;</hostName></instance>",
                 "<instance><hostName>&x;</hostName></instance>",
+                "<!DOCTYPE a [\1]><instance/>",
                 "<instance>",
                 "{}",
                 "<a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a/></a></a></a></a></a></a></a></a></a></a></a></a></a></a></a></a>"

@@ -9,6 +9,7 @@ import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.MissingResourceException;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import javax.xml.stream.XMLInputFactory;
@@ -70,7 +71,8 @@ final class XmlText {
                 reader.next();
             }
             return root instanceof ObjectNode object ? object : DialectJson.object();
-        } catch (XMLStreamException | CharacterCodingException notXml) {
+        } catch (XMLStreamException | CharacterCodingException | MissingResourceException notXml) {
+            // The parser of JDK 17 throws MissingResourceException for a syntax error that it has no message for.
             throw malformedBody();
         }
     }
