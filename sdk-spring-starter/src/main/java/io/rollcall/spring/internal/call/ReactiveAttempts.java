@@ -2,6 +2,8 @@ package io.rollcall.spring.internal.call;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
@@ -12,6 +14,8 @@ import reactor.util.context.ContextView;
  * separate from {@link SpringCall}, which must load without Reactor. This class is thread-safe.
  */
 final class ReactiveAttempts {
+    private static final Logger LOG = LoggerFactory.getLogger(ReactiveAttempts.class);
+
     private final Disposable.Swap lastAttempt = Disposables.swap();
 
     <R> CompletableFuture<R> startAttempt(
@@ -25,7 +29,9 @@ final class ReactiveAttempts {
     <R> Mono<R> toMono(CompletableFuture<R> call) {
         // A completed future ignores a cancellation, but Reactor Netty needs it to release an unread response.
         // Wait for the call to complete, so that the call cannot mistake the cancellation for a failed attempt.
-        return Mono.fromFuture(call).doOnCancel(() -> call.whenComplete((reply, failure) -> lastAttempt.dispose()));
+        return Mono.fromFuture(call)
+                .doOnDiscard(AutoCloseable.class, ReactiveAttempts::closeUndelivered)
+                .doOnCancel(() -> call.whenComplete((reply, failure) -> lastAttempt.dispose()));
     }
 
     private static <R> Mono<R> send(SpringAttempt attempt, Function<SpringAttempt, Mono<R>> sender) {
@@ -45,7 +51,28 @@ final class ReactiveAttempts {
             }
         });
         attempt.doOnSubscribe(subscription -> exchange.update(subscription::cancel))
-                .subscribe(reply::complete, reply::completeExceptionally, () -> reply.complete(null));
+                .subscribe(
+                        value -> completeOrClose(reply, value),
+                        reply::completeExceptionally,
+                        () -> reply.complete(null));
         return reply;
+    }
+
+    private static <R> void completeOrClose(CompletableFuture<R> reply, R value) {
+        if (!reply.complete(value) && value instanceof AutoCloseable open) {
+            closeUndelivered(open);
+        }
+    }
+
+    /**
+     * Closes a reply that a cancellation has kept from the application. The cancellation alone does not release the
+     * response of the JDK's or Apache's client.
+     */
+    private static void closeUndelivered(AutoCloseable reply) {
+        try {
+            reply.close();
+        } catch (Exception e) {
+            LOG.debug("Failed to close the response of a cancelled call.", e);
+        }
     }
 }

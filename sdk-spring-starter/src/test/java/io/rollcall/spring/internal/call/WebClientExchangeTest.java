@@ -30,8 +30,11 @@ import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.ExchangeFunctions;
 import org.springframework.web.reactive.function.client.ExchangeStrategies;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
 
 class WebClientExchangeTest {
@@ -83,6 +86,32 @@ class WebClientExchangeTest {
 
             assertThat(signals).containsExactly("response", "cancelled");
             assertThat(users.explain().toString()).contains("0 in flight");
+        }
+    }
+
+    /** The connectors for the JDK's and Apache's clients release a connection only through the response body. */
+    @Test
+    void releasesResponseThatCancellationKeepsFromApplication() {
+        List<String> signals = new CopyOnWriteArrayList<>();
+        ClientResponse received = ClientResponse.create(HttpStatus.OK)
+                .body(Flux.<DataBuffer>empty().doOnSubscribe(read -> signals.add("released")))
+                .build();
+        Sinks.One<ClientResponse> arrival = Sinks.one();
+        Disposable.Swap call = Disposables.swap();
+        ExchangeFunction library = request -> arrival.asMono().doOnNext(response -> call.dispose());
+        ClientRequest get = ClientRequest.create(HttpMethod.GET, URI.create("http://users/"))
+                .build();
+
+        try (Rollcall rollcall = Rollcall.connect("static:users=127.0.0.1:1")) {
+            DiscoveredService users = rollcall.service("users");
+            users.awaitInstances(1, SOON);
+            call.update(new WebClientExchange(BalancedService.of(users), (attempt, sent) -> sent, get, library)
+                    .execute(Context.empty())
+                    .subscribe(response -> signals.add("response")));
+
+            arrival.tryEmitValue(received);
+
+            assertThat(signals).containsExactly("released");
         }
     }
 
