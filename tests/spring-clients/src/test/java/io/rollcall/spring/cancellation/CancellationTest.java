@@ -86,6 +86,10 @@ class CancellationTest {
                 int others = stage == Stage.QUEUED ? 1 : 0;
                 awaitThat("the call leaves the bulkhead", () -> callsInBulkhead(service) == others);
             }
+            if (stage == Stage.CONNECTING) {
+                // The permit is released first if another thread is still starting the attempt.
+                awaitThat("the attempt is cancelled", () -> inFlight.get(service) == 0);
+            }
             toRegistry.heal();
             instance.resume();
 
