@@ -82,6 +82,10 @@ final class DetailsFetcher {
             throw new IllegalArgumentException("the instances of this process take " + written.length
                     + " bytes (expected: at most " + MAX_BYTES + ", with their metadata)");
         }
+        return hash(written);
+    }
+
+    private static String hash(byte[] written) {
         return UUID.nameUUIDFromBytes(written).toString().substring(0, 8);
     }
 
@@ -142,7 +146,9 @@ final class DetailsFetcher {
             List<Announcement> announced = read(member, answer);
             if (announced != null) {
                 found.accept(member, announced);
-            } else {
+            }
+            // The member may have changed since its tags were read. If it changes back, its tags show no change.
+            if (announced == null || !hasRevision(answer, revision)) {
                 wire.schedule(RETRY_DELAY, () -> {
                     if (revision.equals(revisions.get(member.name()))) {
                         due.addLast(member);
@@ -152,6 +158,10 @@ final class DetailsFetcher {
             }
         }
         next();
+    }
+
+    private static boolean hasRevision(@Nullable Message answer, String revision) {
+        return answer instanceof User user && hash(user.content()).equals(revision);
     }
 
     /** Parses a details response. Returns null if the response is missing or malformed. */

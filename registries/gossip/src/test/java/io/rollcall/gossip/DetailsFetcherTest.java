@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.gossip.Messages.Alive;
 import io.rollcall.gossip.Messages.Message;
 import io.rollcall.gossip.Messages.User;
+import io.rollcall.model.ServiceInstance;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +55,21 @@ class DetailsFetcherTest {
     private void fetch(int member) {
         InetSocketAddress address = new InetSocketAddress("10.0.0." + member, 7946);
         Alive alive = new Alive(1, "m" + member, address, new byte[0], Alive.VERSIONS);
-        details.fetch(Member.alive(alive, 0), "1");
+        details.fetch(Member.alive(alive, 0), DetailsFetcher.revision(List.of()));
+    }
+
+    /** The tags are the same before and after the two changes, so gossip may never report a change. */
+    @Test
+    void fetchesAgainIfMemberChangedDuringFetchAndThenChangedBack() {
+        ServiceInstance temporary =
+                ServiceInstance.named("orders").host("10.0.0.1").port(80).build();
+        answers.put("10.0.0.1", new User(DetailsFetcher.write(List.of(temporary))));
+        fetch(1);
+
+        answers.put("10.0.0.1", NO_INSTANCES);
+        time.pass(Duration.ofMinutes(1).toNanos());
+
+        assertThat(found).containsExactly("m1 1", "m1 0");
     }
 
     @Test
