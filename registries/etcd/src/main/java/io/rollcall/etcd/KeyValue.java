@@ -1,6 +1,7 @@
 package io.rollcall.etcd;
 
 import io.rollcall.model.ServiceInstance;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -11,6 +12,7 @@ import tools.jackson.databind.JsonNode;
 final class KeyValue {
     private final String key;
     private final long revision;
+    private final int contentHash;
     private String value;
     private @Nullable ServiceInstance instance;
 
@@ -18,6 +20,7 @@ final class KeyValue {
         this.key = json.path("key").stringValue("");
         this.revision = Ranges.number(json, "mod_revision");
         this.value = json.path("value").stringValue("");
+        this.contentHash = Objects.hash(key, value);
     }
 
     /** Returns the Base64-encoded key. */
@@ -28,6 +31,11 @@ final class KeyValue {
     /** Returns the revision at which the key was last written or deleted. */
     long revision() {
         return revision;
+    }
+
+    /** Returns a hash of the key and the value. */
+    int contentHash() {
+        return contentHash;
     }
 
     /**

@@ -46,6 +46,12 @@ final class ResponseFilter {
             pushed = received;
         }
         if (isCurrent(received)) {
+            // A registry that restarts empty can reach its former revision with other instances. An empty list does not
+            // count, because Consul sends one with the same index if the token has lost its permission.
+            if (!received.instances().isEmpty() && received.differsFrom(current)) {
+                current = received;
+                return Verdict.NEWER;
+            }
             if (received.validator() != null) {
                 current = received; // With a validator, such as an ETag, the next fetch can be conditional.
             }

@@ -1,0 +1,47 @@
+package io.rollcall.internal.discovery;
+
+import static io.rollcall.internal.discovery.DiscoveryFixture.ids;
+import static io.rollcall.internal.discovery.DiscoveryFixture.up;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.ServiceView;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests a registry that sends another list with the revision of the cached list. */
+class RepeatedRevisionTest {
+    private final DiscoveryFixture fixture = new DiscoveryFixture();
+    private CachedService users;
+
+    @BeforeEach
+    void watchService() {
+        listInstances(up("old"));
+        users = fixture.followed("users");
+    }
+
+    @Test
+    void acceptsOtherInstances() {
+        listInstances(up("new"));
+
+        assertThat(ids(users)).containsExactly("new");
+    }
+
+    @Test
+    void ignoresEmptyList() {
+        listInstances();
+
+        assertThat(ids(users)).containsExactly("old");
+    }
+
+    private void listInstances(ServiceInstance... instances) {
+        fixture.registry.holds(ServiceView.builder("users")
+                .revision(13)
+                .instances(List.of(instances))
+                .build());
+        fixture.registry.endWatches();
+        fixture.advance(Duration.ofSeconds(10));
+    }
+}
