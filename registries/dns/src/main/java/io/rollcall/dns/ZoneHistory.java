@@ -1,5 +1,6 @@
 package io.rollcall.dns;
 
+import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.internal.view.RecentlyUsed;
 import java.util.Map;
 
@@ -11,20 +12,24 @@ import java.util.Map;
 final class ZoneHistory {
     private final Map<String, Answer> newest = new RecentlyUsed<>();
 
-    private record Answer(long revision, boolean isEmpty, int losses) {}
+    private record Answer(ServiceView view, int losses) {}
 
     /**
-     * Records an answer, and returns its {@linkplain io.rollcall.registry.ServiceView#incarnation() incarnation}.
+     * Records an answer, and returns the newest view of its service with the {@linkplain ServiceView#incarnation()
+     * incarnation}. The SDK never sees an unchanged answer, so it could not tell that an earlier answer is late.
      *
-     * @param revision the revision from before the query was sent. A late answer is not recorded
+     * @param view the answer, with the revision from before the query was sent
      */
-    synchronized String recordAnswer(String service, long revision, boolean isEmpty) {
-        Answer answer = newest.getOrDefault(service, new Answer(Long.MIN_VALUE, true, 0));
-        if (revision > answer.revision) {
-            boolean isLoss = isEmpty && !answer.isEmpty;
-            answer = new Answer(revision, isEmpty, answer.losses + (isLoss ? 1 : 0));
-            newest.put(service, answer);
+    synchronized ServiceView recordAnswer(ServiceView view) {
+        Answer answer = newest.getOrDefault(view.service(), new Answer(view, 0));
+        if (view.revision() >= answer.view.revision()) {
+            boolean isLoss =
+                    view.instances().isEmpty() && !answer.view.instances().isEmpty();
+            answer = new Answer(view, answer.losses + (isLoss ? 1 : 0));
+            newest.put(view.service(), answer);
         }
-        return Integer.toString(answer.losses);
+        return answer.view.toBuilder()
+                .incarnation(Integer.toString(answer.losses))
+                .build();
     }
 }
