@@ -5,6 +5,7 @@
 module io.rollcall.eureka {
     requires io.rollcall.registry;
     requires okhttp3;
+    requires org.slf4j;
     requires tools.jackson.databind;
 
     provides io.rollcall.registry.RegistryBackendProvider with
