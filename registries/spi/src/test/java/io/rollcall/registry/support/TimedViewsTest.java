@@ -68,9 +68,9 @@ class TimedViewsTest {
     void failureBeforeACompleteListIsNoRestart() {
         ServiceView known = listed("one", "other");
         fail(RegistryException.Kind.UNAVAILABLE);
-        assertThat(views.mayHaveRestarted(known)).isTrue();
+        assertThat(views.isOutdated(known)).isTrue();
         assertThat(listed(known, "one", "other").differsFrom(known)).isFalse();
-        assertThat(views.mayHaveRestarted(known)).isFalse();
+        assertThat(views.isOutdated(known)).isFalse();
 
         ServiceView after = listed(known, "one");
 
