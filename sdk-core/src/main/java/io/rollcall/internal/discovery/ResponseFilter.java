@@ -46,18 +46,12 @@ final class ResponseFilter {
             pushed = received;
         }
         if (isCurrent(received)) {
-            // A registry that restarts empty can reach its former revision with other instances. An empty list does not
-            // count, because Consul sends one with the same index if the token has lost its permission.
-            if (!received.instances().isEmpty() && received.differsFrom(current)) {
-                current = received;
-                return Verdict.NEWER;
-            }
             if (received.validator() != null) {
                 current = received; // With a validator, such as an ETag, the next fetch can be conditional.
             }
             return Verdict.SAME;
         }
-        if (current != null && !received.supersedes(current)) {
+        if (current != null && !received.supersedes(current) && received.revision() < current.revision()) {
             return Verdict.OUTDATED;
         }
         if (current != null && !Objects.equals(received.incarnation(), current.incarnation())) {
@@ -72,9 +66,14 @@ final class ResponseFilter {
         return Verdict.NEWER;
     }
 
-    /** Returns whether {@code view} is neither older nor newer than the current view. */
+    /**
+     * Returns whether {@code view} repeats the current view. An equal revision is not enough, because a registry that
+     * restarts empty can reach its former revision with other instances. An empty list is no evidence of that, because
+     * Consul sends one with the same index if the token has lost its permission.
+     */
     boolean isCurrent(ServiceView view) {
-        return current != null && !view.supersedes(current) && !current.supersedes(view);
+        boolean hasSameRevision = current != null && !view.supersedes(current) && !current.supersedes(view);
+        return hasSameRevision && (view.instances().isEmpty() || !view.differsFrom(current));
     }
 
     /** Returns whether the watch last delivered the current view. A watch cannot confirm any other view. */

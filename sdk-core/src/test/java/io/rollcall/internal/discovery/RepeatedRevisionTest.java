@@ -5,6 +5,7 @@ import static io.rollcall.internal.discovery.DiscoveryFixture.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.model.ServiceSnapshot.Source;
 import io.rollcall.registry.ServiceView;
 import java.time.Duration;
 import java.util.List;
@@ -36,11 +37,25 @@ class RepeatedRevisionTest {
         assertThat(ids(users)).containsExactly("old");
     }
 
-    private void listInstances(ServiceInstance... instances) {
-        fixture.registry.holds(ServiceView.builder("users")
+    @Test
+    void watchDoesNotConfirmOtherInstancesFromLateFetch() {
+        ResponseFilter filter = new ResponseFilter();
+
+        filter.offerView(viewOf(up("new")), Source.PUSH, 1, 2);
+        filter.offerView(viewOf(up("old")), Source.POLL, 0, 3);
+
+        assertThat(filter.agreesWithWatch()).isFalse();
+    }
+
+    private static ServiceView viewOf(ServiceInstance... instances) {
+        return ServiceView.builder("users")
                 .revision(13)
                 .instances(List.of(instances))
-                .build());
+                .build();
+    }
+
+    private void listInstances(ServiceInstance... instances) {
+        fixture.registry.holds(viewOf(instances));
         fixture.registry.endWatches();
         fixture.advance(Duration.ofSeconds(10));
     }
