@@ -89,6 +89,20 @@ class WatchFeedTest {
     }
 
     @Test
+    void replacesLargeWatchForLookupWhoseFetchIsStuck() {
+        List.of("a", "b", "c", "d", "e").forEach(fixture.discovery::follow);
+        fixture.advance(Duration.ofSeconds(1));
+        registry.holds("incarnation-1", 1, up("a"));
+
+        fixture.io = neverRuns -> {};
+        CachedService users = fixture.discovery.follow("users");
+        fixture.io = fixture.time;
+        fixture.advance(Duration.ofSeconds(2));
+
+        assertThat(ids(users)).containsExactly("a");
+    }
+
+    @Test
     void replacesLargeWatchWithoutDelayWhenRegistryMoves() {
         List.of("a", "b", "c", "d", "e").forEach(fixture.discovery::follow);
         fixture.advance(Duration.ofSeconds(1));
