@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.support.ReadTimeout;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.Timeout;
 class HttpClientsTest {
 
     private static OkHttpClient client(HttpUrl url, Duration requestTimeout) {
-        return HttpClients.builder(BackendContext.of(TimeSource.system(), requestTimeout), url)
+        BackendContext context = BackendContext.of(TimeSource.system(), requestTimeout);
+        return HttpClients.builder(context, url, new ReadTimeout("registry", context))
                 .build();
     }
 

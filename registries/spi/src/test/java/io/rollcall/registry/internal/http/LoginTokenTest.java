@@ -9,6 +9,7 @@ import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.security.Credentials;
 import io.rollcall.registry.support.Login;
+import io.rollcall.registry.support.ReadTimeout;
 import io.rollcall.registry.support.RegistryFailures;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
@@ -52,7 +53,7 @@ class LoginTokenTest {
         BackendContext context = BackendContext.of(new Time(), timeout).withCredentials(credentials);
         RegistryFailures failures =
                 new RegistryFailures("etcd://10.0.0.5", new RegistryFailures.Advice("", "", ""), credentials);
-        return new LoginToken(context, failures, prefix, fresh, spread);
+        return new LoginToken(context, new ReadTimeout("etcd", context), failures, prefix, fresh, spread);
     }
 
     /**
