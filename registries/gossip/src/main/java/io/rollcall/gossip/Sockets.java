@@ -2,7 +2,7 @@ package io.rollcall.gossip;
 
 import io.rollcall.gossip.Messages.Message;
 import io.rollcall.gossip.StreamExchanges.Exchange;
-import io.rollcall.time.TimeSource;
+import io.rollcall.registry.BackendContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -18,9 +18,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -47,7 +45,7 @@ final class Sockets implements Wire, AutoCloseable {
     private static final long MAX_STREAM_BYTES =
             Math.min(2L * Streams.MAX_LENGTH, Runtime.getRuntime().maxMemory() / 8);
 
-    private final TimeSource clock;
+    private final BackendContext context;
     private final Selector selector;
     private final StreamExchanges exchanges;
     private final DatagramChannel packets;
@@ -55,10 +53,10 @@ final class Sockets implements Wire, AutoCloseable {
     private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-    private Sockets(InetSocketAddress address, Streams streams, TimeSource clock) throws IOException {
-        this.clock = clock;
+    private Sockets(InetSocketAddress address, Streams streams, BackendContext context) throws IOException {
+        this.context = context;
         this.selector = Selector.open();
-        this.exchanges = new StreamExchanges(selector, streams, clock, MAX_STREAM_BYTES);
+        this.exchanges = new StreamExchanges(selector, streams, context.clock(), MAX_STREAM_BYTES);
         this.packets = DatagramChannel.open();
         this.connections = ServerSocketChannel.open();
         try {
@@ -79,12 +77,12 @@ final class Sockets implements Wire, AutoCloseable {
      * @throws BindException if no port is free. The message names the last port
      * @throws IOException if a socket cannot be created
      */
-    static Sockets bind(InetAddress address, List<Integer> ports, Streams streams, TimeSource clock)
+    static Sockets bind(InetAddress address, List<Integer> ports, Streams streams, BackendContext context)
             throws IOException {
         BindException taken = new BindException("no port");
         for (int port : ports) {
             try {
-                return new Sockets(new InetSocketAddress(address, port), streams, clock);
+                return new Sockets(new InetSocketAddress(address, port), streams, context);
             } catch (BindException e) {
                 taken = new BindException("port " + port + ": " + e.getMessage()
                         + " (expected: a port that is free for both UDP and TCP)");
@@ -176,13 +174,12 @@ final class Sockets implements Wire, AutoCloseable {
 
     @Override
     public long nanoTime() {
-        return clock.nanoTime();
+        return context.clock().nanoTime();
     }
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, this::execute)
-                .execute(task);
+        context.threads().schedule(delay, () -> execute(task));
     }
 
     /** Runs {@code task} on the event loop thread. The task is discarded if the sockets are closed. */

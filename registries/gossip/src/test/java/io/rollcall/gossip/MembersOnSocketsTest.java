@@ -92,7 +92,7 @@ class MembersOnSocketsTest {
                 InetAddress.getLoopbackAddress(),
                 List.of(0),
                 new Streams(new Keyring(List.of())),
-                TimeSource.system())) {
+                BackendContext.of(TimeSource.system(), Duration.ofSeconds(60)))) {
             assertThatCode(() -> sockets.send(InetSocketAddress.createUnresolved("unresolved", 7946), new byte[1]))
                     .doesNotThrowAnyException();
         }

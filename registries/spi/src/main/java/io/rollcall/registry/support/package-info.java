@@ -8,7 +8,7 @@
  *   <li>{@link io.rollcall.registry.text.InstanceText} converts instances to and from strings.
  *   <li>{@link io.rollcall.registry.support.InvalidEntries} drops invalid entries from responses.
  *   <li>{@link io.rollcall.registry.support.TimedViews} builds views for registries without revision numbers.
- *   <li>{@link io.rollcall.registry.support.PollingWatches} implements watches for registries that do not push changes.
+ *   <li>{@link io.rollcall.registry.support.Watches} runs watches, and polls registries that do not push changes.
  * </ul>
  */
 @Experimental

@@ -5,9 +5,10 @@ import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.ServiceView;
+import io.rollcall.registry.SharedThreads;
 import io.rollcall.registry.Watch;
 import io.rollcall.registry.WatchListener;
-import io.rollcall.registry.support.PollingWatches;
+import io.rollcall.registry.support.Watches;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -23,7 +24,7 @@ final class ListRegistry implements RegistryBackend {
 
     private final String name;
     private final Supplier<ServiceList> list;
-    private final PollingWatches watches;
+    private final Watches watches;
     private volatile boolean closed;
 
     /**
@@ -31,10 +32,10 @@ final class ListRegistry implements RegistryBackend {
      *
      * @param list supplies the current list, and throws a {@link RegistryException} while no list is available
      */
-    ListRegistry(String url, Supplier<ServiceList> list) {
+    ListRegistry(String url, Supplier<ServiceList> list, SharedThreads threads) {
         this.name = url.length() <= MAX_NAME ? url : url.substring(0, MAX_NAME) + "…";
         this.list = list;
-        this.watches = new PollingWatches(name, PERIOD);
+        this.watches = new Watches(name, threads);
     }
 
     @Override
@@ -70,7 +71,7 @@ final class ListRegistry implements RegistryBackend {
 
     @Override
     public Watch watch(Set<String> services, WatchListener listener) {
-        return watches.start(this, services, listener);
+        return watches.startPolling(this, services, PERIOD, listener);
     }
 
     @Override

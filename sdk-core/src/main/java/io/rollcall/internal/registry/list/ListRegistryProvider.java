@@ -24,6 +24,8 @@ public final class ListRegistryProvider implements RegistryBackendProvider {
     public RegistryBackend create(URI endpoint, BackendContext context) {
         boolean isFile = endpoint.getScheme().toLowerCase(Locale.ROOT).equals("file");
         return new ListRegistry(
-                endpoint.toString(), isFile ? ServicesFile.of(endpoint, context) : StaticList.of(endpoint, context));
+                endpoint.toString(),
+                isFile ? ServicesFile.of(endpoint, context) : StaticList.of(endpoint, context),
+                context.threads());
     }
 }

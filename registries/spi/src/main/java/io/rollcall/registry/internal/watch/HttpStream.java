@@ -1,5 +1,7 @@
 package io.rollcall.registry.internal.watch;
 
+import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.WatchTask;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import okhttp3.Call;
@@ -10,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * progress.
  *
  * <p><b>Concurrency.</b> {@link #run} calls {@link #trackCall} on the watch thread. Any thread may call {@link #close}
- * and {@link #interrupt}.
+ * and {@link #abort}.
  */
-public abstract class HttpStream implements StreamWatches.Stream {
+public abstract class HttpStream implements WatchTask {
     protected final WatchEvents events;
 
     private volatile @Nullable Call call;
@@ -45,7 +47,11 @@ public abstract class HttpStream implements StreamWatches.Stream {
     }
 
     @Override
-    public final void interrupt() {
+    public final void abort(RegistryException cause) {
+        interrupt();
+    }
+
+    private void interrupt() {
         Call open = call;
         if (open != null) {
             open.cancel();

@@ -1,0 +1,5 @@
+/** Creates Rollcall's threads, and divides a thread pool among jobs. */
+@NullMarked
+package io.rollcall.registry.internal.concurrent;
+
+import org.jspecify.annotations.NullMarked;
