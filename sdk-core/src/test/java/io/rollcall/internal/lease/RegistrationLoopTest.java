@@ -36,6 +36,17 @@ class RegistrationLoopTest extends OnVirtualTime {
     }
 
     @Test
+    void keepsHeartbeatIntervalIfResponsesAreSlow() {
+        registry.after(request -> time.advance(ofSeconds(6)));
+        register(orders());
+        time.advance(ofSeconds(60));
+
+        assertThat(gaps(registry.moments()))
+                .hasSizeGreaterThan(4)
+                .allSatisfy(gap -> assertThat(gap).isBetween(ofSeconds(9), ofSeconds(11)));
+    }
+
+    @Test
     void heartbeatOverrideIsUsedButNeverBeyondHalfTheLease() {
         OnVirtualTime hasty = with(new RegistrationConfig(ofSeconds(2), ofSeconds(1), ofSeconds(5), false));
         hasty.register(orders());
