@@ -114,7 +114,9 @@ public final class SnapshotFile {
         long delay;
         synchronized (this) {
             long since = time.nanoTime() - writtenNanos;
-            if (isSame(view, written) && since < directory.renewal().toNanos()) {
+            if (waiting == null
+                    && isSame(view, written)
+                    && since < directory.renewal().toNanos()) {
                 return;
             }
             waiting = view;
@@ -143,7 +145,7 @@ public final class SnapshotFile {
     }
 
     private static boolean isSame(ServiceView view, @Nullable ServiceView other) {
-        return other != null && !view.supersedes(other) && !other.supersedes(view);
+        return other != null && !view.supersedes(other) && !other.supersedes(view) && !view.differsFrom(other);
     }
 
     private void submit() {
