@@ -62,6 +62,33 @@ class UnconfirmedInstancesTest {
         assertThat(ids(users)).containsExactly("a");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"EXPIRED", "UNKNOWN"})
+    void retainsOnlyUsableInstanceIfInstancesOfWeightZeroReturn(Departure reason) {
+        ServiceInstance standby = DiscoveryFixture.instance("standby").weight(0).build();
+        CachedService users = followedWith(up("a"), standby);
+        push(view(2, Map.of("a", reason, "standby", reason), Set.of()));
+
+        push(view(3, Map.of("a", reason), Set.of(), standby));
+        fixture.advance(JUST_WITHIN);
+        assertThat(ids(users)).containsExactly("a", "standby");
+
+        fixture.advance(BEYOND);
+        assertThat(ids(users)).containsExactly("standby");
+    }
+
+    @Test
+    void endsRetentionIfReturnedInstanceGetsWeight() {
+        ServiceInstance standby = DiscoveryFixture.instance("standby").weight(0).build();
+        CachedService users = followedWith(up("a"), standby);
+        expire(2, "a", "standby");
+        expire(3, List.of(standby), "a");
+
+        expire(4, List.of(up("standby")), "a");
+
+        assertThat(ids(users)).containsExactly("standby");
+    }
+
     @Test
     void dropsManyUnreachableInstancesTogether() {
         CachedService users =
