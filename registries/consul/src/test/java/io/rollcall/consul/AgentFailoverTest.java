@@ -2,6 +2,7 @@ package io.rollcall.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.model.ServiceInstance;
@@ -122,5 +123,23 @@ class AgentFailoverTest {
         next.renew(instance);
 
         assertThat(isAtFormerAgent(instance)).isTrue();
+    }
+
+    @Test
+    void keepsFormerEntryUntilNewAgentReachesServers() {
+        ServiceInstance instance = registerAtFormerAgent("early");
+        try (ConsulAgent newAgent = ConsulAgent.unjoinedClient();
+                RegistryBackend backend = connect(newAgent.port())) {
+            backend.register(instance);
+            backend.renew(instance);
+            assertThat(isAtFormerAgent(instance)).isTrue();
+
+            newAgent.join(server);
+
+            await().untilAsserted(() -> {
+                backend.renew(instance);
+                assertThat(isAtFormerAgent(instance)).isFalse();
+            });
+        }
     }
 }

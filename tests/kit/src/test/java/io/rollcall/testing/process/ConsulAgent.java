@@ -54,10 +54,22 @@ public final class ConsulAgent implements RegistryServer {
     }
 
     /** Starts a client agent that has joined {@code server}. */
-    public static ConsulAgent clientOf(ConsulAgent server) {
+    public static ConsulAgent clientOf(ConsulAgent server, String... options) {
         ConsulAgent agent = new ConsulAgent(true, "-retry-join=127.0.0.1:" + server.serfPort, "-retry-interval=200ms");
+        agent.process.with("-data-dir=" + agent.process.folder()).with(options);
+        return agent.start();
+    }
+
+    /** Starts a client agent that knows no server until it {@linkplain #join joins} one. */
+    public static ConsulAgent unjoinedClient() {
+        ConsulAgent agent = new ConsulAgent(false);
         agent.process.with("-data-dir=" + agent.process.folder());
         return agent.start();
+    }
+
+    /** Joins the cluster of {@code server}. */
+    public void join(ConsulAgent server) {
+        put("/v1/agent/join/127.0.0.1:" + server.serfPort, "");
     }
 
     /** Starts an agent that also serves DNS. */
