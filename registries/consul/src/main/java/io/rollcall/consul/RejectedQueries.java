@@ -4,10 +4,10 @@ import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 
 /**
- * Decides whether a rejected query affects one service or the whole agent. An agent rejects all queries if it has no
- * servers, is behind a broken proxy, or is not a Consul agent at all. If the agent rejects queries for two different
- * services consecutively, this class assumes that the whole agent has failed. A rejected token always affects all
- * services. A query that is rejected as invalid affects only its own service, provided that an earlier query has
+ * Decides whether a query that failed with a permanent status affects one service or the whole agent. An agent rejects
+ * all queries if it is behind a broken proxy, or is not a Consul agent at all. If the agent rejects queries for two
+ * different services consecutively, this class assumes that the whole agent has failed. A rejected token always affects
+ * all services. A query that is rejected as invalid affects only its own service, provided that an earlier query has
  * succeeded.
  *
  * <p>This class is thread-safe. All state is guarded by this object's monitor.

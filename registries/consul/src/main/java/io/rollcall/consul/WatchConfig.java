@@ -35,6 +35,11 @@ record WatchConfig(int queries, Duration longPoll, Duration pollPeriod) {
     }
 
     Duration longestWait() {
-        return longPoll.plus(longPoll.dividedBy(AGENT_JITTER));
+        return addAgentJitter(longPoll);
+    }
+
+    /** Returns the longest time that the agent blocks if a query asks for {@code wait}. */
+    static Duration addAgentJitter(Duration wait) {
+        return wait.plus(wait.dividedBy(AGENT_JITTER));
     }
 }

@@ -47,4 +47,14 @@ class QueryBackoffTest {
         pace.afterNoChange(0);
         assertThat(pace.isAfterFailure()).isFalse();
     }
+
+    @Test
+    void queriesTwicePerSecondAfterBurstOfChanges() {
+        assertThat(LongStream.range(0, 8).map(i -> millis(pace.afterChange(nanos(50)))))
+                .containsExactly(0L, 0L, 0L, 0L, 0L, 250L, 450L, 450L);
+        assertThat(millis(pace.afterNoChange(nanos(50)))).isEqualTo(450);
+
+        pace.afterNoChange(nanos(3_000));
+        assertThat(LongStream.range(0, 5).map(i -> pace.afterChange(nanos(50)))).containsOnly(0L);
+    }
 }
