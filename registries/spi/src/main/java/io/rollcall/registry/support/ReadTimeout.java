@@ -1,5 +1,6 @@
 package io.rollcall.registry.support;
 
+import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import java.time.Duration;
@@ -127,11 +128,11 @@ public final class ReadTimeout {
         }
         if (!wasSlow) {
             LOG.warn(
-                    "{}: the registry is slow; a response took {} ms. Rollcall waits up to {} ms for each response."
+                    "{}: the registry is slow; a response took {}. Rollcall waits up to {} for each response."
                             + " Next: check the registry's load and the network.",
                     endpoint,
-                    latency.toMillis(),
-                    context.maxRequestTimeout().toMillis());
+                    DurationFormat.of(latency),
+                    DurationFormat.of(context.maxRequestTimeout()));
         }
     }
 

@@ -1,0 +1,98 @@
+package io.rollcall.internal.discovery;
+
+import static io.rollcall.internal.discovery.DiscoveryFixture.draining;
+import static io.rollcall.internal.discovery.DiscoveryFixture.ids;
+import static io.rollcall.internal.discovery.DiscoveryFixture.up;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.RegistryException;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Counts the requests that the cache sends to a registry that is slow or rejects requests. */
+class OverloadedRegistryTest {
+    private static final RegistryException REJECTION = new RegistryException(RegistryException.Kind.UNAVAILABLE, "503");
+
+    private final DiscoveryFixture fixture = new DiscoveryFixture();
+    private final WatchedRegistry registry = fixture.registry;
+
+    @Test
+    void backsOffTo15SecondsWhileServiceHasInstances() {
+        registry.holds("incarnation-1", 1, up("a"));
+        fixture.followed("users");
+
+        registry.isDown();
+        fixture.advance(Duration.ofMinutes(5));
+
+        assertThat(registry.fetches).hasSizeBetween(20, 40);
+    }
+
+    @Test
+    void retriesQuicklyIfNoInstanceIsUp() {
+        registry.holds("incarnation-1", 1, draining("a"));
+        fixture.followed("users");
+
+        registry.isDown();
+        fixture.advance(Duration.ofMinutes(5));
+
+        assertThat(registry.fetches).hasSizeGreaterThan(60);
+    }
+
+    @Test
+    void keepsBackoffIfWatchReportsFailuresToo() {
+        registry.holds("incarnation-1", 1, up("a"));
+        fixture.followed("users");
+
+        registry.failure = REJECTION;
+        for (int second = 0; second < 300; second++) {
+            registry.open.get(0).listener.onServiceFailure("users", REJECTION);
+            fixture.advance(Duration.ofSeconds(1));
+        }
+
+        assertThat(registry.fetches).hasSizeBetween(20, 40);
+    }
+
+    @Test
+    void checksInBatchAfterFailedFetches() {
+        registry.checksInBatches = true;
+        followServices(BatchCheck.MIN_SERVICES);
+        fixture.advance(Duration.ofSeconds(1));
+        registry.isDown();
+        fixture.advance(Duration.ofSeconds(20));
+        registry.isUp();
+        fixture.advance(Duration.ofSeconds(6));
+
+        registry.fetches.clear();
+        fixture.advance(Duration.ofMinutes(1));
+
+        assertThat(registry.fetches).isEmpty();
+    }
+
+    @Test
+    void skipsQueuedFirstFetchIfWatchHasDeliveredList() {
+        registry.onFetch = () -> fixture.advance(Duration.ofMillis(100));
+
+        followServices(200);
+        fixture.advance(Duration.ofSeconds(1));
+
+        assertThat(ids(fixture.discovery.follow("service199"))).containsExactly("a");
+        assertThat(registry.fetches).hasSizeLessThan(5);
+    }
+
+    private void followServices(int count) {
+        IntStream.range(0, count).mapToObj(i -> "service" + i).forEach(service -> {
+            registry.holds(
+                    service,
+                    "incarnation-1",
+                    1,
+                    ServiceInstance.named(service)
+                            .id("a")
+                            .host("10.0.0.1")
+                            .port(80)
+                            .build());
+            fixture.discovery.follow(service);
+        });
+    }
+}

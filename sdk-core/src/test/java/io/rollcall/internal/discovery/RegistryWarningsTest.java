@@ -1,0 +1,113 @@
+package io.rollcall.internal.discovery;
+
+import static io.rollcall.internal.discovery.DiscoveryFixture.up;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.support.ReadTimeout;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Tests that each episode of a registry's trouble is logged once. The TTL is 30 s. */
+@Isolated("reads standard error")
+class RegistryWarningsTest {
+    private final PrintStream console = System.err;
+    private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+    private final DiscoveryFixture fixture = new DiscoveryFixture();
+    private final WatchedRegistry registry = fixture.registry;
+
+    @BeforeEach
+    void captureLog() {
+        System.setErr(new PrintStream(log, true, UTF_8));
+        registry.holds("incarnation-1", 5, up("a"));
+        fixture.followed("users");
+    }
+
+    @AfterEach
+    void restoreConsole() {
+        System.setErr(console);
+    }
+
+    @Test
+    void warnsOncePerEpisodeIfListsAreUnconfirmedForTwoTtls() {
+        fixture.followed("orders");
+        registry.failure = new RegistryException(RegistryException.Kind.TIMEOUT, "etcd is down.");
+        fixture.advance(Duration.ofSeconds(55));
+        assertThat(linesWith("has not confirmed")).isEmpty();
+
+        fixture.advance(Duration.ofMinutes(3));
+        assertThat(linesWith("has not confirmed")).singleElement().asString().endsWith("etcd is down.");
+
+        registry.isUp();
+        fixture.advance(Duration.ofSeconds(30));
+        assertThat(linesWith("confirms the lists again")).hasSize(1);
+
+        registry.isDown();
+        fixture.advance(Duration.ofMinutes(2));
+        assertThat(linesWith("has not confirmed")).hasSize(2);
+    }
+
+    @Test
+    void warnsIfRegistryOnlySendsOlderLists() {
+        registry.holds("incarnation-1", 4, up("b"));
+        fixture.advance(Duration.ofMinutes(2));
+
+        assertThat(linesWith("has not confirmed")).singleElement().asString().contains("older");
+    }
+
+    @Test
+    void doesNotWarnAfterProcessPause() {
+        fixture.time.leap(Duration.ofHours(1));
+        fixture.advance(Duration.ofMinutes(2));
+
+        assertThat(linesWith("has not confirmed")).isEmpty();
+    }
+
+    @Test
+    void doesNotWarnAboutPausedWatch() {
+        fixture.advance(Duration.ofMinutes(1));
+        registry.open.get(0).listener.onPause("users");
+        registry.failure = new RegistryException(RegistryException.Kind.TIMEOUT, "timeout");
+        fixture.advance(Duration.ofMinutes(5));
+
+        assertThat(linesWith("has not confirmed")).isEmpty();
+    }
+
+    @Test
+    void warnsOnceIfWatchIsRejectedForManyServices() {
+        fixture.followed("orders");
+        RegistryException rejection = new RegistryException(RegistryException.Kind.UNAVAILABLE, "Rate limit.");
+
+        List.of("users", "orders").forEach(name -> registry.open.get(0).listener.onServiceFailure(name, rejection));
+        fixture.time.runDue();
+
+        assertThat(linesWith("Rate limit.")).hasSize(1);
+    }
+
+    @Test
+    void warnsOncePerEpisodeOfSlowResponses() {
+        ReadTimeout timeout = new ReadTimeout("node", BackendContext.of(fixture.time, Duration.ofSeconds(8)));
+
+        for (int latencyMillis : List.of(3_100, 10, 3_200, 10, 10, 3_300)) {
+            timeout.recordResponse(Duration.ofMillis(latencyMillis));
+            fixture.advance(Duration.ofSeconds(30));
+        }
+
+        assertThat(linesWith("node: the registry is slow"))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("3.1s"),
+                        line -> assertThat(line).contains("3.3s"));
+    }
+
+    private List<String> linesWith(String text) {
+        return log.toString(UTF_8).lines().filter(line -> line.contains(text)).toList();
+    }
+}
