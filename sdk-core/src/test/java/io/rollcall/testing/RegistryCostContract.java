@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
+import io.rollcall.RollcallBuilder;
+import io.rollcall.event.InstrumentationListener;
+import io.rollcall.event.RegistryCallEvent;
 import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
@@ -15,12 +18,16 @@ import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.Watch;
 import io.rollcall.registry.test.RecordingListener;
 import io.rollcall.time.TimeSource;
+import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +35,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests what a client costs a registry, by counting its traffic in a TCP proxy. Services that a client does not use
- * must cost nothing after one full read. The list of services is exempt, because it grows with the registry.
+ * must cost nothing after one full read. The list of services is exempt, because it grows with the registry. A slow
+ * registry must stay usable, and an overloaded registry must be able to recover.
  */
 public abstract class RegistryCostContract {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -36,6 +44,8 @@ public abstract class RegistryCostContract {
     private final List<ServiceInstance> registered = new ArrayList<>();
     private List<TcpProxy> proxies = List.of();
     private RegistryBackend writer;
+    private final List<Rollcall> clients = new ArrayList<>();
+    private @Nullable OverloadProxy overloadProxy;
 
     /** The traffic of a client. The proxy counts each read from a client's socket as a request. */
     private record Cost(long requests, long bytes) {
@@ -80,7 +90,13 @@ public abstract class RegistryCostContract {
     }
 
     @AfterEach
-    final void disconnect() {
+    final void disconnect() throws IOException {
+        if (overloadProxy != null) {
+            overloadProxy.delayResponses(Duration.ZERO);
+            overloadProxy.resumeWithLimit(Double.POSITIVE_INFINITY);
+            clients.forEach(Rollcall::close);
+            overloadProxy.close();
+        }
         proxies.forEach(TcpProxy::close);
         if (writer != null) {
             writer.close();
@@ -160,6 +176,110 @@ public abstract class RegistryCostContract {
         }
     }
 
+    @Test
+    @Tag("slow")
+    final void staysUsableIfResponsesTake3Seconds() throws IOException {
+        List<String> names = addServices("slow", 4, 1);
+        AtomicInteger heartbeats = new AtomicInteger();
+        InstrumentationListener heartbeatCounter = new InstrumentationListener() {
+            @Override
+            public void onRegistryCall(RegistryCallEvent event) {
+                if (event.operation() == RegistryCallEvent.Operation.HEARTBEAT && event.failure() == null) {
+                    heartbeats.incrementAndGet();
+                }
+            }
+        };
+        OverloadProxy proxy = startOverloadProxy();
+        Rollcall runningClient = startClient(clientBuilder(proxy).listener(heartbeatCounter), "running");
+        runningClient.service(names.get(0)).awaitInstances(1, TIMEOUT);
+
+        proxy.delayResponses(Duration.ofSeconds(3));
+        heartbeats.set(0);
+
+        Rollcall newClient = startClient(clientBuilder(proxy), "new");
+        names.forEach(name -> assertThat(newClient.service(name).instances()).hasSize(1));
+        awaitChange(List.of(runningClient, newClient), names.get(0));
+        awaitWhileRenewing(TIMEOUT, () -> heartbeats.get() >= 3 || !acceptsRegistrations());
+    }
+
+    /** Six clients use 20 services each. The registry can handle three times their normal load. */
+    @Test
+    @Tag("slow")
+    final void returnsToNormalLoadIfRateIsLimitedAfterOutage() throws IOException {
+        List<String> names = addServices("limited", 20, 1);
+        OverloadProxy proxy = startOverloadProxy();
+        for (int i = 0; i < 6; i++) {
+            startClient(clientBuilder(proxy).prefetch(names.toArray(String[]::new)), "client" + i);
+            countRequests(proxy, Duration.ofSeconds(2));
+        }
+        long normalRequests = countRequests(proxy, Duration.ofMinutes(1));
+
+        proxy.startOutage();
+        countRequests(proxy, Duration.ofSeconds(25));
+        proxy.resumeWithLimit(3 * normalRequests / 60.0);
+        countRequests(proxy, Duration.ofSeconds(90));
+
+        long requests = countRequests(proxy, Duration.ofMinutes(1));
+        System.out.printf(
+                "%s: %d requests per minute before the outage, %d after%n",
+                getClass().getSimpleName(), normalRequests, requests);
+        assertThat(requests).isLessThanOrEqualTo(normalRequests * 3 / 2);
+        awaitChange(clients, names.get(0));
+    }
+
+    /** Returns all ports of the server, starting with the port of the URL. */
+    protected List<Integer> ports() {
+        return List.of(uri().getPort());
+    }
+
+    private OverloadProxy startOverloadProxy() throws IOException {
+        overloadProxy = new OverloadProxy(ports());
+        return overloadProxy;
+    }
+
+    /** Returns a builder with the default timeouts. */
+    protected RollcallBuilder clientBuilder(OverloadProxy proxy) {
+        return Rollcall.builder()
+                .registry(uriWithPort(proxy.port()).toString())
+                .heartbeatInterval(Duration.ofSeconds(10))
+                .drainDelay(Duration.ZERO);
+    }
+
+    private Rollcall startClient(RollcallBuilder builder, String service) {
+        Rollcall client = builder.build();
+        clients.add(client);
+        if (acceptsRegistrations()) {
+            client.register(instance(service, 1));
+        }
+        return client;
+    }
+
+    private boolean acceptsRegistrations() {
+        return writer.capabilities().contains(Capability.REGISTRATION);
+    }
+
+    private void awaitChange(List<Rollcall> callers, String service) {
+        addService(service, List.of(instance(service, 1), instance(service, 2)));
+        awaitWhileRenewing(
+                TIMEOUT,
+                () -> callers.stream()
+                        .allMatch(caller -> caller.service(service).instances().size() == 2));
+    }
+
+    private long countRequests(OverloadProxy proxy, Duration period) {
+        long initialCount = proxy.requests();
+        long endNanos = System.nanoTime() + period.toNanos();
+        awaitWhileRenewing(period.plus(TIMEOUT), () -> System.nanoTime() - endNanos >= 0);
+        return proxy.requests() - initialCount;
+    }
+
+    private void awaitWhileRenewing(Duration timeout, BooleanSupplier condition) {
+        await().pollInterval(Duration.ofSeconds(2)).atMost(timeout).until(() -> {
+            keepRegistered(writer, registered);
+            return condition.getAsBoolean();
+        });
+    }
+
     /** Returns the limit for an idle minute, which is about twice the figure in performance.md. */
     protected abstract int maxIdleKilobytes();
 
@@ -216,8 +336,11 @@ public abstract class RegistryCostContract {
     }
 
     private URI proxiedUri() {
-        return URI.create(uri().toString()
-                .replace(":" + uri().getPort(), ":" + proxies.get(0).address().getPort()));
+        return uriWithPort(proxies.get(0).address().getPort());
+    }
+
+    private URI uriWithPort(int port) {
+        return URI.create(uri().toString().replace(":" + uri().getPort(), ":" + port));
     }
 
     private Cost totalCost() {

@@ -1,9 +1,12 @@
 package io.rollcall.dns;
 
+import io.rollcall.RollcallBuilder;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.RegistryBackendProvider;
+import io.rollcall.testing.OverloadProxy;
 import io.rollcall.testing.RegistryCostContract;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -37,5 +40,13 @@ class DnsCostTest extends RegistryCostContract {
     @Override
     protected void addService(String service, List<ServiceInstance> instances) {
         KNOT.address(service, instances.stream().map(ServiceInstance::host).toArray(String[]::new));
+    }
+
+    /** Sets the timeouts that dns.md advises for a slow name server, because DNS does not extend its timeout. */
+    @Override
+    protected RollcallBuilder clientBuilder(OverloadProxy proxy) {
+        return super.clientBuilder(proxy)
+                .registryTimeout(Duration.ofSeconds(15))
+                .lookupTimeout(Duration.ofSeconds(15));
     }
 }

@@ -52,4 +52,9 @@ class Nacos31CostTest extends RegistryCostContract {
                 TcpProxy.to(new InetSocketAddress("127.0.0.1", nacos.port()), port),
                 TcpProxy.to(new InetSocketAddress("127.0.0.1", nacos.port() + GRPC_OFFSET), port + GRPC_OFFSET));
     }
+
+    @Override
+    protected List<Integer> ports() {
+        return List.of(nacos.port(), nacos.port() + GRPC_OFFSET);
+    }
 }
