@@ -27,6 +27,7 @@ module io.rollcall.core {
     exports io.rollcall.health;
     exports io.rollcall.http;
     exports io.rollcall.internal.call to
+            io.rollcall.ai,
             io.rollcall.spring;
     exports io.rollcall.internal.call.failure to
             io.rollcall.grpc,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param time the clock
  * @param randomness the source of jitter
  * @param scheduler runs short, non-blocking tasks
- * @param io a small bounded pool that runs blocking requests to the registry
+ * @param io runs blocking requests to the registry
  * @param callbacks runs application code, which may block for a long time
  * @param log writes log lines for threads that must not block
  */

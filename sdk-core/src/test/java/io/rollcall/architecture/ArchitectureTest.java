@@ -49,6 +49,8 @@ class ArchitectureTest {
     static final ArchRule spiKnowsNoImplementation = noClasses()
             .that()
             .resideInAPackage("io.rollcall.registry")
+            .and()
+            .doNotHaveSimpleName("SharedThreads") // It creates executors, whose classes are not API.
             .should()
             .dependOnClassesThat(resideInAnyPackage(
                     "io.rollcall.registry.support..",

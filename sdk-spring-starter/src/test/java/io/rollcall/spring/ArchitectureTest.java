@@ -8,6 +8,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import io.rollcall.testing.rules.SpringRules;
+import io.rollcall.testing.rules.ThreadRules;
 
 @AnalyzeClasses(packages = "io.rollcall.spring", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -17,4 +18,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
             slices().matching("io.rollcall.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchTests threads = ArchTests.in(ThreadRules.class);
 }

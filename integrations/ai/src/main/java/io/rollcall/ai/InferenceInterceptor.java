@@ -3,16 +3,17 @@ package io.rollcall.ai;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.http.RollcallHeaders;
+import io.rollcall.internal.call.CallTimer;
 import io.rollcall.internal.okhttp.caller.Cancellation;
 import io.rollcall.internal.okhttp.request.HttpRequestContext;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import okhttp3.CookieJar;
 import okhttp3.Interceptor;
 import okhttp3.MediaType;
@@ -99,11 +100,12 @@ record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> 
                             .map(server -> load(service, server, inference).onRequest(inference))
                             .toArray(CompletableFuture<?>[]::new);
                     CompletableFuture.anyOf(reports)
-                            .thenRun(() -> end.completeOnTimeout(null, 300, TimeUnit.MILLISECONDS));
+                            .thenRun(() -> CallTimer.completeAfter(end, Duration.ofMillis(300)));
                     return CompletableFuture.allOf(reports);
                 })
                 .whenComplete((all, failure) -> end.complete(null));
-        end.completeOnTimeout(null, 2, TimeUnit.SECONDS).join();
+        CallTimer.completeAfter(end, Duration.ofSeconds(2));
+        end.join();
     }
 
     private LoadPoller load(DiscoveredService service, ServiceInstance server, HttpRequestContext inference) {

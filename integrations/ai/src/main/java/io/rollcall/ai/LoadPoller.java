@@ -1,11 +1,13 @@
 package io.rollcall.ai;
 
 import io.rollcall.DiscoveredService;
+import io.rollcall.internal.call.CallTimer;
 import io.rollcall.internal.okhttp.request.HttpRequestContext;
 import io.rollcall.internal.okhttp.request.OnlyInstance;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -116,9 +118,7 @@ final class LoadPoller implements Runnable, Callback {
             end.run();
             return;
         }
-        CompletableFuture.delayedExecutor(
-                        ROUND_MILLIS, TimeUnit.MILLISECONDS, client.dispatcher().executorService())
-                .execute(this);
+        CallTimer.schedule(Duration.ofMillis(ROUND_MILLIS), client.dispatcher().executorService(), this);
         if (load != UNKNOWN) { // Reporting an unknown load would overwrite any load from response headers.
             report();
         }

@@ -1,12 +1,12 @@
 package io.rollcall.ai;
 
 import io.rollcall.Rollcall;
+import io.rollcall.internal.call.CallTimer;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import okhttp3.Interceptor;
 import okhttp3.Response;
 import okhttp3.ResponseBody;
@@ -61,14 +61,10 @@ record StreamInterceptor(Rollcall rollcall, Duration checkInterval) implements I
     }
 
     private void watch(CompletableFuture<Boolean> received, Chain attempt) {
-        received.copy()
-                .completeOnTimeout(false, checkInterval.toNanos(), TimeUnit.NANOSECONDS)
-                .thenAccept(hasData -> {
-                    if (!hasData) {
-                        cancelIfDeregistered(attempt);
-                        watch(received, attempt);
-                    }
-                });
+        CallTimer.scheduleTimeout(received, checkInterval, () -> {
+            cancelIfDeregistered(attempt);
+            watch(received, attempt);
+        });
     }
 
     private void cancelIfDeregistered(Chain attempt) {

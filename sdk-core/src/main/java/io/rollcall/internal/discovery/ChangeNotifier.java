@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +32,7 @@ final class ChangeNotifier {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeNotifier.class);
 
     private final List<Consumer<ServiceChangedEvent>> subscribers = new CopyOnWriteArrayList<>();
-    private final BoundedExecutor executor;
+    private final SerialExecutor executor;
     private final Listeners listeners;
     private final Queue<Change> changes = new ArrayDeque<>();
     private boolean delivering;
@@ -42,7 +41,7 @@ final class ChangeNotifier {
 
     /** Creates a notifier that notifies {@code listeners} before any subscribers. */
     ChangeNotifier(Executor executor, Listeners listeners) {
-        this.executor = new BoundedExecutor(executor, 1);
+        this.executor = new SerialExecutor(executor);
         this.listeners = listeners;
     }
 
@@ -62,11 +61,7 @@ final class ChangeNotifier {
     }
 
     void deliverLater() {
-        try {
-            executor.execute(this::deliver);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("Dropping change notifications because the executor is shut down.", e);
-        }
+        executor.execute(this::deliver);
     }
 
     /** Delivers all queued changes, unless another thread is already delivering. The caller must not hold a lock. */
@@ -120,11 +115,7 @@ final class ChangeNotifier {
     }
 
     private void notifySubscribers(ServiceChangedEvent event) {
-        try {
-            executor.execute(() -> subscribers.forEach(subscriber -> notify(subscriber, event)));
-        } catch (RejectedExecutionException e) {
-            LOG.debug("Dropping the notification for {} because the executor is shut down.", event.after(), e);
-        }
+        executor.execute(() -> subscribers.forEach(subscriber -> notify(subscriber, event)));
     }
 
     private static void notify(Consumer<ServiceChangedEvent> subscriber, ServiceChangedEvent event) {

@@ -1,11 +1,11 @@
 package io.rollcall.internal.discovery;
 
+import io.rollcall.internal.call.CallTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,11 +74,10 @@ final class PausedWatches {
             refreshing = true;
             toFetch = List.copyOf(updaters);
         }
-        CompletableFuture.delayedExecutor(REFRESH_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(() -> {
-                    clear(waiting);
-                    waiting.complete(null);
-                });
+        CallTimer.scheduleTimeout(waiting, REFRESH_TIMEOUT, () -> {
+            clear(waiting);
+            waiting.complete(null);
+        });
         toFetch.forEach(ServiceUpdater::startFetch);
         return waiting;
     }

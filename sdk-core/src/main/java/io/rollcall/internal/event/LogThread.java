@@ -33,7 +33,11 @@ public final class LogThread implements Executor, AutoCloseable {
     /** Queues a task that writes a line. If the queue is full or this executor is closed, the task is dropped. */
     @Override
     public void execute(Runnable line) {
-        executor.execute(line);
+        try {
+            executor.execute(line);
+        } catch (OutOfMemoryError e) {
+            // No thread can be created. The line stays queued until the next line starts the thread.
+        }
     }
 
     /**

@@ -27,6 +27,7 @@ public final class HealthMonitor implements AutoCloseable {
     private final List<ScheduledFuture<?>> timers = new ArrayList<>();
     private final HealthConfig config;
     private final ScheduledExecutorService scheduler;
+    private final Executor logWriter;
     private boolean closed;
     private volatile Health health;
     private volatile Runnable changed = () -> {};
@@ -44,10 +45,12 @@ public final class HealthMonitor implements AutoCloseable {
             Map<String, HealthCheck> checks,
             HealthConfig config,
             ScheduledExecutorService scheduler,
-            Executor executor) {
+            Executor executor,
+            Executor logWriter) {
         this.owner = owner;
         this.config = config;
         this.scheduler = scheduler;
+        this.logWriter = logWriter;
         checks.forEach((name, check) ->
                 this.checks.add(new PeriodicCheck(name, check, config, scheduler, executor, this::combine)));
         this.health = combinedHealth();
@@ -103,9 +106,10 @@ public final class HealthMonitor implements AutoCloseable {
 
     private void notifyChanged(Health before, Health after) {
         if (after.isUp()) {
-            LOG.info("Health checks of {}: {} → UP", owner, before.status());
+            logWriter.execute(() -> LOG.info("Health checks of {}: {} → UP", owner, before.status()));
         } else {
-            LOG.warn("Health checks of {}: {} → {} ({})", owner, before.status(), after.status(), after.reason());
+            logWriter.execute(() -> LOG.warn(
+                    "Health checks of {}: {} → {} ({})", owner, before.status(), after.status(), after.reason()));
         }
         changed.run();
     }

@@ -2,19 +2,16 @@ package io.rollcall.internal.probe;
 
 import com.sun.net.httpserver.HttpServer;
 import io.rollcall.internal.lease.ProcessRegistrations;
+import io.rollcall.registry.SharedThreads;
+import io.rollcall.registry.internal.concurrent.JobExecutor;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A small server for orchestrator probes, built on the JDK's HTTP server.
@@ -25,11 +22,10 @@ import java.util.concurrent.TimeUnit;
 public final class ProbeServer implements AutoCloseable {
     private static final int THREADS = 2;
     private static final int BACKLOG = 16;
-    private static final Duration IDLE = Duration.ofSeconds(30);
     private static final Duration MAX_EXCHANGE = Duration.ofSeconds(2);
 
-    private final ScheduledExecutorService scheduler;
-    private final ThreadPoolExecutor threads;
+    private final SharedThreads sharedThreads;
+    private final JobExecutor threads;
     private final SchedulerLiveness pulse;
     private final HttpServer server;
 
@@ -37,16 +33,11 @@ public final class ProbeServer implements AutoCloseable {
      * Starts the server.
      *
      * @param at the address to listen on. Port 0 picks a free port.
-     * @param scheduler the scheduler that the liveness probe monitors
-     * @param threadFactory creates daemon threads
+     * @param sharedThreads the pool, and the timer that the liveness probe monitors
      * @throws UncheckedIOException if the address cannot be bound
      */
     public ProbeServer(
-            InetSocketAddress at,
-            ProcessRegistrations process,
-            ScheduledExecutorService scheduler,
-            TimeSource time,
-            ThreadFactory threadFactory) {
+            InetSocketAddress at, ProcessRegistrations process, SharedThreads sharedThreads, TimeSource time) {
         try {
             this.server = HttpServer.create(at, BACKLOG);
         } catch (IOException e) {
@@ -55,12 +46,10 @@ public final class ProbeServer implements AutoCloseable {
                             + "). Next: choose another port, or 0 for any free port.",
                     e);
         }
-        this.scheduler = scheduler;
-        this.pulse = new SchedulerLiveness(scheduler, time);
-        this.threads = new ThreadPoolExecutor(
-                THREADS, THREADS, IDLE.toSeconds(), TimeUnit.SECONDS, new ArrayBlockingQueue<>(BACKLOG), threadFactory);
-        threads.allowCoreThreadTimeOut(true);
-        server.setExecutor(task -> threads.execute(() -> runWithTimeout(task)));
+        this.sharedThreads = sharedThreads;
+        this.pulse = new SchedulerLiveness(sharedThreads.timer(), time);
+        this.threads = new JobExecutor(sharedThreads.pool(), "probe-server", THREADS);
+        server.setExecutor(this::submitExchange);
         server.createContext("/", new ProbeRoutes(process, pulse, threads));
         listen();
     }
@@ -82,21 +71,18 @@ public final class ProbeServer implements AutoCloseable {
         }
     }
 
+    private void submitExchange(Runnable exchange) {
+        if (threads.queueSize() >= BACKLOG) {
+            throw new RejectedExecutionException("Too many probe requests are waiting");
+        }
+        threads.execute(() -> runWithTimeout(exchange));
+    }
+
     /** Runs an exchange with a timeout. The timeout interrupts the thread, which closes the connection. */
     private void runWithTimeout(Runnable exchange) {
-        Thread reader = Thread.currentThread();
-        ScheduledFuture<?> limit;
-        try {
-            limit = scheduler.schedule(reader::interrupt, MAX_EXCHANGE.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            return;
-        }
-        try {
-            exchange.run();
-        } finally {
-            limit.cancel(false);
-            Thread.interrupted();
-        }
+        FutureTask<?> task = new FutureTask<>(exchange, true);
+        sharedThreads.schedule(MAX_EXCHANGE, () -> task.cancel(true));
+        task.run();
     }
 
     public InetSocketAddress address() {

@@ -2,7 +2,7 @@ package io.rollcall.internal.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.internal.runtime.SdkThreads;
+import io.rollcall.registry.internal.concurrent.DaemonThreads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LogThreadTest {
-    private final LogThread log = new LogThread(SdkThreads.newFactory("log-test"));
+    private final LogThread log = new LogThread(DaemonThreads.newFactory("log-test"));
     private final List<Integer> written = new CopyOnWriteArrayList<>();
 
     @Test

@@ -298,7 +298,8 @@ class HealthMonitorTest {
     @Test
     void neverRunsIfClosedBeforeStart() {
         finds("db", Result.up());
-        HealthMonitor monitor = new HealthMonitor("orders", checks, HealthConfig.defaults(), time, threads::execute);
+        HealthMonitor monitor =
+                new HealthMonitor("orders", checks, HealthConfig.defaults(), time, threads::execute, Runnable::run);
         monitor.close();
 
         monitor.start(() -> notified.add(monitor.health()));
@@ -332,7 +333,7 @@ class HealthMonitorTest {
     }
 
     private HealthMonitor started(Executor on) {
-        HealthMonitor monitor = new HealthMonitor("orders", checks, HealthConfig.defaults(), time, on);
+        HealthMonitor monitor = new HealthMonitor("orders", checks, HealthConfig.defaults(), time, on, Runnable::run);
         monitor.start(() -> notified.add(monitor.health()));
         return monitor;
     }

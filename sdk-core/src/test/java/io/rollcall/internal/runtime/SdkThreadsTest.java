@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.internal.Pause;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -49,5 +50,33 @@ class SdkThreadsTest {
         registration.complete("closed");
 
         assertThat(stage).succeedsWithin(TIMEOUT).isEqualTo("closed");
+    }
+
+    @Test
+    void interruptsRequestsButFinishesWritesOnClose() {
+        SdkThreads threads = new SdkThreads();
+        CompletableFuture<Void> requestStart = new CompletableFuture<>();
+        CompletableFuture<Void> interruption = new CompletableFuture<>();
+        threads.newRequestExecutor("test", 1).execute(() -> {
+            requestStart.complete(null);
+            try {
+                new CountDownLatch(1).await();
+            } catch (InterruptedException e) {
+                interruption.complete(null);
+            }
+        });
+        CompletableFuture<Boolean> writeInterruption = CompletableFuture.supplyAsync(
+                () -> {
+                    interruption.join();
+                    return Thread.interrupted();
+                },
+                threads.disk());
+        CompletableFuture<Void> queuedWrite = CompletableFuture.runAsync(() -> {}, threads.disk());
+        requestStart.join();
+
+        threads.close();
+
+        assertThat(writeInterruption).succeedsWithin(TIMEOUT).isEqualTo(false);
+        assertThat(queuedWrite).succeedsWithin(TIMEOUT);
     }
 }

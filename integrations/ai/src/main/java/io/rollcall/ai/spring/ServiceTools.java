@@ -4,7 +4,9 @@ import io.modelcontextprotocol.client.McpSyncClient;
 import io.modelcontextprotocol.spec.McpSchema.InitializeResult;
 import io.modelcontextprotocol.spec.McpSchema.ListToolsResult;
 import io.modelcontextprotocol.spec.McpSchema.Tool;
+import io.rollcall.internal.call.CallTimer;
 import io.rollcall.model.ServiceInstance;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,8 +75,8 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
         daemons.setDaemon(true);
         threads = Executors.newScheduledThreadPool(clients.size(), daemons);
         first = CompletableFuture.allOf(
-                        servers.stream().map(server -> server.asked).toArray(CompletableFuture[]::new))
-                .completeOnTimeout(null, STARTUP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                servers.stream().map(server -> server.asked).toArray(CompletableFuture[]::new));
+        CallTimer.completeAfter(first, Duration.ofSeconds(STARTUP_TIMEOUT_SECONDS));
         servers.forEach(
                 server -> threads.scheduleWithFixedDelay(server, 0, REFRESH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
     }
@@ -125,7 +127,7 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
                     session = begun;
                     tools = listTools();
                     failures = 0;
-                    first.completeOnTimeout(null, 1, TimeUnit.SECONDS);
+                    CallTimer.completeAfter(first, Duration.ofSeconds(1));
                 }
             } catch (RuntimeException | Error e) { // A malformed response can cause a StackOverflowError.
                 seen = null;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
+import io.rollcall.internal.call.CallTimer;
 import io.rollcall.internal.okhttp.request.HostHeaderInterceptor;
 import io.rollcall.internal.okhttp.request.Pinned;
 import io.rollcall.loadbalancer.route.Subset;
@@ -11,10 +12,10 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import okhttp3.Call;
@@ -176,9 +177,7 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
      */
     private void end(Session last, Request latest) {
         if (!last.calls().stream().allMatch(this::isOver)) {
-            CompletableFuture.delayedExecutor(
-                            100, TimeUnit.MILLISECONDS, client.dispatcher().executorService())
-                    .execute(() -> end(last, latest));
+            CallTimer.schedule(Duration.ofMillis(100), client.dispatcher().executorService(), () -> end(last, latest));
             return;
         }
         Call end = client.newCall(last.at(latest.newBuilder().delete()));

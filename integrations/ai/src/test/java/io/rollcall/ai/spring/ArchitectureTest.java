@@ -5,9 +5,13 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import io.rollcall.testing.rules.SpringRules;
+import io.rollcall.testing.rules.ThreadRules;
 
-@AnalyzeClasses(packages = "io.rollcall.ai.spring", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.rollcall.ai", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
     static final ArchTests spring = ArchTests.in(SpringRules.class);
+
+    @ArchTest
+    static final ArchTests threads = ArchTests.in(ThreadRules.class);
 }

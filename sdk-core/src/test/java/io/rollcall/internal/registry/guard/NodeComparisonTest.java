@@ -37,7 +37,7 @@ class NodeComparisonTest {
                 time::advance,
                 new ReadRetry(null, null, inGivenOrder),
                 new Listeners(List.of()));
-        registry.enableNodeComparison(time, () -> time);
+        registry.enableNodeComparison(time, time);
         first.listsUp = false;
         registry.watch(Set.of("orders"), watch);
         return registry;

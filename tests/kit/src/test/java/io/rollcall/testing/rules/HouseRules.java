@@ -11,6 +11,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
@@ -69,6 +70,9 @@ public final class HouseRules {
                             && Set.of("<init>", "newBuilder").contains(access.getName())))
             .because("a tracing agent adds its interceptors to every builder, and only HttpClients removes them")
             .allowEmptyShould(true);
+
+    @ArchTest
+    public static final ArchTests threads = ArchTests.in(ThreadRules.class);
 
     private HouseRules() {}
 
