@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.ai.mcp.SyncMcpToolCallbackProvider;
 import org.springframework.ai.tool.ToolCallback;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
@@ -99,7 +101,11 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
     @Override
     public void close() {
         threads.shutdownNow();
-        servers.parallelStream().forEach(server -> server.client.closeGracefully());
+        Executor executor = new SimpleAsyncTaskExecutor("rollcall-tools-close-");
+        CompletableFuture.allOf(servers.stream()
+                        .map(server -> CompletableFuture.runAsync(server.client::closeGracefully, executor))
+                        .toArray(CompletableFuture[]::new))
+                .join();
     }
 
     /** Refreshes the tools of one server whenever its session or its instances change. */
