@@ -248,6 +248,14 @@ public final class NacosProcess implements RegistryServer {
         send("PUT", version.edited + "?" + query);
     }
 
+    /** Sets the protection threshold of an existing service, from 0 to 1. */
+    public void setProtectionThreshold(String query, double threshold) {
+        send(
+                "PUT",
+                version.edited.replace("instance", "service") + "?ephemeral=true&protectThreshold=" + threshold + "&"
+                        + query);
+    }
+
     /** Returns the raw response to a request for a list of instances. */
     public String list(String query) {
         return send("GET", "/v1/ns/instance/list?" + query);
