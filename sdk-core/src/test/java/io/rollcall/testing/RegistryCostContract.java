@@ -22,10 +22,17 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -40,6 +47,7 @@ import org.junit.jupiter.api.Test;
  */
 public abstract class RegistryCostContract {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration ROUND_TRIP = Duration.ofMillis(100);
 
     private final List<ServiceInstance> registered = new ArrayList<>();
     private List<TcpProxy> proxies = List.of();
@@ -278,6 +286,92 @@ public abstract class RegistryCostContract {
             keepRegistered(writer, registered);
             return condition.getAsBoolean();
         });
+    }
+
+    /** Prints the figures for performance.md. */
+    @Test
+    @Tag("slow")
+    final void distantClientFinds200Services() throws Exception {
+        OverloadProxy proxy = startOverloadProxy();
+        proxy.delayResponses(ROUND_TRIP);
+        measureDistantClients(proxy.port());
+    }
+
+    /** Returns whether lookups are documented to need a round trip for each service. */
+    protected boolean addsUpRoundTrips() {
+        return false;
+    }
+
+    /** Measures Rollcall through the proxy at {@code port}. */
+    protected void measureDistantClients(int port) throws Exception {
+        Duration lookupTime = measureDistance("Rollcall", () -> {
+            Rollcall client = Patient.to(uriWithPort(port)).build();
+            return new DistantClient(
+                    service -> client.service(service).instances().size(), client::close);
+        });
+        if (!addsUpRoundTrips()) {
+            // Two sequential readers would need 100 round trips. The limit is generous, for a busy machine.
+            assertThat(lookupTime).isLessThan(ROUND_TRIP.multipliedBy(70));
+        }
+    }
+
+    /** A client under measurement. The first count of a service's instances blocks, and starts watching the service. */
+    public record DistantClient(ToIntFunction<String> instanceCount, Runnable shutdown) implements AutoCloseable {
+        @Override
+        public void close() {
+            shutdown.run();
+        }
+    }
+
+    /**
+     * Starts a client, looks up 200 services concurrently, and then changes 20. Returns the time until the last lookup.
+     */
+    protected final Duration measureDistance(String clientName, Callable<DistantClient> factory) throws Exception {
+        List<String> names = addServices(clientName.toLowerCase(Locale.ROOT), 200, 1);
+        try (DistantClient warmUp = factory.call()) {
+            awaitInstances(warmUp, names.get(names.size() - 1), 1, System.nanoTime());
+        }
+        ExecutorService callers = Executors.newCachedThreadPool();
+        long startNanos = System.nanoTime();
+        try (DistantClient client = factory.call()) {
+            Duration lookupTime = awaitSlowest(names.stream()
+                    .map(name -> callers.submit(() -> awaitInstances(client, name, 1, startNanos)))
+                    .toList());
+            List<Future<Duration>> changes = new ArrayList<>();
+            for (int i = 0; i < names.size(); i += 10) {
+                String name = names.get(i);
+                addService(name, List.of(instance(name, 1), instance(name, 2)));
+                long changeNanos = System.nanoTime();
+                changes.add(callers.submit(() -> awaitInstances(client, name, 2, changeNanos)));
+            }
+            System.out.printf(
+                    "%s: %s at a distance: all first lookups %d ms, slowest change %d ms%n",
+                    getClass().getSimpleName(),
+                    clientName,
+                    lookupTime.toMillis(),
+                    awaitSlowest(changes).toMillis());
+            return lookupTime;
+        } finally {
+            callers.shutdownNow();
+        }
+    }
+
+    private static Duration awaitInstances(DistantClient client, String service, int count, long startNanos) {
+        await().pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(TIMEOUT)
+                .until(() -> client.instanceCount().applyAsInt(service) == count);
+        return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+
+    private static Duration awaitSlowest(List<Future<Duration>> measurements) throws Exception {
+        List<Duration> durations = new ArrayList<>();
+        for (Future<Duration> measurement : measurements) {
+            durations.add(measurement.get());
+        }
+        return Collections.max(durations);
     }
 
     /** Returns the limit for an idle minute, which is about twice the figure in performance.md. */

@@ -26,4 +26,9 @@ class ConsulCostTest extends RegistryCostContract {
     protected int maxIdleKilobytes() {
         return 180;
     }
+
+    @Override
+    protected boolean addsUpRoundTrips() {
+        return true;
+    }
 }

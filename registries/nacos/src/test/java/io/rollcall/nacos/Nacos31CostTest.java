@@ -1,5 +1,10 @@
 package io.rollcall.nacos;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import com.alibaba.nacos.api.exception.NacosException;
+import com.alibaba.nacos.api.naming.NamingFactory;
+import com.alibaba.nacos.api.naming.NamingService;
 import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.RegistryBackend;
@@ -56,5 +61,21 @@ class Nacos31CostTest extends RegistryCostContract {
     @Override
     protected List<Integer> ports() {
         return List.of(nacos.port(), nacos.port() + GRPC_OFFSET);
+    }
+
+    @Override
+    protected void measureDistantClients(int port) throws Exception {
+        // The first round only warms up the server, which would otherwise be faster for the second client.
+        measureDistance("warm-up", () -> connectNacosClient(port));
+        super.measureDistantClients(port);
+        measureDistance("nacos-client", () -> connectNacosClient(port));
+    }
+
+    private static DistantClient connectNacosClient(int port) throws NacosException {
+        NamingService client = NamingFactory.createNamingService("127.0.0.1:" + port);
+        return new DistantClient(
+                service -> assertDoesNotThrow(() -> client.getAllInstances(service))
+                        .size(),
+                () -> assertDoesNotThrow(client::shutDown));
     }
 }

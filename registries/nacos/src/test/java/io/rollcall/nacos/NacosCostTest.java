@@ -34,4 +34,9 @@ class NacosCostTest extends RegistryCostContract {
     protected boolean polls() {
         return true;
     }
+
+    @Override
+    protected boolean addsUpRoundTrips() {
+        return true;
+    }
 }
