@@ -38,7 +38,7 @@ class RateLimitedAgentTest {
             awaitLists(listener, services, 2);
         }
 
-        assertThat(listener.failures()).isNotEmpty().allMatch(failure -> failure.contains("rate limit"));
+        assertThat(listener.failures()).isNotEmpty().allMatch(failure -> failure.contains("limits.rpc_rate"));
     }
 
     private void registerInstance(String service, int port) {
