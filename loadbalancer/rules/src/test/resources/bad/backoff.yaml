@@ -8,6 +8,6 @@ services:
   cart-service:
     retry:
       backoff: 10ms
-#! 4:16: services.user-service.retry.backoff: max: PT0.01S (expected: base PT1S or more)
+#! 4:16: services.user-service.retry.backoff: max: 10ms (expected: base 1s or more)
 #! 7:16: services.order-service.retry.backoff: the key base is required
 #! 10:16: services.cart-service.retry.backoff: "10ms" (expected: a mapping)

@@ -45,12 +45,12 @@ class RetryPolicyTest {
 
         assertThatThrownBy(() -> builder.onStatus(200)).hasMessage("onStatus: 200 (expected: 400 to 599)");
         assertThatThrownBy(() -> ServicePolicy.builder().attemptTimeout(Duration.ZERO))
-                .hasMessage("attemptTimeout: PT0S (expected: > 0)");
+                .hasMessage("attemptTimeout: 0ms (expected: > 0)");
         assertThatThrownBy(() -> ServicePolicy.builder().timeout(TICK.negated()))
-                .hasMessage("timeout: PT-0.01S (expected: > 0)");
+                .hasMessage("timeout: -0.01s (expected: > 0)");
         assertThatThrownBy(() -> builder.backoff(TICK, Duration.ofMillis(9)))
-                .hasMessage("max: PT0.009S (expected: base PT0.01S or more)");
+                .hasMessage("max: 9ms (expected: base 10ms or more)");
         assertThatThrownBy(() -> builder.maxRetryAfter(TICK.negated()))
-                .hasMessage("maxRetryAfter: PT-0.01S (expected: 0 or more)");
+                .hasMessage("maxRetryAfter: -0.01s (expected: 0 or more)");
     }
 }

@@ -105,7 +105,7 @@ public final class UpstreamBuilder {
                 maxLatency.compareTo(minLatency) >= 0,
                 "latency",
                 maxLatency,
-                "at least the minimum latency, " + minLatency);
+                "at least the minimum latency, " + Require.formatValue(minLatency));
         Require.that(errorShare >= 0 && errorShare <= 1, "errors", errorShare, "0 to 1");
         Require.that(isStatus(errorStatus), "status", errorStatus, "200 to 599");
         return registry.start(this);

@@ -315,7 +315,7 @@ class FaultsTest {
         assertThatThrownBy(() -> faults.on()
                         .delay(Duration.ofSeconds(2), Duration.ofSeconds(1))
                         .once())
-                .hasMessageStartingWith("delay: PT1S (expected: at least the shortest delay");
+                .hasMessageStartingWith("delay: 1s (expected: at least the shortest delay");
         assertThat(faults.active()).isEmpty();
     }
 

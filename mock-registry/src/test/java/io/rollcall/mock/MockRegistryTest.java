@@ -320,7 +320,7 @@ class MockRegistryTest {
                         .heartbeat(Duration.ofSeconds(10))
                         .start())
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("heartbeat: PT10S (expected: shorter than the ttl PT5S)");
+                .hasMessage("heartbeat: 10s (expected: shorter than the ttl 5s)");
         assertThatThrownBy(() -> MockRegistry.builder().maxSubscribers(0)).hasMessageContaining("maxSubscribers: 0");
     }
 

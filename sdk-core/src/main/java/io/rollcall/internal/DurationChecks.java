@@ -1,5 +1,6 @@
 package io.rollcall.internal;
 
+import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -35,8 +36,8 @@ public final class DurationChecks {
     private static Duration requireValid(String name, Duration value, String rule, boolean legal) {
         boolean tooLong = value.compareTo(MAX) > 0;
         if (!legal || tooLong) {
-            throw new IllegalArgumentException(
-                    name + ": " + value + " (expected: " + (tooLong ? "at most 365 days" : rule) + ")");
+            throw new IllegalArgumentException(name + ": " + DurationFormat.of(value) + " (expected: "
+                    + (tooLong ? "at most 365 days" : rule) + ")");
         }
         return value;
     }

@@ -284,12 +284,12 @@ class ConnectionSettingsTest {
             rollcall.tls.bundle=broken        | rollcall.tls.bundle: Could not load
             rollcall.tls.certificate=a.pem    | rollcall.tls.private-key: not set.
             rollcall.tls.trust=/no/such.pem   | rollcall.tls: /no/such.pem: the file cannot be read
-            rollcall.http.keep-alive=0s       | rollcall.http.keep-alive: PT0S (expected: > 0)
+            rollcall.http.keep-alive=0s       | rollcall.http.keep-alive: 0ms (expected: > 0)
             rollcall.http.deadline-headers=a b | rollcall.http.deadline-headers: "a b" (expected: a header name
             rollcall.circuit-breaker.failure-rate-threshold=0 | rollcall.circuit-breaker.failure-rate-threshold: 0.0 (expected: failureRateThreshold
             rollcall.probes.port=99999        | rollcall.probes.port: 99999 (expected: 0 to 65535)
             rollcall.health-checks.rise=0     | rollcall.health-checks.rise: 0 (expected:
-            rollcall.health-checks.interval=0 | rollcall.health-checks.interval: PT0S (expected: > 0)
+            rollcall.health-checks.interval=0 | rollcall.health-checks.interval: 0ms (expected: > 0)
             rollcall.discovery.own-service=a b | rollcall.discovery.own-service: "a b" (expected:
             """)
     void reportsInvalidSettingWithNameValueAndRule(String property, String message) {

@@ -1,5 +1,6 @@
 package io.rollcall.rules;
 
+import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -210,7 +211,7 @@ public final class RuleWatcher implements AutoCloseable {
         public Builder interval(Duration interval) {
             Objects.requireNonNull(interval, "interval");
             if (interval.isNegative() || interval.isZero()) {
-                throw new IllegalArgumentException("interval: " + interval + " (expected: > 0)");
+                throw new IllegalArgumentException("interval: " + DurationFormat.of(interval) + " (expected: > 0)");
             }
             this.interval = interval;
             return this;

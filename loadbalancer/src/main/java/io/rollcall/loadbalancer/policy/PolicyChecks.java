@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.policy;
 
+import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,13 @@ final class PolicyChecks {
 
     /** Checks that the upper bound is not less than the lower bound. */
     static void requireOrdered(String leastName, Duration least, String mostName, Duration most) {
-        notTooLong(mostName, check(most.compareTo(least) >= 0, mostName, most, leastName + " " + least + " or more"));
+        notTooLong(
+                mostName,
+                check(
+                        most.compareTo(least) >= 0,
+                        mostName,
+                        most,
+                        leastName + " " + DurationFormat.of(least) + " or more"));
     }
 
     static String notEmpty(String name, @Nullable String value) {
@@ -55,7 +62,8 @@ final class PolicyChecks {
 
     private static <T> T check(boolean holds, String name, T value, String rule) {
         if (!holds) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: " + rule + ")");
+            String text = value instanceof Duration duration ? DurationFormat.of(duration) : String.valueOf(value);
+            throw new IllegalArgumentException(name + ": " + text + " (expected: " + rule + ")");
         }
         return value;
     }

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.strategy;
 
+import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import java.time.Duration;
 
 /**
@@ -49,8 +50,8 @@ public final class PeakEwmaOptions {
 
     private static Duration requireInRange(String name, Duration value) {
         if (value.isNegative() || value.isZero() || value.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException(
-                    name + ": " + value + " (expected: above PT0S, at most " + LONGEST + ")");
+            throw new IllegalArgumentException(name + ": " + DurationFormat.of(value) + " (expected: above 0, at most "
+                    + DurationFormat.of(LONGEST) + ")");
         }
         return value;
     }

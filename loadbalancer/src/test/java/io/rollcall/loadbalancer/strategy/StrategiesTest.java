@@ -88,8 +88,8 @@ class StrategiesTest {
 
     @Test
     void timesMustBeAboveZeroAndAtMostAnHour() {
-        refused("decay: PT0S (expected: above PT0S", () -> Strategies.peakEwma(o -> o.decay(Duration.ZERO)));
-        refused("initial: PT2H", () -> Strategies.peakEwma(o -> o.initial(Duration.ofHours(2))));
+        refused("decay: 0ms (expected: above 0", () -> Strategies.peakEwma(o -> o.decay(Duration.ZERO)));
+        refused("initial: 2h", () -> Strategies.peakEwma(o -> o.initial(Duration.ofHours(2))));
     }
 
     @ParameterizedTest

@@ -38,7 +38,11 @@ public record FaultSpec(
     public FaultSpec {
         Require.that(share > 0 && share <= 1, "share", share, "above 0 and at most 1");
         Require.that(!minDelay.isNegative(), "delay", minDelay, "at least 0");
-        Require.that(maxDelay.compareTo(minDelay) >= 0, "delay", maxDelay, "at least the shortest delay, " + minDelay);
+        Require.that(
+                maxDelay.compareTo(minDelay) >= 0,
+                "delay",
+                maxDelay,
+                "at least the shortest delay, " + Require.formatValue(minDelay));
         Require.that(times >= 1, "times", times, "at least 1");
         Require.that(lasting.isEmpty() || !lasting.get().isNegative(), "lasting", lasting, "at least 0");
         Set<Operation> others = EnumSet.copyOf(pattern.operations());

@@ -60,7 +60,7 @@ class ClockTest {
     void rejectsNegativeDuration() {
         assertThatThrownBy(() -> clock.advance(Duration.ofMillis(-1)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("duration: PT-0.001S (expected: not negative)");
+                .hasMessage("duration: -0.001s (expected: not negative)");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.rollcall.registry;
 
+import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import io.rollcall.model.Experimental;
 import io.rollcall.model.InstanceStatus;
 import java.time.Duration;
@@ -21,8 +22,8 @@ public record Lease(
 
     public Lease {
         if (heartbeat.isNegative() || heartbeat.isZero() || heartbeat.compareTo(ttl) >= 0) {
-            throw new IllegalArgumentException(
-                    "heartbeat: " + heartbeat + ", ttl: " + ttl + " (expected: 0 < heartbeat < ttl)");
+            throw new IllegalArgumentException("heartbeat: " + DurationFormat.of(heartbeat) + ", ttl: "
+                    + DurationFormat.of(ttl) + " (expected: 0 < heartbeat < ttl)");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.internal.lease;
 
 import io.rollcall.internal.NextStep;
+import io.rollcall.loadbalancer.internal.text.QuotedMessage;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Lease;
 import io.rollcall.registry.RegistryBackend;
@@ -89,7 +90,7 @@ record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
                 ? known
                 : new RegistryException(
                         RegistryException.Kind.UNAVAILABLE,
-                        this + " ended with " + e + ". Next: " + NextStep.after(e) + ".",
+                        this + " ended with " + QuotedMessage.of(e.toString()) + ". Next: " + NextStep.after(e) + ".",
                         e);
     }
 

@@ -1,5 +1,7 @@
 package io.rollcall.internal.lease;
 
+import io.rollcall.loadbalancer.internal.text.DurationFormat;
+import io.rollcall.loadbalancer.internal.text.QuotedMessage;
 import io.rollcall.registration.Registration;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
@@ -19,7 +21,7 @@ final class RegistrationWaits {
         try {
             up.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw notUp(registration, "not UP after " + timeout);
+            throw notUp(registration, "not UP after " + DurationFormat.of(timeout));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw notUp(registration, "not UP when the thread was interrupted");
@@ -67,8 +69,13 @@ final class RegistrationWaits {
 
     private static RegistryException failure(Kind kind, Registration registration, String problem, String advice) {
         @Nullable RegistryException last = registration.lastError();
-        String why = last == null ? "no attempt has failed" : "the last attempt failed: " + last.getMessage();
-        return new RegistryException(
-                kind, registration + ": " + problem + "; " + why + ". Next: " + advice + ".", last);
+        String prefix = registration + ": " + problem;
+        if (last == null) {
+            return new RegistryException(kind, prefix + "; no attempt has failed. Next: " + advice + ".");
+        }
+        // The advice of the last error is more specific, for example if the registry rejects the credentials.
+        String error = String.valueOf(last.getMessage());
+        String details = error.contains(" Next: ") ? error : QuotedMessage.of(error) + ". Next: " + advice + ".";
+        return new RegistryException(kind, prefix + "; the last attempt failed: " + details, last);
     }
 }

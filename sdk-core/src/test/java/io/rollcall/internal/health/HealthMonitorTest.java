@@ -177,7 +177,7 @@ class HealthMonitorTest {
         runs.get(1).run();
 
         assertThat(runs).hasSize(2);
-        assertThat(monitor.health().reason()).isEqualTo("db: still running, no result within PT1S");
+        assertThat(monitor.health().reason()).isEqualTo("db: still running, no result within 1s");
     }
 
     @Test
@@ -220,7 +220,7 @@ class HealthMonitorTest {
 
         time.advance(ofSeconds(1));
 
-        assertThat(monitor.health().reason()).isEqualTo("db: no result within PT1S");
+        assertThat(monitor.health().reason()).isEqualTo("db: no result within 1s");
         await().atMost(ofSeconds(60)).until(() -> interrupted.get() == 1);
         assertThat(one.submit(() -> Thread.currentThread().isInterrupted()).get())
                 .isFalse();
@@ -239,7 +239,7 @@ class HealthMonitorTest {
 
         time.runDue();
 
-        assertThat(monitor.health()).isEqualTo(Health.of(InstanceStatus.DOWN, "db: no result within PT1S"));
+        assertThat(monitor.health()).isEqualTo(Health.of(InstanceStatus.DOWN, "db: no result within 1s"));
         time.advance(ofSeconds(5));
         assertThat(runs).hasValue(2);
         assertThat(monitor.health().status()).isEqualTo(InstanceStatus.DOWN);

@@ -12,6 +12,8 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
+import io.rollcall.registry.security.Credentials;
+import io.rollcall.registry.support.RegistryFailures;
 import io.rollcall.testing.ScriptedRegistry.Received;
 import io.rollcall.testing.ScriptedRegistry.RequestKind;
 import java.time.Duration;
@@ -44,6 +46,20 @@ class RegistrationLoopTest extends OnVirtualTime {
         assertThat(gaps(registry.moments()))
                 .hasSizeGreaterThan(4)
                 .allSatisfy(gap -> assertThat(gap).isBetween(ofSeconds(9), ofSeconds(11)));
+    }
+
+    @Test
+    void awaitUpGivesOnlyAdviceOfLastError() {
+        RegistryFailures failures = new RegistryFailures(
+                "consul", new RegistryFailures.Advice("", "", "Check the token."), Credentials.none());
+        registry.before(request -> {
+            throw failures.failed(RegistryException.Kind.UNAUTHORIZED, "registering", "Permission denied.");
+        });
+        LeaseLoop loop = register(orders());
+
+        assertThatThrownBy(() -> loop.awaitUp(Duration.ofMillis(1)))
+                .hasMessageEndingWith("not UP after 1ms; the last attempt failed: consul: registering failed:"
+                        + " Permission denied. Next: Check the token.");
     }
 
     @Test
@@ -137,7 +153,7 @@ class RegistrationLoopTest extends OnVirtualTime {
 
         assertThatThrownBy(() -> loop.awaitUp(Duration.ofMillis(1)))
                 .isInstanceOf(RegistryException.class)
-                .hasMessageContaining("orders/o-1 REGISTERING: not UP after PT0.001S")
+                .hasMessageContaining("orders/o-1 REGISTERING: not UP after 1ms")
                 .hasMessageContaining("the last attempt failed: scripted UNAUTHORIZED")
                 .hasMessageContaining("Next: ");
     }

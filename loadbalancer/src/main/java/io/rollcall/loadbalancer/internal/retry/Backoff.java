@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.internal.retry;
 
+import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import io.rollcall.random.Randomness;
 import java.time.Duration;
 
@@ -23,7 +24,8 @@ public record Backoff(Duration first, Duration max) {
      */
     public Backoff {
         if (first.isNegative() || max.isNegative()) {
-            throw new IllegalArgumentException("backoff: " + first + ", " + max + " (expected: both >= 0)");
+            throw new IllegalArgumentException(
+                    "backoff: " + DurationFormat.of(first) + ", " + DurationFormat.of(max) + " (expected: both >= 0)");
         }
     }
 

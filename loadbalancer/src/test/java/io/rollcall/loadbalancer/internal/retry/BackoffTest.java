@@ -44,6 +44,6 @@ class BackoffTest {
     void rejectsNegativeDurations() {
         assertThatThrownBy(() -> new Backoff(Duration.ofMillis(-1), Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("backoff: PT-0.001S");
+                .hasMessageContaining("backoff: -0.001s");
     }
 }

@@ -1,5 +1,8 @@
 package io.rollcall.mock.internal.check;
 
+import java.time.Duration;
+import java.util.Locale;
+
 /** Precondition checks for method arguments. */
 public final class Require {
     private Require() {}
@@ -9,7 +12,14 @@ public final class Require {
      */
     public static void that(boolean holds, String name, Object value, String rule) {
         if (!holds) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: " + rule + ")");
+            throw new IllegalArgumentException(name + ": " + formatValue(value) + " (expected: " + rule + ")");
         }
+    }
+
+    /** Returns a value as a message shows it. A duration has the form of the settings, such as {@code 1m30s}. */
+    public static String formatValue(Object value) {
+        return value instanceof Duration
+                ? value.toString().substring("PT".length()).toLowerCase(Locale.ROOT)
+                : String.valueOf(value);
     }
 }

@@ -24,7 +24,11 @@ public record LeaseConfig(Duration ttl, Duration heartbeat, Duration sweep, Dura
         atLeastOneMilli("heartbeat", heartbeat);
         atLeastOneMilli("sweepInterval", sweep);
         Require.that(!preservation.isNegative(), "selfPreservation", preservation, "at least 0");
-        Require.that(heartbeat.compareTo(ttl) < 0, "heartbeat", heartbeat, "shorter than the ttl " + ttl);
+        Require.that(
+                heartbeat.compareTo(ttl) < 0,
+                "heartbeat",
+                heartbeat,
+                "shorter than the ttl " + Require.formatValue(ttl));
     }
 
     /**

@@ -139,9 +139,9 @@ class LeaseTest {
         assertThatThrownBy(() -> new LeaseConfig(
                         Duration.ofSeconds(5), Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("heartbeat: PT5S (expected: shorter than the ttl PT5S)");
+                .hasMessage("heartbeat: 5s (expected: shorter than the ttl 5s)");
         assertThatThrownBy(() ->
                         new LeaseConfig(Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ZERO, Duration.ZERO))
-                .hasMessage("sweepInterval: PT0S (expected: at least 1 ms)");
+                .hasMessage("sweepInterval: 0s (expected: at least 1 ms)");
     }
 }

@@ -86,7 +86,7 @@ public final class SnapshotDirectory {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (UnreadableException e) {
-            LOG.warn("The snapshot {} is ignored: {}.", file, e.getMessage());
+            LOG.warn("The snapshot {} is ignored: {}", file, e.getMessage());
             return Optional.empty();
         } catch (IOException e) {
             LOG.warn("The snapshot {} cannot be read.", file, e);

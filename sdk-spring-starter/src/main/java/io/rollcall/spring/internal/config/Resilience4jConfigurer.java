@@ -6,6 +6,7 @@ import io.github.resilience4j.core.IntervalFunction;
 import io.github.resilience4j.retry.RetryConfig;
 import io.github.resilience4j.retry.RetryRegistry;
 import io.rollcall.RollcallBuilder;
+import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import io.rollcall.spring.InvalidSettingException;
 import io.rollcall.spring.RollcallProperties;
 import java.util.Optional;
@@ -66,7 +67,7 @@ public final class Resilience4jConfigurer {
             throw invalid("max-attempts", from.maxAttempts() + " (expected: >= 1)");
         }
         if (from.waitDuration().toMillis() < 1) {
-            throw invalid("wait-duration", from.waitDuration() + " (expected: >= 1 ms)");
+            throw invalid("wait-duration", DurationFormat.of(from.waitDuration()) + " (expected: >= 1 ms)");
         }
         return RetryConfig.custom()
                 .maxAttempts(from.maxAttempts())
