@@ -75,11 +75,11 @@ public final class Balancers {
     }
 
     /** Starts calls for {@code request} and returns their selections without reporting an outcome. */
-    public static List<Selection> begin(LoadBalancer balancer, RequestContext request, int calls) {
-        List<Selection> begun = new ArrayList<>();
+    public static List<Selection> startCalls(LoadBalancer balancer, RequestContext request, int calls) {
+        List<Selection> selections = new ArrayList<>();
         for (int i = 0; i < calls; i++) {
-            begun.add(balancer.select(request));
+            selections.add(balancer.select(request));
         }
-        return begun;
+        return selections;
     }
 }

@@ -31,7 +31,7 @@ public final class Fleet {
     }
 
     /** Returns instances {@code zone-1}, {@code zone-2}, … in the given zone. */
-    public static List<ServiceInstance> in(String zone, int size) {
+    public static List<ServiceInstance> inZone(String zone, int size) {
         return IntStream.rangeClosed(1, size)
                 .mapToObj(i -> instance(zone + "-" + i).zone(zone).build())
                 .toList();
@@ -43,14 +43,14 @@ public final class Fleet {
     }
 
     /** Returns all instances except the one with the given id. */
-    public static List<ServiceInstance> without(List<ServiceInstance> all, String id) {
-        return all.stream().filter(i -> !i.id().equals(id)).toList();
+    public static List<ServiceInstance> without(List<ServiceInstance> instances, String id) {
+        return instances.stream().filter(i -> !i.id().equals(id)).toList();
     }
 
     /** Returns the instances in reverse order. */
-    public static List<ServiceInstance> reversed(List<ServiceInstance> all) {
-        List<ServiceInstance> reversed = new ArrayList<>(all);
-        Collections.reverse(reversed);
-        return reversed;
+    public static List<ServiceInstance> reversed(List<ServiceInstance> instances) {
+        List<ServiceInstance> copy = new ArrayList<>(instances);
+        Collections.reverse(copy);
+        return copy;
     }
 }

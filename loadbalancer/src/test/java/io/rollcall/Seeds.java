@@ -30,16 +30,16 @@ public @interface Seeds {
                 ParameterDeclarations parameters, ExtensionContext context) {
             int cases =
                     context.getRequiredTestMethod().getAnnotation(Seeds.class).value();
-            return Stream.iterate(1L, seed -> seed + 1).limit(cases).map(seed -> Arguments.of(new Case(seed)));
+            return Stream.iterate(1L, seed -> seed + 1).limit(cases).map(seed -> Arguments.of(new Generator(seed)));
         }
     }
 
     /** One test case, which generates random values from its seed. */
-    final class Case {
+    final class Generator {
         private final long seed;
         private final SplittableRandom random;
 
-        Case(long seed) {
+        Generator(long seed) {
             this.seed = seed;
             this.random = new SplittableRandom(seed);
         }
@@ -49,13 +49,13 @@ public @interface Seeds {
             return seed;
         }
 
-        /** Returns a random number from {@code least} to {@code most}, both inclusive. */
-        public int between(int least, int most) {
-            return random.nextInt(least, most + 1);
+        /** Returns a random number from {@code min} to {@code max}, both inclusive. */
+        public int between(int min, int max) {
+            return random.nextInt(min, max + 1);
         }
 
         /** Returns true or false with equal probability. */
-        public boolean flip() {
+        public boolean nextBoolean() {
             return random.nextBoolean();
         }
 

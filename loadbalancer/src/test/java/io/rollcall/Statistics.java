@@ -22,11 +22,11 @@ public final class Statistics {
         }
         assertThat(chiSquare)
                 .as("chi-square of %s for weights %s", Arrays.toString(counts), Arrays.toString(weights))
-                .isLessThan(critical(counts.length - 1));
+                .isLessThan(criticalValue(counts.length - 1));
     }
 
     /** Returns the critical value, using the Wilson-Hilferty approximation. */
-    private static double critical(int degrees) {
+    private static double criticalValue(int degrees) {
         double v = 2.0 / (9 * degrees);
         return degrees * Math.pow(1 - v + Z * Math.sqrt(v), 3);
     }

@@ -14,54 +14,54 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats an explanation as JSON (RFC 8259). The structure is simple enough to need no JSON library. */
 final class ExplanationJson {
-    private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f]");
+    private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\x00-\\x1f]");
 
     private ExplanationJson() {}
 
-    static String of(Explanation why) {
-        return "{" + field("service", why.service())
-                + ",\"revision\":" + why.revision() + ","
-                + field("source", why.source())
-                + ",\"ageMillis\":" + why.age().toMillis()
-                + ",\"instances\":" + why.instances()
-                + ",\"retained\":" + ids(why.unconfirmed().retained())
-                + ",\"suspects\":" + ids(why.unconfirmed().suspects())
-                + ",\"dropped\":" + ids(why.unconfirmed().dropped())
-                + ",\"stages\":" + array(why.stages(), ExplanationJson::stage) + ","
-                + field("strategy", why.strategy())
-                + ",\"candidates\":" + array(why.candidates(), ExplanationJson::figure)
-                + ",\"choice\":" + choice(why.choice()) + "}";
+    static String of(Explanation explanation) {
+        return "{" + field("service", explanation.service())
+                + ",\"revision\":" + explanation.revision() + ","
+                + field("source", explanation.source())
+                + ",\"ageMillis\":" + explanation.age().toMillis()
+                + ",\"instances\":" + explanation.instances()
+                + ",\"retained\":" + formatIds(explanation.unconfirmed().retained())
+                + ",\"suspects\":" + formatIds(explanation.unconfirmed().suspects())
+                + ",\"dropped\":" + formatIds(explanation.unconfirmed().dropped())
+                + ",\"stages\":" + array(explanation.stages(), ExplanationJson::formatStage) + ","
+                + field("strategy", explanation.strategy())
+                + ",\"candidates\":" + array(explanation.candidates(), ExplanationJson::formatCandidate)
+                + ",\"choice\":" + formatChoice(explanation.choice()) + "}";
     }
 
-    private static String ids(Set<String> ids) {
+    private static String formatIds(Set<String> ids) {
         return array(new TreeSet<>(ids), ExplanationJson::string);
     }
 
-    private static String stage(Stage stage) {
+    private static String formatStage(Stage stage) {
         return "{" + field("name", stage.name())
                 + ",\"instancesIn\":" + stage.instancesIn()
                 + ",\"instancesOut\":" + stage.instancesOut()
-                + ",\"exclusions\":" + array(stage.exclusions(), ExplanationJson::leftOut) + "}";
+                + ",\"exclusions\":" + array(stage.exclusions(), ExplanationJson::formatExclusion) + "}";
     }
 
-    private static String leftOut(Exclusion left) {
-        return "{" + field("instance", left.instance()) + "," + field("reason", left.reason()) + "}";
+    private static String formatExclusion(Exclusion exclusion) {
+        return "{" + field("instance", exclusion.instance()) + "," + field("reason", exclusion.reason()) + "}";
     }
 
-    private static String figure(CandidateStats figure) {
-        return "{" + field("instance", figure.instance())
-                + ",\"weight\":" + figure.weight() + ","
-                + field("stats", figure.stats()) + "}";
+    private static String formatCandidate(CandidateStats candidate) {
+        return "{" + field("instance", candidate.instance())
+                + ",\"weight\":" + candidate.weight() + ","
+                + field("stats", candidate.stats()) + "}";
     }
 
-    private static String choice(@Nullable ServiceInstance choice) {
+    private static String formatChoice(@Nullable ServiceInstance choice) {
         return choice == null
                 ? "null"
                 : "{" + field("instance", choice.id()) + "," + field("address", choice.authority()) + "}";
     }
 
-    private static <T> String array(Collection<T> items, Function<T, String> json) {
-        return items.stream().map(json).collect(Collectors.joining(",", "[", "]"));
+    private static <T> String array(Collection<T> items, Function<T, String> formatter) {
+        return items.stream().map(formatter).collect(Collectors.joining(",", "[", "]"));
     }
 
     private static String field(String name, String value) {
@@ -69,9 +69,10 @@ final class ExplanationJson {
     }
 
     private static String string(String text) {
-        String escaped = text.replace("\\", "\\\\").replace("\"", "\\\"");
+        String escapedText = text.replace("\\", "\\\\").replace("\"", "\\\"");
         return '"'
-                + CONTROL.matcher(escaped)
+                + CONTROL_CHARACTER
+                        .matcher(escapedText)
                         .replaceAll(c -> String.format("\\\\u%04x", c.group().codePointAt(0)))
                 + '"';
     }

@@ -35,7 +35,7 @@ final class HostRule {
 
     private HostRule() {}
 
-    static boolean isLegal(String host) {
+    static boolean isValid(String host) {
         if (host.isEmpty() || host.length() > MAX_LENGTH) {
             return false;
         }
@@ -50,7 +50,7 @@ final class HostRule {
     private static boolean isUsableIpv6(String text) {
         try {
             return IPV6.matcher(text).matches() && isUsable(InetAddress.getByName(text));
-        } catch (UnknownHostException noAddress) {
+        } catch (UnknownHostException e) {
             return false;
         }
     }

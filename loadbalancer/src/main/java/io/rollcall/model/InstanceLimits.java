@@ -9,39 +9,40 @@ import java.util.regex.Pattern;
 final class InstanceLimits {
     static final int MAX_WEIGHT = 10_000;
     static final int MAX_METADATA = 64;
-    static final int MAX_KEY = 128;
-    static final int MAX_VALUE = 1_024;
+    static final int MAX_KEY_LENGTH = 128;
+    static final int MAX_VALUE_LENGTH = 1_024;
 
-    private static final int MAX_NAME = 128;
+    private static final int MAX_NAME_LENGTH = 128;
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,9}");
     private static final Pattern WEIGHT = Pattern.compile("0|[1-9][0-9]{0,4}");
 
     private InstanceLimits() {}
 
     /** Validates a service name. Colons are allowed for Dubbo names, and {@code @} for Nacos names (group@@service). */
-    static String service(String value) {
-        return name("service", value, "._-:@", "1 to 128 of A-Z a-z 0-9 . _ - : @, not . or ..");
+    static String requireService(String value) {
+        return requireName("service", value, "._-:@", "1 to 128 of A-Z a-z 0-9 . _ - : @, not . or ..");
     }
 
-    static String id(String value) {
-        return name("id", value, "._-", "1 to 128 of A-Z a-z 0-9 . _ -, not . or ..");
+    static String requireId(String value) {
+        return requireName("id", value, "._-", "1 to 128 of A-Z a-z 0-9 . _ -, not . or ..");
     }
 
     /** Validates a name. {@code .} and {@code ..} are rejected because names appear in URL paths. */
-    private static String name(String field, String value, String signs, String rule) {
-        boolean legal = !value.isEmpty() && value.length() <= MAX_NAME && !value.equals(".") && !value.equals("..");
-        for (int i = 0; legal && i < value.length(); i++) {
+    private static String requireName(String field, String value, String allowedSymbols, String rule) {
+        boolean isValid =
+                !value.isEmpty() && value.length() <= MAX_NAME_LENGTH && !value.equals(".") && !value.equals("..");
+        for (int i = 0; isValid && i < value.length(); i++) {
             char c = value.charAt(i);
-            legal = (c < 0x80 && Character.isLetterOrDigit(c)) || signs.indexOf(c) >= 0;
+            isValid = (c < 0x80 && Character.isLetterOrDigit(c)) || allowedSymbols.indexOf(c) >= 0;
         }
-        if (!legal) {
+        if (!isValid) {
             throw invalidValue(field, value, rule);
         }
         return value;
     }
 
-    static String host(String value) {
-        if (!HostRule.isLegal(value)) {
+    static String requireHost(String value) {
+        if (!HostRule.isValid(value)) {
             throw invalidValue(
                     "host",
                     value,
@@ -51,21 +52,21 @@ final class InstanceLimits {
         return value;
     }
 
-    static int port(String field, int value) {
+    static int requirePort(String field, int value) {
         if (value < 1 || value > 65_535) {
             throw invalidValue(field, Integer.toString(value), "1 to 65535");
         }
         return value;
     }
 
-    static int port(String field, String value) {
+    static int parsePort(String field, String value) {
         if (!INTEGER.matcher(value).matches()) {
             throw invalidValue(field, value, "1 to 65535");
         }
-        return port(field, Integer.parseInt(value));
+        return requirePort(field, Integer.parseInt(value));
     }
 
-    static int weight(String value) {
+    static int parseWeight(String value) {
         int weight = WEIGHT.matcher(value).matches() ? Integer.parseInt(value) : -1;
         if (weight < 0 || weight > MAX_WEIGHT) {
             throw invalidValue(Metadata.WEIGHT, value, "an integer from 0 to 10000");
@@ -73,19 +74,19 @@ final class InstanceLimits {
         return weight;
     }
 
-    static long notNegative(String field, long value) {
+    static long requireNonNegative(String field, long value) {
         if (value < 0) {
             throw invalidValue(field, Long.toString(value), "at least 0");
         }
         return value;
     }
 
-    static void entry(String key, String value) {
-        if (key.isEmpty() || key.length() > MAX_KEY || isNotText(key)) {
+    static void requireEntry(String key, String value) {
+        if (key.isEmpty() || key.length() > MAX_KEY_LENGTH || hasInvalidCharacter(key)) {
             throw invalidValue(
                     "metadata key", key, "1 to 128 characters, none a control character or half a surrogate pair");
         }
-        if (value.length() > MAX_VALUE || isNotText(value)) {
+        if (value.length() > MAX_VALUE_LENGTH || hasInvalidCharacter(value)) {
             throw invalidValue(
                     "metadata." + key,
                     value,
@@ -98,7 +99,7 @@ final class InstanceLimits {
     }
 
     /** Returns whether the string has a control character or a lone surrogate, which UTF-8 cannot encode. */
-    private static boolean isNotText(String text) {
+    private static boolean hasInvalidCharacter(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             boolean isPair = Character.isHighSurrogate(c)
@@ -114,7 +115,7 @@ final class InstanceLimits {
 
     /** Truncates and sanitizes an untrusted value for use in a message. */
     private static String displayText(String value) {
-        String cut = value.length() <= 64 ? value : value.substring(0, 64) + "…";
-        return '"' + cut.replaceAll("[\\p{Cntrl}\\p{Cs}]", "?") + '"';
+        String excerpt = value.length() <= 64 ? value : value.substring(0, 64) + "…";
+        return '"' + excerpt.replaceAll("[\\p{Cntrl}\\p{Cs}]", "?") + '"';
     }
 }

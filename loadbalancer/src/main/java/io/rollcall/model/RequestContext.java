@@ -92,9 +92,9 @@ public interface RequestContext {
 
         /** Returns a copy with an additional attribute. */
         public Attributes and(String name, String value) {
-            Map<String, String> more = new HashMap<>(values);
-            more.put(canonical(name), value);
-            return new Attributes(more, key);
+            Map<String, String> newValues = new HashMap<>(values);
+            newValues.put(canonical(name), value);
+            return new Attributes(newValues, key);
         }
 
         /** Returns a copy with the given key. */

@@ -12,24 +12,25 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NewestTest {
-    private final ServiceInstance old = Fleet.instance("old").registeredAt(1).build();
-    private final ServiceInstance young =
+    private final ServiceInstance oldInstance =
+            Fleet.instance("old").registeredAt(1).build();
+    private final ServiceInstance newInstance =
             Fleet.instance("young").registeredAt(3).build();
-    private final ServiceInstance middle =
+    private final ServiceInstance middleInstance =
             Fleet.instance("middle").registeredAt(2).build();
 
     @Test
-    void isFoundByItsNameAndPicks() {
+    void picksNewestInstanceWhenConfiguredByName() {
         ServicePolicy policy = ServicePolicy.builder().strategy("newest").build();
         LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
                 .randomness(Randomness.seeded(1))
                 .policy(policy)
                 .build();
 
-        balancer.update(List.of(old, young, middle));
-        assertThat(balancer.choose()).isEqualTo(young);
-        balancer.update(List.of(old, middle));
-        assertThat(balancer.choose()).isEqualTo(middle);
+        balancer.update(List.of(oldInstance, newInstance, middleInstance));
+        assertThat(balancer.choose()).isEqualTo(newInstance);
+        balancer.update(List.of(oldInstance, middleInstance));
+        assertThat(balancer.choose()).isEqualTo(middleInstance);
     }
 
     @Test

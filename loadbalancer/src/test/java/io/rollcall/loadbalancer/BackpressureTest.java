@@ -13,20 +13,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class BackpressureTest {
-    private static final double USUAL_SECONDS = 0.02;
+    private static final double BASELINE_SECONDS = 0.02;
     private static final double TICK_SECONDS = 0.25;
 
     private final Backpressure backpressure = new Backpressure();
     private double queueSeconds;
 
     @BeforeEach
-    void learnUsualLatency() {
-        backpressure.tick(true, BROKEN, USUAL_SECONDS, TICK_SECONDS);
+    void learnBaselineLatency() {
+        backpressure.tick(true, BROKEN, BASELINE_SECONDS, TICK_SECONDS);
     }
 
     @Test
     void sendsNoCallsBackToSuspectsWhileHealthyInstancesCope() {
-        assertThat(averageShare(60, BROKEN, share -> 3 * USUAL_SECONDS)).isZero();
+        assertThat(averageShare(60, BROKEN, share -> 3 * BASELINE_SECONDS)).isZero();
     }
 
     @Test
@@ -34,7 +34,7 @@ class BackpressureTest {
         // Half of the fleet is suspect, and the rest alone would have a load of 150%.
         DoubleUnaryOperator queue = share -> {
             queueSeconds = Math.max(0, queueSeconds + (1.5 / (1 + share) - 1) * TICK_SECONDS);
-            return USUAL_SECONDS + queueSeconds;
+            return BASELINE_SECONDS + queueSeconds;
         };
 
         averageShare(60, BROKEN, queue);
@@ -58,15 +58,16 @@ class BackpressureTest {
 
     @Test
     void acceptsAlmostNoQueueIfSuspectsAreNearlyHealthy() {
-        assertThat(averageShare(10, SERVING, share -> 2 * USUAL_SECONDS)).isZero();
-        assertThat(averageShare(10, NEARLY_HEALTHY, share -> 2 * USUAL_SECONDS)).isPositive();
+        assertThat(averageShare(10, SERVING, share -> 2 * BASELINE_SECONDS)).isZero();
+        assertThat(averageShare(10, NEARLY_HEALTHY, share -> 2 * BASELINE_SECONDS))
+                .isPositive();
     }
 
     @Test
     void treatsRefusalsAsOverloadIfSuspectsStillServeCalls() {
         double share = averageShare(10, SERVING, ignored -> {
             backpressure.recordHealthyResponse(0, true);
-            return USUAL_SECONDS;
+            return BASELINE_SECONDS;
         });
 
         assertThat(share).isPositive();
@@ -77,7 +78,7 @@ class BackpressureTest {
         backpressure.recordTimeout(400_000_000);
         backpressure.recordSuccess(400_000_000);
         assertThat(averageShare(10, BROKEN, share -> 0.09)).isZero();
-        assertThat(averageShare(600, BROKEN, share -> USUAL_SECONDS)).isZero();
+        assertThat(averageShare(600, BROKEN, share -> BASELINE_SECONDS)).isZero();
         assertThat(averageShare(2, BROKEN, share -> 0.2)).isPositive();
 
         backpressure.recordSuccess(401_000_000);
@@ -90,18 +91,18 @@ class BackpressureTest {
     void toleratesTimeLimitOfZero() {
         backpressure.recordTimeout(0);
 
-        assertThat(averageShare(10, BROKEN, share -> USUAL_SECONDS)).isZero();
+        assertThat(averageShare(10, BROKEN, share -> BASELINE_SECONDS)).isZero();
     }
 
     /** @param latency the latency of the healthy instances in seconds, given the share of the suspects */
     private double averageShare(int seconds, Suspects suspects, DoubleUnaryOperator latency) {
         double sum = 0;
         for (int tick = 0; tick < seconds / TICK_SECONDS; tick++) {
-            double now = latency.applyAsDouble(backpressure.minShare());
+            double latencySeconds = latency.applyAsDouble(backpressure.minShare());
             for (int response = 0; response < 4; response++) {
-                backpressure.recordHealthyResponse((long) (now * 1e9), false);
+                backpressure.recordHealthyResponse((long) (latencySeconds * 1e9), false);
             }
-            backpressure.tick(true, suspects, now, TICK_SECONDS);
+            backpressure.tick(true, suspects, latencySeconds, TICK_SECONDS);
             sum += backpressure.minShare() * TICK_SECONDS;
         }
         return sum / seconds;

@@ -20,22 +20,22 @@ class CancelledCallsTest {
     @ParameterizedTest
     @ValueSource(strings = {"least-request", "peak-ewma", "round-robin", "ring-hash"})
     void avoidsInstanceThatHangs(String strategy) {
-        service = cancellingAfterOneSecond(strategy);
+        service = createServiceThatCancelsAfterOneSecond(strategy);
         service.serviceTime = instance -> 0.4;
-        service.traffic(5, 20);
+        service.sendTraffic(5, 20);
 
         service.status = instance -> instance == 0 ? SimulatedService.HANGS : 200;
 
-        assertThat(service.traffic(5, 300).shareOf(0)).isLessThan(0.03);
+        assertThat(service.sendTraffic(5, 300).shareOf(0)).isLessThan(0.03);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"least-request", "peak-ewma", "round-robin", "ring-hash"})
     void ejectsNothingIfSomeRequestsAreTooSlowOnEveryInstance(String strategy) {
-        service = cancellingAfterOneSecond(strategy);
+        service = createServiceThatCancelsAfterOneSecond(strategy);
         service.serviceTime = instance -> service.random.nextDouble() < 0.1 ? 3 : 0.02;
 
-        service.traffic(5, 1_000);
+        service.sendTraffic(5, 1_000);
 
         assertThat(service.ejections).isEmpty();
     }
@@ -43,12 +43,12 @@ class CancelledCallsTest {
     @ParameterizedTest
     @ValueSource(strings = {"least-request", "round-robin", "ring-hash"})
     void keepsSharesIfNoInstanceResponds(String strategy) {
-        service = cancellingAfterOneSecond(strategy);
-        service.traffic(5, 20);
+        service = createServiceThatCancelsAfterOneSecond(strategy);
+        service.sendTraffic(5, 20);
 
         service.status = instance -> SimulatedService.HANGS;
-        service.traffic(5, 60);
-        SimulatedService.Traffic traffic = service.traffic(5, 300);
+        service.sendTraffic(5, 60);
+        SimulatedService.Traffic traffic = service.sendTraffic(5, 300);
 
         assertThat(List.of(0, 1, 2))
                 .allSatisfy(instance -> assertThat(traffic.shareOf(instance)).isBetween(0.2, 0.47));
@@ -73,8 +73,8 @@ class CancelledCallsTest {
     @Test
     void ignoresCallsCancelledWithinUsualLatency() {
         service.serviceTime = instance -> 2;
-        service.traffic(10, 20);
-        service.pass(120); // The usual latency also applies after an idle period.
+        service.sendTraffic(10, 20);
+        service.advanceTime(120); // The usual latency also applies after an idle period.
 
         service.call(0, 50, 1.9, Outcome.CANCELLED);
         assertThat(service.ejections).isEmpty();
@@ -87,7 +87,7 @@ class CancelledCallsTest {
     @EnumSource(names = {"SUCCESS", "CLIENT_ERROR", "OVERLOADED", "SERVER_ERROR", "GATEWAY_ERROR"})
     void restartsCountAfterAnyResponse(Outcome response) {
         service.call(0, 5, 1, Outcome.CANCELLED);
-        service.start(0).responded(response);
+        service.startCall(0).responded(response);
 
         service.call(0, 5, 1, Outcome.CANCELLED);
 
@@ -106,30 +106,30 @@ class CancelledCallsTest {
 
     @Test
     void ignoresCallsSentBeforeLastResponse() {
-        List<Selection> polls = start(20);
+        List<Selection> polls = startCalls(20);
         service.call(0, 1, 1, Outcome.SUCCESS);
 
-        cancel(polls, 1);
+        cancelCalls(polls, 1);
 
         assertThat(service.ejections).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"0.149, 0", "0.15, 1"})
-    void countsCallsCancelledWithin150MillisecondsAsOne(double gap, int ejections) {
-        List<Selection> calls = start(8);
-        service.pass(1);
+    void countsCallsCancelledWithin150MillisecondsAsOne(double gapSeconds, int ejections) {
+        List<Selection> calls = startCalls(8);
+        service.advanceTime(1);
 
-        cancel(calls, gap);
+        cancelCalls(calls, gapSeconds);
 
         assertThat(service.ejections).hasSize(ejections);
     }
 
     @Test
     void ignoresCallsThatAreStillWaiting() {
-        start(50);
+        startCalls(50);
 
-        service.pass(600);
+        service.advanceTime(600);
 
         assertThat(service.ejections).isEmpty();
     }
@@ -137,10 +137,10 @@ class CancelledCallsTest {
     @Test
     void ignoresCancelledRetriesAndHedges() {
         for (int i = 0; i < 20; i++) {
-            Selection first = service.start(0);
+            Selection first = service.startCall(0);
             Selection second = first.again();
             first.complete(Outcome.CANCELLED);
-            cancel(List.of(second), 1);
+            cancelCalls(List.of(second), 1);
         }
 
         assertThat(service.ejections).isEmpty();
@@ -149,53 +149,53 @@ class CancelledCallsTest {
     @Test
     void timesEveryCallAfterCancellationUntilInstanceResponds() {
         service.call(0, 1, 0.02, Outcome.SUCCESS);
-        assertThat(service.start(0)).isNotInstanceOf(Selection.Timed.class);
+        assertThat(service.startCall(0)).isNotInstanceOf(Selection.Timed.class);
 
         service.call(0, 1, 1, Outcome.CANCELLED);
-        assertThat(service.start(0)).isInstanceOf(Selection.Timed.class);
+        assertThat(service.startCall(0)).isInstanceOf(Selection.Timed.class);
 
         service.call(0, 1, 0.02, Outcome.SUCCESS);
-        assertThat(service.start(0)).isNotInstanceOf(Selection.Timed.class);
+        assertThat(service.startCall(0)).isNotInstanceOf(Selection.Timed.class);
     }
 
     @Test
     void avoidsInstanceWhoseSlowCallsAreCancelledBeforeTheyAreLate() {
         service = new SimulatedService(3, "least-request");
         service.timeLimit = 0.3;
-        service.atTimeLimit = Outcome.CANCELLED;
-        service.traffic(10, 20);
+        service.timeLimitOutcome = Outcome.CANCELLED;
+        service.sendTraffic(10, 20);
 
         service.status = instance -> instance == 0 ? SimulatedService.HANGS : 200;
 
-        assertThat(service.traffic(10, 200).shareOf(0)).isLessThan(0.05);
+        assertThat(service.sendTraffic(10, 200).shareOf(0)).isLessThan(0.05);
         assertThat(service.ejections).isEmpty();
     }
 
     @Test
     void keepsAvoidingBrokenInstanceIfClientsAbandonLongPolls() {
-        service = cancellingAfterOneSecond("least-request");
+        service = createServiceThatCancelsAfterOneSecond("least-request");
         service.serviceTime = instance -> service.random.nextDouble() < 0.8 ? 30 : 0.02;
-        service.traffic(25, 60);
+        service.sendTraffic(25, 60);
 
         service.status = instance -> instance == 0 ? 500 : 200;
 
-        assertThat(service.traffic(25, 200).shareOf(0)).isLessThan(0.02);
+        assertThat(service.sendTraffic(25, 200).shareOf(0)).isLessThan(0.02);
     }
 
-    private static SimulatedService cancellingAfterOneSecond(String strategy) {
+    private static SimulatedService createServiceThatCancelsAfterOneSecond(String strategy) {
         SimulatedService service = new SimulatedService(3, strategy);
         service.timeLimit = 1;
-        service.atTimeLimit = Outcome.CANCELLED;
+        service.timeLimitOutcome = Outcome.CANCELLED;
         return service;
     }
 
-    private List<Selection> start(int calls) {
-        return Stream.generate(() -> service.start(0)).limit(calls).toList();
+    private List<Selection> startCalls(int calls) {
+        return Stream.generate(() -> service.startCall(0)).limit(calls).toList();
     }
 
-    private void cancel(List<Selection> calls, double gap) {
+    private void cancelCalls(List<Selection> calls, double gapSeconds) {
         for (Selection call : calls) {
-            service.pass(gap);
+            service.advanceTime(gapSeconds);
             call.complete(Outcome.CANCELLED);
         }
     }

@@ -25,47 +25,49 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CountersTest {
     private static final int CALLERS = 4;
     private static final int CALLS = 20_000;
-    private static final int LEFT_OPEN = 25;
+    private static final int OPEN_CALLS = 25;
 
     @ParameterizedTest
     @ValueSource(strings = {"round-robin", "least-request", "peak-ewma", "maglev"})
-    void noCallIsLostOrCountedTwice(String name) throws Exception {
+    void countsEachCallOnceDuringUpdates(String name) throws Exception {
         List<ServiceInstance> fleet = Fleet.of(8);
         LoadBalancer balancer = Balancers.of(Strategies.named(name), fleet);
-        List<Selection> open = whileUpdating(balancer, fleet, () -> callOften(balancer));
-        Map<String, Integer> expected = new HashMap<>();
-        open.forEach(selection -> expected.merge(selection.instance().id(), 1, Integer::sum));
+        List<Selection> openCalls = callWhileUpdating(balancer, fleet, () -> makeCalls(balancer));
+        Map<String, Integer> expectedInFlight = new HashMap<>();
+        openCalls.forEach(
+                selection -> expectedInFlight.merge(selection.instance().id(), 1, Integer::sum));
 
         balancer.update(fleet);
-        for (CandidateStats figure : balancer.explain(RequestContext.empty()).candidates()) {
-            assertThat(figure.stats()).endsWith(expected.getOrDefault(figure.instance(), 0) + " in flight");
+        for (CandidateStats candidate : balancer.explain(RequestContext.empty()).candidates()) {
+            assertThat(candidate.stats())
+                    .endsWith(expectedInFlight.getOrDefault(candidate.instance(), 0) + " in flight");
         }
-        open.forEach(Selection::succeeded);
+        openCalls.forEach(Selection::succeeded);
         assertThat(balancer.explain(RequestContext.empty()).candidates())
-                .allMatch(figure -> figure.stats().endsWith("0 in flight"));
+                .allMatch(candidate -> candidate.stats().endsWith("0 in flight"));
     }
 
     /** Starts and completes calls, and leaves a few in flight. */
-    private static List<Selection> callOften(LoadBalancer balancer) {
-        List<Selection> open = new ArrayList<>();
+    private static List<Selection> makeCalls(LoadBalancer balancer) {
+        List<Selection> openCalls = new ArrayList<>();
         for (int i = 0; i < CALLS; i++) {
             Selection selection = balancer.select(RequestContext.keyed("k" + i % 100));
-            if (i % (CALLS / LEFT_OPEN) == 0) {
-                open.add(selection);
+            if (i % (CALLS / OPEN_CALLS) == 0) {
+                openCalls.add(selection);
             } else {
                 selection.succeeded();
             }
         }
-        return open;
+        return openCalls;
     }
 
-    private static List<Selection> whileUpdating(
+    private static List<Selection> callWhileUpdating(
             LoadBalancer balancer, List<ServiceInstance> fleet, Callable<List<Selection>> caller) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(CALLERS + 1);
-        AtomicBoolean over = new AtomicBoolean();
+        AtomicBoolean finished = new AtomicBoolean();
         try {
             Future<?> updates = threads.submit(() -> {
-                for (int i = 0; !over.get(); i++) {
+                for (int i = 0; !finished.get(); i++) {
                     String build = "b" + i;
                     balancer.update(fleet.stream()
                             .map(instance -> instance.toBuilder()
@@ -74,16 +76,16 @@ class CountersTest {
                             .toList());
                 }
             });
-            List<Selection> open = new ArrayList<>();
+            List<Selection> openCalls = new ArrayList<>();
             for (Future<List<Selection>> calls : threads.invokeAll(
                     IntStream.range(0, CALLERS).mapToObj(i -> caller).toList())) {
-                open.addAll(calls.get());
+                openCalls.addAll(calls.get());
             }
-            over.set(true);
+            finished.set(true);
             updates.get();
-            return open;
+            return openCalls;
         } finally {
-            over.set(true);
+            finished.set(true);
             threads.shutdownNow();
         }
     }

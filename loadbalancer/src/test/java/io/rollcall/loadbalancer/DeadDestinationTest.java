@@ -35,10 +35,10 @@ import org.junit.jupiter.api.Test;
 class DeadDestinationTest {
     private static final ServiceInstance V2 =
             Fleet.instance("v2").version("2.0.0").build();
-    private static final List<ServiceInstance> THREE_V1 = IntStream.range(0, 3)
+    private static final List<ServiceInstance> V1_INSTANCES = IntStream.range(0, 3)
             .mapToObj(i -> Fleet.instance("v1-" + i).version("1.0.0").build())
             .toList();
-    private static final List<ServiceInstance> BOTH = with(THREE_V1, V2);
+    private static final List<ServiceInstance> BOTH_VERSIONS = append(V1_INSTANCES, V2);
 
     private final List<PanicEvent> panics = new ArrayList<>();
     private final Map<String, Integer> attempts = new HashMap<>();
@@ -46,9 +46,9 @@ class DeadDestinationTest {
     @Test
     @Tag("F45")
     void usesFallbackIfDestinationIsDead() {
-        LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH);
+        LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH_VERSIONS);
 
-        assertThat(succeeded(balancer, Set.of("v2"), 100)).isEqualTo(100);
+        assertThat(countSuccessfulCalls(balancer, Set.of("v2"), 100)).isEqualTo(100);
         assertThat(attempts.get("v2")).isEqualTo(2);
         assertThat(panics).isEmpty();
     }
@@ -56,128 +56,129 @@ class DeadDestinationTest {
     @Test
     @Tag("F45")
     void usesFallbackWithoutRetryAfterEjection() {
-        LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH);
+        LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH_VERSIONS);
 
-        assertThat(succeeded(balancer, Set.of("v2"), 100, 1, i -> RequestContext.empty()))
+        assertThat(countSuccessfulCalls(balancer, Set.of("v2"), 100, 1, i -> RequestContext.empty()))
                 .isEqualTo(98);
     }
 
     @Test
     @Tag("F45")
     void movesShareOfDeadSplitDestinationToLiveDestination() {
-        ServiceInstance v1 = THREE_V1.get(0);
+        ServiceInstance v1 = V1_INSTANCES.get(0);
         LoadBalancer balancer =
                 balancer(Route.split().add(10, version("2.x")).add(90, version("1.x")), List.of(v1, V2));
 
-        assertThat(succeeded(balancer, Set.of(v1.id()), 100)).isEqualTo(100);
+        assertThat(countSuccessfulCalls(balancer, Set.of(v1.id()), 100)).isEqualTo(100);
     }
 
     @Test
     @Tag("F45")
     void movesStickyUsersOfDeadDestination() {
-        Route sticky =
+        Route stickyRoute =
                 Route.split().add(50, version("1.x")).add(50, version("2.x")).stickyBy("user-id");
-        LoadBalancer balancer = balancer(sticky, List.of(THREE_V1.get(0), V2));
+        LoadBalancer balancer = balancer(stickyRoute, List.of(V1_INSTANCES.get(0), V2));
 
-        assertThat(succeeded(balancer, Set.of("v2"), 100, 3, DeadDestinationTest::user))
+        assertThat(countSuccessfulCalls(balancer, Set.of("v2"), 100, 3, DeadDestinationTest::user))
                 .isEqualTo(100);
     }
 
     @Test
     @Tag("F45")
-    void onlyUsersOfTheDeadDestinationMove() {
-        Route sticky = Route.split()
+    void movesOnlyUsersOfDeadDestination() {
+        Route stickyRoute = Route.split()
                 .add(30, version("1.x"))
                 .add(30, version("2.x"))
                 .add(40, version("3.x"))
                 .stickyBy("user-id");
         List<ServiceInstance> fleet = List.of(
-                THREE_V1.get(0), V2, Fleet.instance("v3").version("3.0.0").build());
-        LoadBalancer balancer = balancer(sticky, fleet);
-        List<String> before = users(balancer);
+                V1_INSTANCES.get(0), V2, Fleet.instance("v3").version("3.0.0").build());
+        LoadBalancer balancer = balancer(stickyRoute, fleet);
+        List<String> oldOwners = chooseForEachUser(balancer);
 
         eject(balancer, "v2");
-        List<String> after = users(balancer);
+        List<String> newOwners = chooseForEachUser(balancer);
 
-        assertThat(IntStream.range(0, before.size()).filter(i -> !before.get(i).equals("v2")))
-                .allMatch(i -> after.get(i).equals(before.get(i)));
-        assertThat(IntStream.range(0, before.size())
-                        .filter(i -> before.get(i).equals("v2"))
-                        .mapToObj(after::get))
+        assertThat(IntStream.range(0, oldOwners.size())
+                        .filter(i -> !oldOwners.get(i).equals("v2")))
+                .allMatch(i -> newOwners.get(i).equals(oldOwners.get(i)));
+        assertThat(IntStream.range(0, oldOwners.size())
+                        .filter(i -> oldOwners.get(i).equals("v2"))
+                        .mapToObj(newOwners::get))
                 .contains("v1-0", "v3")
                 .doesNotContain("v2");
     }
 
     @Test
     @Tag("F45")
-    void aRetryGoesToTheFallback() {
+    void retriesOnFallback() {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
                         .strategy(Strategies.roundRobin())
                         .outlierDetection(OutlierDetection.disabled())
                         .route(Route.to(version("2.x")).orElse(version("1.x"))),
-                BOTH);
+                BOTH_VERSIONS);
 
-        assertThat(succeeded(balancer, Set.of("v2"), 20)).isEqualTo(20);
+        assertThat(countSuccessfulCalls(balancer, Set.of("v2"), 20)).isEqualTo(20);
         assertThat(attempts.get("v2")).isEqualTo(20);
     }
 
     @Test
     @Tag("F45")
     void retriesOnNextRouteAndThenOnAnyInstance() {
-        List<ServiceInstance> three = List.of(
-                V2, THREE_V1.get(0), Fleet.instance("v3").version("3.0.0").build());
+        List<ServiceInstance> fleet = List.of(
+                V2, V1_INSTANCES.get(0), Fleet.instance("v3").version("3.0.0").build());
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
                         .strategy(Strategies.roundRobin())
                         .route(Route.to(version("2.x")))
                         .route(Route.when(RequestMatch.attribute("x").present()).to(version("1.x")))
                         .route(Route.to(version("3.x"))),
-                three);
+                fleet);
 
-        assertThat(order(balancer)).containsExactly("v2", "v3", "v1-0");
+        assertThat(attemptOrder(balancer)).containsExactly("v2", "v3", "v1-0");
     }
 
     @Test
     @Tag("F45")
     void strictRouteNeverLeavesItsDestination() {
-        LoadBalancer balancer = balancer(Route.to(version("2.x")).strict(), BOTH);
+        LoadBalancer balancer = balancer(Route.to(version("2.x")).strict(), BOTH_VERSIONS);
 
-        assertThat(succeeded(balancer, Set.of("v2"), 20)).isZero();
+        assertThat(countSuccessfulCalls(balancer, Set.of("v2"), 20)).isZero();
         assertThat(attempts).containsOnlyKeys("v2");
         assertThat(panics).isNotEmpty();
     }
 
     @Test
     @Tag("F45")
-    void aStrictRouteUsesItsOwnFallbacks() {
-        Route strict = Route.split()
+    void usesFallbacksOfStrictRoute() {
+        Route strictRoute = Route.split()
                 .add(50, version("2.x"))
                 .add(50, version("3.x"))
                 .orElse(version("1.x"))
                 .strict();
         ServiceInstance v3 = Fleet.instance("v3").version("3.0.0").build();
-        LoadBalancer balancer = balancer(strict, with(BOTH, v3));
+        LoadBalancer balancer = balancer(strictRoute, append(BOTH_VERSIONS, v3));
 
-        assertThat(succeeded(balancer, Set.of("v2"), 100)).isEqualTo(100);
+        assertThat(countSuccessfulCalls(balancer, Set.of("v2"), 100)).isEqualTo(100);
         assertThat(attempts.get("v3")).isEqualTo(50);
     }
 
     @Test
     void strictRouteDistinguishesDestinationsWithSameDescription() {
-        ServiceInstance number = Fleet.instance("number").version("1.4.0").build();
-        ServiceInstance word = Fleet.instance("word").version("1.x").build();
-        Route strict = Route.split()
+        ServiceInstance rangeMatch = Fleet.instance("number").version("1.4.0").build();
+        ServiceInstance literalMatch = Fleet.instance("word").version("1.x").build();
+        Route strictRoute = Route.split()
                 .add(50, version("1.x"))
                 .add(50, metadata("version").is("1.x"))
                 .strict();
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
                         .outlierDetection(OutlierDetection.disabled())
-                        .route(strict),
-                List.of(number, word));
+                        .route(strictRoute),
+                List.of(rangeMatch, literalMatch));
 
-        assertThat(succeeded(balancer, Set.of("number"), 20)).isEqualTo(10);
+        assertThat(countSuccessfulCalls(balancer, Set.of("number"), 20)).isEqualTo(10);
     }
 
     @Test
@@ -188,16 +189,16 @@ class DeadDestinationTest {
                         .strategy(Strategies.roundRobin())
                         .outlierDetection(OutlierDetection.disabled())
                         .route(Route.split().add(90, version("1.x")).add(10, version("2.x"))),
-                BOTH);
+                BOTH_VERSIONS);
 
-        assertThat(succeeded(balancer, Set.of("v2"), 1_000, 1, i -> RequestContext.empty()))
+        assertThat(countSuccessfulCalls(balancer, Set.of("v2"), 1_000, 1, i -> RequestContext.empty()))
                 .isEqualTo(900);
     }
 
     @Test
     @Tag("F45")
     void usesEjectedInstancesOnlyIfNoDestinationIsHealthy() {
-        LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH);
+        LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH_VERSIONS);
         eject(balancer, "v2");
         eject(balancer, "v1-0");
         eject(balancer, "v1-1");
@@ -212,7 +213,8 @@ class DeadDestinationTest {
     @Test
     @Tag("F45")
     void leavesDeadPreferredZone() {
-        List<ServiceInstance> fleet = with(Fleet.in("b", 2), Fleet.in("a", 1).get(0));
+        List<ServiceInstance> fleet =
+                append(Fleet.inZone("b", 2), Fleet.inZone("a", 1).get(0));
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
                         .strategy(Strategies.roundRobin())
@@ -220,28 +222,30 @@ class DeadDestinationTest {
                         .prefer(zone("a")),
                 fleet);
 
-        assertThat(succeeded(balancer, Set.of("a-1"), 20)).isEqualTo(20);
+        assertThat(countSuccessfulCalls(balancer, Set.of("a-1"), 20)).isEqualTo(20);
     }
 
     @Test
     @Tag("F45")
     void leavesUnhealthyPreferredZoneInPanicMode() {
-        List<ServiceInstance> fleet = with(Fleet.in("a", 3), Fleet.in("b", 1).get(0));
+        List<ServiceInstance> fleet =
+                append(Fleet.inZone("a", 3), Fleet.inZone("b", 1).get(0));
         LoadBalancer balancer = balancer(
                 ServicePolicy.builder()
                         .strategy(Strategies.roundRobin())
                         .prefer(zone("a"))
                         .build(),
                 fleet);
-        Fleet.in("a", 3).forEach(dead -> eject(balancer, dead.id()));
+        Fleet.inZone("a", 3).forEach(instance -> eject(balancer, instance.id()));
 
-        assertThat(succeeded(balancer, Set.of("a-1", "a-2", "a-3"), 40)).isEqualTo(40);
+        assertThat(countSuccessfulCalls(balancer, Set.of("a-1", "a-2", "a-3"), 40))
+                .isEqualTo(40);
     }
 
     @Test
     @Tag("F45")
     void explainNamesSkippedDestination() {
-        LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH);
+        LoadBalancer balancer = balancer(Route.to(version("2.x")).orElse(version("1.x")), BOTH_VERSIONS);
         eject(balancer, "v2");
 
         assertThat(balancer.explain(RequestContext.empty()).toString())
@@ -252,7 +256,7 @@ class DeadDestinationTest {
     @Test
     @Tag("F45")
     void explainNamesSkippedRoute() {
-        LoadBalancer balancer = balancer(Route.to(version("2.x")), BOTH);
+        LoadBalancer balancer = balancer(Route.to(version("2.x")), BOTH_VERSIONS);
         eject(balancer, "v2");
 
         assertThat(balancer.choose().version()).isEqualTo("1.0.0");
@@ -262,8 +266,8 @@ class DeadDestinationTest {
 
     @Test
     @Tag("F45")
-    void aStrictRouteWithoutAnInstanceFails() {
-        LoadBalancer balancer = balancer(Route.to(version("9.x")).strict(), BOTH);
+    void failsIfStrictRouteHasNoInstance() {
+        LoadBalancer balancer = balancer(Route.to(version("9.x")).strict(), BOTH_VERSIONS);
 
         assertThatThrownBy(balancer::choose).isInstanceOf(NoInstanceException.class);
     }
@@ -308,34 +312,38 @@ class DeadDestinationTest {
         throw new AssertionError(id + " is never selected");
     }
 
-    private int succeeded(LoadBalancer balancer, Set<String> dead, int calls) {
-        return succeeded(balancer, dead, calls, 3, i -> RequestContext.empty());
+    private int countSuccessfulCalls(LoadBalancer balancer, Set<String> deadIds, int calls) {
+        return countSuccessfulCalls(balancer, deadIds, calls, 3, i -> RequestContext.empty());
     }
 
-    /** Makes calls with up to {@code most} attempts each. Attempts to {@code dead} fail to connect. */
-    private int succeeded(
-            LoadBalancer balancer, Set<String> dead, int calls, int most, IntFunction<RequestContext> request) {
-        int succeeded = 0;
+    /** Makes calls with up to {@code maxAttempts} attempts each. Attempts to {@code deadIds} fail to connect. */
+    private int countSuccessfulCalls(
+            LoadBalancer balancer,
+            Set<String> deadIds,
+            int calls,
+            int maxAttempts,
+            IntFunction<RequestContext> request) {
+        int successes = 0;
         for (int call = 0; call < calls; call++) {
             Optional<Selection> attempt = Optional.of(balancer.select(request.apply(call)));
-            for (int i = 0; i < most && attempt.isPresent(); i++) {
+            for (int i = 0; i < maxAttempts && attempt.isPresent(); i++) {
                 Selection selection = attempt.get();
                 attempts.merge(selection.instance().id(), 1, Integer::sum);
-                if (dead.contains(selection.instance().id())) {
+                if (deadIds.contains(selection.instance().id())) {
                     selection.failed();
                     attempt = selection.next();
                 } else {
                     selection.succeeded();
-                    succeeded++;
+                    successes++;
                     break;
                 }
             }
         }
-        return succeeded;
+        return successes;
     }
 
     /** Returns the instances in the order in which one request tries them. */
-    private static List<String> order(LoadBalancer balancer) {
+    private static List<String> attemptOrder(LoadBalancer balancer) {
         List<String> order = new ArrayList<>();
         Optional<Selection> attempt = Optional.of(balancer.select(RequestContext.empty()));
         while (attempt.isPresent()) {
@@ -347,7 +355,7 @@ class DeadDestinationTest {
         return order;
     }
 
-    private static List<String> users(LoadBalancer balancer) {
+    private static List<String> chooseForEachUser(LoadBalancer balancer) {
         return IntStream.range(0, 300)
                 .mapToObj(i -> balancer.choose(user(i)).id())
                 .toList();
@@ -357,9 +365,9 @@ class DeadDestinationTest {
         return RequestContext.of("user-id", "u" + i);
     }
 
-    private static List<ServiceInstance> with(List<ServiceInstance> some, ServiceInstance one) {
-        List<ServiceInstance> all = new ArrayList<>(some);
-        all.add(one);
-        return all;
+    private static List<ServiceInstance> append(List<ServiceInstance> instances, ServiceInstance instance) {
+        List<ServiceInstance> result = new ArrayList<>(instances);
+        result.add(instance);
+        return result;
     }
 }

@@ -15,40 +15,40 @@ import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 
 class EarnedShareTest {
-    private static final long USUAL = 10;
+    private static final long NORMAL_MILLIS = 10;
 
     private final VirtualTime time = new VirtualTime();
     private final LoadBalancer balancer = Balancers.of(Strategies.roundRobin(), Fleet.of(10), time);
 
     @Test
     void limitsCallsToColdInstanceUntilItIsFast() {
-        call(20, instance -> USUAL);
+        makeCalls(20, instance -> NORMAL_MILLIS);
         balancer.update(Fleet.of(11));
 
-        assertThat(call(60, instance -> isNewcomer(instance) ? 5 * USUAL : USUAL))
+        assertThat(makeCalls(60, instance -> isNewInstance(instance) ? 5 * NORMAL_MILLIS : NORMAL_MILLIS))
                 .isLessThan(1 / 400.0);
         assertThat(balancer.explain(RequestContext.empty()).toString())
                 .contains("i10 gets 2% of its share: in slow start, which advances while its latency is normal");
 
-        call(60, instance -> USUAL);
-        assertThat(call(10, instance -> USUAL)).isBetween(0.09, 0.092);
+        makeCalls(60, instance -> NORMAL_MILLIS);
+        assertThat(makeCalls(10, instance -> NORMAL_MILLIS)).isBetween(0.09, 0.092);
         assertThat(balancer.explain(RequestContext.empty()).toString()).doesNotContain("of its share");
     }
 
     @Test
-    void anInstanceThatStaysSlowGetsItsShareAfterFiveMinutes() {
-        call(20, instance -> USUAL);
+    void givesFullShareToSlowInstanceAfterFiveMinutes() {
+        makeCalls(20, instance -> NORMAL_MILLIS);
         balancer.update(Fleet.of(11));
 
-        call(310, instance -> isNewcomer(instance) ? 5 * USUAL : USUAL);
+        makeCalls(310, instance -> isNewInstance(instance) ? 5 * NORMAL_MILLIS : NORMAL_MILLIS);
 
-        assertThat(call(10, instance -> USUAL)).isBetween(0.09, 0.092);
+        assertThat(makeCalls(10, instance -> NORMAL_MILLIS)).isBetween(0.09, 0.092);
     }
 
     @Test
     void givesFullShareImmediatelyAtLowCallRate() {
         for (int i = 0; i < 20; i++) {
-            call(1, instance -> 2_000);
+            makeCalls(1, instance -> 2_000);
         }
         balancer.update(Fleet.of(11));
 
@@ -56,8 +56,8 @@ class EarnedShareTest {
     }
 
     @Test
-    void theLastOldInstanceIsNotFlooded() {
-        call(20, instance -> USUAL);
+    void doesNotFloodLastOldInstance() {
+        makeCalls(20, instance -> NORMAL_MILLIS);
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(20));
 
         balancer.update(fleet);
@@ -69,41 +69,41 @@ class EarnedShareTest {
     /** A caller that only chooses instances reports no latencies that slow start could use. */
     @Test
     void raisesShareEachSecondIfCallerOnlyChooses() {
-        List<Integer> perSecond = new ArrayList<>();
+        List<Integer> callsPerSecond = new ArrayList<>();
         for (int second = 0; second < 16; second++) {
             if (second == 10) {
                 balancer.update(Fleet.of(11));
             }
-            perSecond.add(Balancers.shares(balancer, 1_100).getOrDefault("i10", 0));
+            callsPerSecond.add(Balancers.shares(balancer, 1_100).getOrDefault("i10", 0));
             time.advance(Duration.ofSeconds(1));
             balancer.tick();
         }
 
-        assertThat(perSecond.subList(10, 12)).allMatch(calls -> calls < 10);
-        assertThat(perSecond.subList(10, 16)).isSorted().endsWith(100);
+        assertThat(callsPerSecond.subList(10, 12)).allMatch(calls -> calls < 10);
+        assertThat(callsPerSecond.subList(10, 16)).isSorted().endsWith(100);
     }
 
-    private static boolean isNewcomer(ServiceInstance instance) {
+    private static boolean isNewInstance(ServiceInstance instance) {
         return instance.id().equals("i10");
     }
 
     /** Makes sequential calls with the latency from {@code millis}, and returns the new instance's share. */
-    private double call(int seconds, ToLongFunction<ServiceInstance> millis) {
-        long end = time.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-        long ticked = time.nanoTime();
+    private double makeCalls(int seconds, ToLongFunction<ServiceInstance> millis) {
+        long endNanos = time.nanoTime() + Duration.ofSeconds(seconds).toNanos();
+        long lastTickNanos = time.nanoTime();
         int calls = 0;
-        int newcomers = 0;
-        while (time.nanoTime() - end < 0) {
+        int newInstanceCalls = 0;
+        while (time.nanoTime() - endNanos < 0) {
             Selection selection = balancer.select(RequestContext.empty());
             calls++;
-            newcomers += isNewcomer(selection.instance()) ? 1 : 0;
+            newInstanceCalls += isNewInstance(selection.instance()) ? 1 : 0;
             time.advance(Duration.ofMillis(millis.applyAsLong(selection.instance())));
             selection.succeeded();
-            if (time.nanoTime() - ticked >= Duration.ofMillis(250).toNanos()) {
-                ticked = time.nanoTime();
+            if (time.nanoTime() - lastTickNanos >= Duration.ofMillis(250).toNanos()) {
+                lastTickNanos = time.nanoTime();
                 balancer.tick();
             }
         }
-        return (double) newcomers / calls;
+        return (double) newInstanceCalls / calls;
     }
 }

@@ -57,9 +57,9 @@ class ExplainTest {
     }
 
     private Explanation explain() {
-        List<ServiceInstance> six =
+        List<ServiceInstance> instances =
                 IntStream.rangeClosed(1, 6).mapToObj(ExplainTest::user).toList();
-        balancer.update(ServiceSnapshot.of("user-service", 41, six, Source.PUSH, time));
+        balancer.update(ServiceSnapshot.of("user-service", 41, instances, Source.PUSH, time));
         Selection call = balancer.select(RequestContext.of("x-canary", "true"));
         time.advance(Duration.ofMillis(800));
         call.succeeded();
@@ -68,24 +68,32 @@ class ExplainTest {
 
     @Test
     void listsExcludedInstancesAndReasonsPerStage() {
-        Explanation why = explain();
+        Explanation explanation = explain();
 
-        assertThat(why.instances()).isEqualTo(6);
-        assertThat(why.revision()).isEqualTo(41);
-        assertThat(why.age()).isEqualTo(Duration.ofMillis(800));
-        assertThat(why.strategy()).isEqualTo("peak-ewma");
-        assertThat(why.choice()).isNotNull().extracting(ServiceInstance::id).isEqualTo("u-5");
-        assertThat(why.stages()).extracting(Stage::instancesIn).startsWith(6).isSortedAccordingTo((a, b) -> b - a);
-        Stage route = stage(why, "route 1");
+        assertThat(explanation.instances()).isEqualTo(6);
+        assertThat(explanation.revision()).isEqualTo(41);
+        assertThat(explanation.age()).isEqualTo(Duration.ofMillis(800));
+        assertThat(explanation.strategy()).isEqualTo("peak-ewma");
+        assertThat(explanation.choice())
+                .isNotNull()
+                .extracting(ServiceInstance::id)
+                .isEqualTo("u-5");
+        assertThat(explanation.stages())
+                .extracting(Stage::instancesIn)
+                .startsWith(6)
+                .isSortedAccordingTo((a, b) -> b - a);
+        Stage route = findStage(explanation, "route 1");
         assertThat(route.instancesOut()).isEqualTo(2);
-        assertThat(route.exclusions()).hasSize(4).allMatch(out -> out.reason().equals("version 1.4.0"));
-        assertThat(stage(why, "eligible").exclusions())
+        assertThat(route.exclusions())
+                .hasSize(4)
+                .allMatch(exclusion -> exclusion.reason().equals("version 1.4.0"));
+        assertThat(findStage(explanation, "eligible").exclusions())
                 .singleElement()
-                .satisfies(out -> assertThat(out).hasToString("Exclusion[instance=u-6, reason=DRAINING]"));
+                .satisfies(exclusion -> assertThat(exclusion).hasToString("Exclusion[instance=u-6, reason=DRAINING]"));
     }
 
-    private static Stage stage(Explanation why, String name) {
-        return why.stages().stream()
+    private static Stage findStage(Explanation explanation, String name) {
+        return explanation.stages().stream()
                 .filter(stage -> stage.name().startsWith(name))
                 .findFirst()
                 .orElseThrow();
@@ -107,30 +115,32 @@ class ExplainTest {
 
     @Test
     void explainsWhyThereIsNoInstance() {
-        Explanation why = balancer.explain(RequestContext.empty());
+        Explanation explanation = balancer.explain(RequestContext.empty());
 
-        assertThat(why.choice()).isNull();
-        assertThat(why.toString()).startsWith("user-service: 0 instances").endsWith("→ no instance");
+        assertThat(explanation.choice()).isNull();
+        assertThat(explanation.toString())
+                .startsWith("user-service: 0 instances")
+                .endsWith("→ no instance");
     }
 
     @Test
     void listsUnconfirmedInstances() {
-        List<ServiceInstance> six =
+        List<ServiceInstance> instances =
                 IntStream.rangeClosed(1, 6).mapToObj(ExplainTest::user).toList();
         UnconfirmedInstances unconfirmed =
                 new UnconfirmedInstances(Set.of("u-1", "u-2", "u-3", "u-4"), Set.of("u-5"), Set.of("u-7"));
-        balancer.update(
-                ServiceSnapshot.of("user-service", 41, six, Source.PUSH, time).withUnconfirmed(unconfirmed));
+        balancer.update(ServiceSnapshot.of("user-service", 41, instances, Source.PUSH, time)
+                .withUnconfirmed(unconfirmed));
 
-        Explanation why = balancer.explain(RequestContext.empty());
+        Explanation explanation = balancer.explain(RequestContext.empty());
 
-        assertThat(why.unconfirmed()).isEqualTo(unconfirmed);
-        assertThat(why.toString().lines().skip(1).limit(3))
+        assertThat(explanation.unconfirmed()).isEqualTo(unconfirmed);
+        assertThat(explanation.toString().lines().skip(1).limit(3))
                 .containsExactly(
                         "  retained: 4 instances missing from the registry, still called (u-1, u-2, u-3 and 1 more)",
                         "  suspect: 1 instance listed with an overdue lease (u-5)",
                         "  dropped: 1 instance unconfirmed and refusing connections (u-7)");
-        assertThat(why.toJson())
+        assertThat(explanation.toJson())
                 .contains("\"retained\":[\"u-1\",\"u-2\",\"u-3\",\"u-4\"],\"suspects\":[\"u-5\"],\"dropped\":[\"u-7\"]")
                 .contains("\"instancesIn\":", "\"instancesOut\":", "\"exclusions\":", "\"stats\":");
     }
@@ -139,49 +149,49 @@ class ExplainTest {
     @ValueSource(strings = {"round-robin", "smooth-weighted-round-robin"})
     void explainDoesNotAdvanceStrategy(String strategy) {
         for (List<ServiceInstance> fleet : List.of(Fleet.of(2), Fleet.weights(2, 1))) {
-            assertThatExplainingTellsTheNextChoice(
+            assertExplainPredictsNextChoice(
                     Balancers.of(ServicePolicy.builder().strategy(strategy), fleet), fleet.size());
         }
     }
 
     @Test
     void explainDoesNotAdvanceSplitRoute() {
-        Route halves = Route.split().add(1, version("1.x")).add(1, version("2.x"));
+        Route evenSplit = Route.split().add(1, version("1.x")).add(1, version("2.x"));
         List<ServiceInstance> fleet = List.of(
                 Fleet.instance("old").version("1.0.0").build(),
                 Fleet.instance("new").version("2.0.0").build());
 
-        assertThatExplainingTellsTheNextChoice(
-                Balancers.of(ServicePolicy.builder().route(halves), fleet), 2);
+        assertExplainPredictsNextChoice(Balancers.of(ServicePolicy.builder().route(evenSplit), fleet), 2);
     }
 
     @Test
     void explainDoesNotAdvanceZoneRotation() {
-        List<ServiceInstance> fleet = new ArrayList<>(Fleet.in("a", 2));
-        fleet.addAll(Fleet.in("b", 6));
-        LoadBalancer spilling =
+        List<ServiceInstance> fleet = new ArrayList<>(Fleet.inZone("a", 2));
+        fleet.addAll(Fleet.inZone("b", 6));
+        LoadBalancer zoneBalancer =
                 Balancers.of(ServicePolicy.builder().strategy("round-robin").locality(Locality.ofZone("a")), fleet);
 
-        ServiceInstance last = spilling.choose();
+        ServiceInstance lastChoice = zoneBalancer.choose();
         for (int i = 0; i < 100; i++) {
-            spilling.explain(RequestContext.empty());
-            ServiceInstance next = spilling.choose();
-            if ("a".equals(next.zone())) {
-                assertThat(next).isNotEqualTo(last);
-                last = next;
+            zoneBalancer.explain(RequestContext.empty());
+            ServiceInstance nextChoice = zoneBalancer.choose();
+            if ("a".equals(nextChoice.zone())) {
+                assertThat(nextChoice).isNotEqualTo(lastChoice);
+                lastChoice = nextChoice;
             }
         }
-        assertThat(last.zone()).isEqualTo("a");
+        assertThat(lastChoice.zone()).isEqualTo("a");
     }
 
-    private static void assertThatExplainingTellsTheNextChoice(LoadBalancer balancer, int instances) {
-        Set<ServiceInstance> chosen = new HashSet<>();
+    private static void assertExplainPredictsNextChoice(LoadBalancer balancer, int instances) {
+        Set<ServiceInstance> choices = new HashSet<>();
         for (int i = 0; i < 6; i++) {
-            ServiceInstance told = balancer.explain(RequestContext.empty()).choice();
-            ServiceInstance next = balancer.choose();
-            assertThat(told).isEqualTo(next);
-            chosen.add(next);
+            ServiceInstance explainedChoice =
+                    balancer.explain(RequestContext.empty()).choice();
+            ServiceInstance nextChoice = balancer.choose();
+            assertThat(explainedChoice).isEqualTo(nextChoice);
+            choices.add(nextChoice);
         }
-        assertThat(chosen).hasSize(instances);
+        assertThat(choices).hasSize(instances);
     }
 }

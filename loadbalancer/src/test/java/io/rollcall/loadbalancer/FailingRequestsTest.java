@@ -32,7 +32,7 @@ class FailingRequestsTest {
     private final VirtualTime time = new VirtualTime();
     private LoadBalancer balancer = balancer(3);
     private int attempts;
-    private int served;
+    private int successes;
 
     /** {@code #} stands for an id and {@code @} for a name that changes with each request. */
     @ParameterizedTest
@@ -50,37 +50,39 @@ class FailingRequestsTest {
         "GET /users/# x-tenant=7 | GET /report/# x-tenant=1, GET /report/# x-tenant=7"
     })
     @Tag("F89")
-    void suppressesRetriesOfRequestThatFailsEverywhere(String healthy, String broken) {
-        String[] others = healthy.split(" \\| ");
-        int sentForBroken = 0;
+    void suppressesRetriesOfRequestThatFailsEverywhere(String healthyRequests, String brokenRequest) {
+        String[] descriptions = healthyRequests.split(" \\| ");
+        int brokenAttempts = 0;
         for (int i = 0; i < 1_000; i++) {
-            boolean first = i % 3 == 0;
-            call(request(others[i % others.length], i), (instance, attempt) -> !(first && attempt == 1));
-            int before = attempts;
-            call(request(broken, i), (instance, attempt) -> false);
-            sentForBroken += attempts - before;
+            boolean failsFirstAttempt = i % 3 == 0;
+            call(
+                    request(descriptions[i % descriptions.length], i),
+                    (instance, attempt) -> !(failsFirstAttempt && attempt == 1));
+            int previousAttempts = attempts;
+            call(request(brokenRequest, i), (instance, attempt) -> false);
+            brokenAttempts += attempts - previousAttempts;
         }
 
-        assertThat(served).isEqualTo(1_000);
-        assertThat(sentForBroken).isBetween(1_020, 1_200);
+        assertThat(successes).isEqualTo(1_000);
+        assertThat(brokenAttempts).isBetween(1_020, 1_200);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"GATEWAY_ERROR", "TIMEOUT", "CONNECTION_ERROR"})
     void doesNotSuppressRetriesAfterSingleBurstOfFailures(Outcome failure) {
-        failOften(REPORT, failure);
-        assertThat(isInVain(REPORT)).isFalse();
+        failRepeatedly(REPORT, failure);
+        assertThat(isFailingEverywhere(REPORT)).isFalse();
 
         time.advance(Duration.ofSeconds(1));
-        failOften(REPORT, failure);
-        assertThat(isInVain(REPORT)).isTrue();
+        failRepeatedly(REPORT, failure);
+        assertThat(isFailingEverywhere(REPORT)).isTrue();
     }
 
     @Test
     void suppressesRetriesAfterSingleBurstOfRejections() {
-        failOften(REPORT, Outcome.OVERLOADED);
+        failRepeatedly(REPORT, Outcome.OVERLOADED);
 
-        assertThat(isInVain(REPORT)).isTrue();
+        assertThat(isFailingEverywhere(REPORT)).isTrue();
     }
 
     @Test
@@ -88,30 +90,30 @@ class FailingRequestsTest {
     void toleratesHeaderWithoutValue() {
         RequestContext request = RequestContext.of("x-user", null);
 
-        failOften(request, Outcome.OVERLOADED);
+        failRepeatedly(request, Outcome.OVERLOADED);
 
-        assertThat(isInVain(request)).isTrue();
+        assertThat(isFailingEverywhere(request)).isTrue();
     }
 
     @Test
     void resumesRetriesAfterFirstSuccess() {
-        failOften(REPORT, Outcome.OVERLOADED);
+        failRepeatedly(REPORT, Outcome.OVERLOADED);
 
         balancer.select(REPORT).succeeded();
 
-        assertThat(isInVain(REPORT)).isFalse();
+        assertThat(isFailingEverywhere(REPORT)).isFalse();
     }
 
     @Test
     void allowsOccasionalRetryWhileSuppressed() {
-        failOften(REPORT, Outcome.OVERLOADED);
+        failRepeatedly(REPORT, Outcome.OVERLOADED);
 
         time.advance(Duration.ofSeconds(5));
         balancer.tick();
-        assertThat(isInVain(REPORT)).isFalse();
+        assertThat(isFailingEverywhere(REPORT)).isFalse();
 
-        fail(REPORT, Outcome.OVERLOADED);
-        assertThat(isInVain(REPORT)).isTrue();
+        failOnTwoInstances(REPORT, Outcome.OVERLOADED);
+        assertThat(isFailingEverywhere(REPORT)).isTrue();
     }
 
     @Test
@@ -126,7 +128,7 @@ class FailingRequestsTest {
             call(request("GET /users/#", i), (instance, attempt) -> instance.equals("i0"));
         }
 
-        assertThat(served).isGreaterThan(550); // The call tried three different instances out of five.
+        assertThat(successes).isGreaterThan(550); // The call tried three different instances out of five.
     }
 
     @ParameterizedTest
@@ -149,72 +151,75 @@ class FailingRequestsTest {
     void suppressesRetriesThatOverlapAndFailSlowly(int instances, String strategy) {
         balancer = balancer(instances);
         balancer.setPolicy(balancer.policy().toBuilder().strategy(strategy).build());
-        RequestContext keyed = RequestContext.of(RequestContext.PATH, "/report").key("customer");
-        Queue<Selection> pending = new ArrayDeque<>();
-        for (int i = 0; i < 100 && !isInVain(keyed); i++) {
-            pending.add(retry(keyed));
-            if (pending.size() > 30) {
-                pending.remove().complete(Outcome.TIMEOUT);
+        RequestContext request =
+                RequestContext.of(RequestContext.PATH, "/report").key("customer");
+        Queue<Selection> pendingRetries = new ArrayDeque<>();
+        for (int i = 0; i < 100 && !isFailingEverywhere(request); i++) {
+            pendingRetries.add(startRetry(request));
+            if (pendingRetries.size() > 30) {
+                pendingRetries.remove().complete(Outcome.TIMEOUT);
             }
             time.advance(Duration.ofMillis(50));
         }
 
-        assertThat(isInVain(keyed)).isTrue();
+        assertThat(isFailingEverywhere(request)).isTrue();
     }
 
     @Test
     void waitsForPendingRetryOfSimilarRequest() {
-        Selection pending = retry(REPORT);
-        failOften(REPORT, Outcome.OVERLOADED);
-        assertThat(isInVain(REPORT)).isFalse();
+        Selection pendingRetry = startRetry(REPORT);
+        failRepeatedly(REPORT, Outcome.OVERLOADED);
+        assertThat(isFailingEverywhere(REPORT)).isFalse();
 
-        pending.complete(Outcome.CANCELLED);
+        pendingRetry.complete(Outcome.CANCELLED);
 
-        assertThat(isInVain(REPORT)).isTrue();
+        assertThat(isFailingEverywhere(REPORT)).isTrue();
     }
 
     @Test
     void ignoresPendingRetryOfOtherRequest() {
-        retry(request("GET /events", 0));
+        startRetry(request("GET /events", 0));
 
-        failOften(REPORT, Outcome.OVERLOADED);
+        failRepeatedly(REPORT, Outcome.OVERLOADED);
 
-        assertThat(isInVain(REPORT)).isTrue();
+        assertThat(isFailingEverywhere(REPORT)).isTrue();
     }
 
     @Test
     void stopsWaitingForRetryWhoseOutcomeIsNeverReported() {
-        retry(REPORT);
+        startRetry(REPORT);
         time.advance(Duration.ofMinutes(5));
 
-        failOften(REPORT, Outcome.OVERLOADED);
+        failRepeatedly(REPORT, Outcome.OVERLOADED);
 
-        assertThat(isInVain(REPORT)).isTrue();
+        assertThat(isFailingEverywhere(REPORT)).isTrue();
     }
 
     @Test
     void boundsMemoryForSimilarRequests() {
-        FailingRequests failing = new FailingRequests();
+        FailingRequests failingRequests = new FailingRequests();
 
         for (int i = 0; i < 10_000; i++) {
-            failing.recordFailedRetry(request("GET /#/# ?id=# x-request-id=#", i), Outcome.OVERLOADED, time.nanoTime());
+            failingRequests.recordFailedRetry(
+                    request("GET /#/# ?id=# x-request-id=#", i), Outcome.OVERLOADED, time.nanoTime());
         }
 
-        assertThat(failing.streaks.size()).isLessThanOrEqualTo(1_024);
-        assertThat(failing.contain(request("GET /#/#", -1), time.nanoTime())).isTrue();
+        assertThat(failingRequests.streaks.size()).isLessThanOrEqualTo(1_024);
+        assertThat(failingRequests.isFailingEverywhere(request("GET /#/#", -1), time.nanoTime()))
+                .isTrue();
         time.advance(Duration.ofMinutes(2));
-        failing.tick(time.nanoTime());
-        assertThat(failing.streaks).isEmpty();
+        failingRequests.tick(time.nanoTime());
+        assertThat(failingRequests.streaks).isEmpty();
     }
 
     @Test
     void doesNotInspectRequestsWhileNoneFails() {
-        RequestContext unread = name -> {
+        RequestContext unreadableRequest = name -> {
             throw new AssertionError("read " + name);
         };
 
-        balancer.select(unread).succeeded();
-        balancer.select(unread).failed();
+        balancer.select(unreadableRequest).succeeded();
+        balancer.select(unreadableRequest).failed();
     }
 
     /** Sends a request as the SDK does, 50 ms after the previous request. */
@@ -222,37 +227,36 @@ class FailingRequestsTest {
         Optional<Selection> selection = Optional.of(balancer.select(request));
         for (int attempt = 1; selection.isPresent(); attempt++) {
             Selection call = selection.get();
-            boolean works = serves.test(call.instance().id(), attempt);
+            boolean succeeds = serves.test(call.instance().id(), attempt);
             attempts++;
-            served += works ? 1 : 0;
-            call.complete(works ? Outcome.SUCCESS : Outcome.GATEWAY_ERROR);
-            boolean again = !works && attempt < ATTEMPTS && !call.isFailingEverywhere();
-            selection = again ? call.next() : Optional.empty();
+            successes += succeeds ? 1 : 0;
+            call.complete(succeeds ? Outcome.SUCCESS : Outcome.GATEWAY_ERROR);
+            boolean shouldRetry = !succeeds && attempt < ATTEMPTS && !call.isFailingEverywhere();
+            selection = shouldRetry ? call.next() : Optional.empty();
         }
         time.advance(Duration.ofMillis(50));
         balancer.tick();
     }
 
-    private void failOften(RequestContext request, Outcome outcome) {
+    private void failRepeatedly(RequestContext request, Outcome outcome) {
         for (int i = 0; i < 20; i++) {
-            fail(request, outcome);
+            failOnTwoInstances(request, outcome);
         }
     }
 
-    private Selection retry(RequestContext request) {
+    private Selection startRetry(RequestContext request) {
         Selection first = balancer.select(request);
         first.complete(Outcome.GATEWAY_ERROR);
         return first.next().orElseThrow();
     }
 
-    /** Fails the request on two instances. */
-    private void fail(RequestContext request, Outcome outcome) {
+    private void failOnTwoInstances(RequestContext request, Outcome outcome) {
         Selection first = balancer.select(request);
         first.complete(outcome);
         first.next().orElseThrow().complete(outcome);
     }
 
-    private boolean isInVain(RequestContext request) {
+    private boolean isFailingEverywhere(RequestContext request) {
         try (Selection selection = balancer.select(request)) {
             selection.complete(Outcome.CANCELLED);
             return selection.isFailingEverywhere();
@@ -260,7 +264,7 @@ class FailingRequestsTest {
     }
 
     private LoadBalancer balancer(int instances) {
-        LoadBalancer made = LoadBalancer.builder(Fleet.SERVICE)
+        LoadBalancer newBalancer = LoadBalancer.builder(Fleet.SERVICE)
                 .policy(ServicePolicy.builder()
                         .strategy("random")
                         .outlierDetection(OutlierDetection.disabled())
@@ -268,16 +272,16 @@ class FailingRequestsTest {
                 .randomness(Randomness.seeded(1))
                 .clock(time)
                 .build();
-        made.update(Fleet.of(instances));
-        return made;
+        newBalancer.update(Fleet.of(instances));
+        return newBalancer;
     }
 
     /** Parses a request description such as {@code GET /users/# x-tenant=7}. */
-    private static RequestContext request(String described, int id) {
+    private static RequestContext request(String description, int id) {
         String number = Integer.toString(id);
         String name =
                 number.chars().mapToObj(c -> Character.toString(c + 'a' - '0')).collect(Collectors.joining());
-        String[] parts = described.replace("#", number).replace("@", name).split(" ");
+        String[] parts = description.replace("#", number).replace("@", name).split(" ");
         return new RequestContext() {
             @Override
             public @Nullable String attribute(String name) {

@@ -32,89 +32,89 @@ class HealthScoresTest {
     private final VirtualTime time = new VirtualTime();
     private final Randomness random = Randomness.seeded(3);
     private final List<InstanceHealthChangedEvent> events = new ArrayList<>();
-    private ToIntFunction<String> millis = id -> 20;
+    private ToIntFunction<String> latencyMillis = id -> 20;
     private Function<String, Outcome> outcome = id -> Outcome.SUCCESS;
-    private int failed;
+    private int failures;
 
     @ParameterizedTest
     @ValueSource(strings = {"least-request", "peak-ewma"})
     void avoidsSlowInstanceIfStrategyBalancesLoad(String strategy) {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy(strategy));
-        millis = id -> id.equals("i0") ? 200 : 20;
+        latencyMillis = id -> id.equals("i0") ? 200 : 20;
 
-        call(balancer, 1_000);
+        makeCalls(balancer, 1_000);
 
-        assertThat(call(balancer, 2_000)).isLessThan(0.02);
+        assertThat(makeCalls(balancer, 2_000)).isLessThan(0.02);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"round-robin", "random", "ring-hash", "maglev", "rendezvous"})
     void keepsShareOfSlowInstanceUnderOtherStrategies(String strategy) {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy(strategy));
-        millis = id -> id.equals("i0") ? 200 : 20;
+        latencyMillis = id -> id.equals("i0") ? 200 : 20;
 
-        assertThat(call(balancer, 2_000)).isBetween(0.25, 0.42);
+        assertThat(makeCalls(balancer, 2_000)).isBetween(0.25, 0.42);
     }
 
     @Test
     void keepsShareOfSlowInstanceIfSlownessIsDisabled() {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder().outlierDetection(o -> o.slowness(false)));
-        millis = id -> id.equals("i0") ? 200 : 20;
+        latencyMillis = id -> id.equals("i0") ? 200 : 20;
 
-        assertThat(call(balancer, 2_000)).isBetween(0.28, 0.38);
+        assertThat(makeCalls(balancer, 2_000)).isBetween(0.28, 0.38);
     }
 
     @Test
     void explainsAndReportsSlowInstanceAndItsRecovery() {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder());
-        millis = id -> id.equals("i0") ? 200 : 20;
-        call(balancer, 1_000);
+        latencyMillis = id -> id.equals("i0") ? 200 : 20;
+        makeCalls(balancer, 1_000);
 
         assertThat(balancer.explain(RequestContext.empty()).toString())
                 .containsPattern("i0 gets \\d% of its share: \\d+ of its last \\d+ calls were slow, against 0% at");
 
-        millis = id -> 20;
-        call(balancer, 5_000);
+        latencyMillis = id -> 20;
+        makeCalls(balancer, 5_000);
         assertThat(events).extracting(InstanceHealthChangedEvent::degraded).containsExactly(true, false);
     }
 
     @Test
     void doesNotJudgeInstanceAsSlowBecauseOthersBecameFast() {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder());
-        millis = id -> 100;
-        call(balancer, 300);
+        latencyMillis = id -> 100;
+        makeCalls(balancer, 300);
 
-        millis = id -> id.equals("i0") ? 100 : 2;
+        latencyMillis = id -> id.equals("i0") ? 100 : 2;
 
-        assertThat(call(balancer, 3_000)).isBetween(0.28, 0.38);
+        assertThat(makeCalls(balancer, 3_000)).isBetween(0.28, 0.38);
     }
 
     @Test
     void givesNewSlowInstanceTimeToWarmUp() {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder());
         balancer.update(Fleet.of(3).subList(1, 3));
-        call(balancer, 500);
-        millis = id -> id.equals("i0") ? 200 : 20;
+        makeCalls(balancer, 500);
+        latencyMillis = id -> id.equals("i0") ? 200 : 20;
         balancer.update(Fleet.of(3));
 
         callFor(balancer, Duration.ofMinutes(6));
-        assertThat(call(balancer, 1_000)).isBetween(0.28, 0.38);
+        assertThat(makeCalls(balancer, 1_000)).isBetween(0.28, 0.38);
 
         callFor(balancer, Duration.ofMinutes(4));
-        assertThat(call(balancer, 1_000)).isLessThan(0.02);
+        assertThat(makeCalls(balancer, 1_000)).isLessThan(0.02);
     }
 
     @Test
     void ignoresLongCallsThatLaterCallsOvertook() {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder());
-        call(balancer, 300);
+        makeCalls(balancer, 300);
         List<List<Selection>> polls = Fleet.of(3).stream()
                 .map(instance -> Stream.generate(() -> balancer.select(RequestContext.empty(), instance)
                                 .orElseThrow())
                         .limit(10)
                         .toList())
                 .toList();
-        call(balancer, 300);
+        makeCalls(balancer, 300);
 
         for (Selection poll : polls.get(0)) {
             time.advance(Duration.ofSeconds(10));
@@ -131,8 +131,8 @@ class HealthScoresTest {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy(strategy));
         outcome = id -> id.equals("i0") ? Outcome.ofStatus(404) : Outcome.SUCCESS;
 
-        call(balancer, 1_000);
-        assertThat(call(balancer, 2_000)).isBetween(0.0001, 0.02);
+        makeCalls(balancer, 1_000);
+        assertThat(makeCalls(balancer, 2_000)).isBetween(0.0001, 0.02);
         assertThat(balancer.explain(RequestContext.empty()).toString())
                 .contains("were rejected")
                 .doesNotContain("not ejected");
@@ -148,7 +148,7 @@ class HealthScoresTest {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder());
         outcome = id -> id.equals("i0") && random.nextDouble() < 0.4 ? Outcome.CLIENT_ERROR : Outcome.SUCCESS;
 
-        assertThat(call(balancer, 3_000)).isBetween(0.28, 0.38);
+        assertThat(makeCalls(balancer, 3_000)).isBetween(0.28, 0.38);
     }
 
     @Test
@@ -157,7 +157,7 @@ class HealthScoresTest {
         List<String> owners = Balancers.owners(balancer, 100);
         outcome = id -> id.equals("i0") ? Outcome.CLIENT_ERROR : Outcome.SUCCESS;
 
-        call(balancer, 1_000);
+        makeCalls(balancer, 1_000);
 
         assertThat(Balancers.owners(balancer, 100)).isEqualTo(owners);
     }
@@ -168,7 +168,7 @@ class HealthScoresTest {
         List<String> owners = Balancers.owners(balancer, 100);
 
         for (int i = 0; i < 200; i++) {
-            call(balancer, 5);
+            makeCalls(balancer, 5);
             for (int repeat = 0; repeat < 5; repeat++) {
                 balancer.select(RequestContext.keyed("hot")).complete(Outcome.SERVER_ERROR);
             }
@@ -179,23 +179,23 @@ class HealthScoresTest {
     @Test
     void movesHashKeysOfInstanceThatFailsForAllKeys() {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy("maglev"));
-        call(balancer, 100);
+        makeCalls(balancer, 100);
         outcome = id -> id.equals("i0") ? Outcome.SERVER_ERROR : Outcome.SUCCESS;
 
-        assertThat(call(balancer, 2_000)).isLessThan(0.01);
+        assertThat(makeCalls(balancer, 2_000)).isLessThan(0.01);
     }
 
     @Test
     void keepsHealthyInstanceInUseAfterOneErrorUnderPeakEwma() {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder().strategy("peak-ewma"));
-        millis = id -> 15 + random.nextInt(10);
-        call(balancer, 300);
+        latencyMillis = id -> 15 + random.nextInt(10);
+        makeCalls(balancer, 300);
 
         balancer.select(RequestContext.empty(), Fleet.of(3).get(0))
                 .orElseThrow()
                 .complete(Outcome.SERVER_ERROR);
 
-        assertThat(call(balancer, 1_000)).isGreaterThan(0.2);
+        assertThat(makeCalls(balancer, 1_000)).isGreaterThan(0.2);
     }
 
     @ParameterizedTest
@@ -205,73 +205,76 @@ class HealthScoresTest {
         balancer.update(List.of(
                 Fleet.of(2).get(0).toBuilder().weight(10).build(),
                 Fleet.of(2).get(1).toBuilder().weight(100).build()));
-        millis = id -> 15 + random.nextInt(10);
+        latencyMillis = id -> 15 + random.nextInt(10);
 
-        assertThat(call(balancer, 3_000)).isBetween(0.07, 0.12);
+        assertThat(makeCalls(balancer, 3_000)).isBetween(0.07, 0.12);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {2, 20, 50})
-    void leavesPreferredZoneIfAllItsInstancesFail(int perZone) {
-        LoadBalancer balancer = preferringFirstOfThreeZones(perZone);
-        outcome = id -> Integer.parseInt(id.substring(1)) < perZone ? Outcome.SERVER_ERROR : Outcome.SUCCESS;
+    void leavesPreferredZoneIfAllItsInstancesFail(int instancesPerZone) {
+        LoadBalancer balancer = createBalancerPreferringFirstOfThreeZones(instancesPerZone);
+        outcome = id -> Integer.parseInt(id.substring(1)) < instancesPerZone ? Outcome.SERVER_ERROR : Outcome.SUCCESS;
 
-        call(balancer, 1_000);
+        makeCalls(balancer, 1_000);
 
-        assertThat(failedShare(balancer, 2_000)).isLessThan(0.1);
+        assertThat(measureFailureRate(balancer, 2_000)).isLessThan(0.1);
     }
 
     @Test
     void leavesFailingZoneAlthoughTheLastCallsToOtherZonesFailed() {
-        LoadBalancer balancer = preferringFirstOfThreeZones(20);
+        LoadBalancer balancer = createBalancerPreferringFirstOfThreeZones(20);
         outcome = id -> Outcome.SERVER_ERROR;
-        call(balancer, 3_000);
+        makeCalls(balancer, 3_000);
         outcome = id -> Outcome.SUCCESS;
         callFor(balancer, Duration.ofMinutes(5));
         outcome = id -> Integer.parseInt(id.substring(1)) < 20 ? Outcome.SERVER_ERROR : Outcome.SUCCESS;
 
-        call(balancer, 1_000);
+        makeCalls(balancer, 1_000);
 
-        assertThat(failedShare(balancer, 2_000)).isLessThan(0.1);
+        assertThat(measureFailureRate(balancer, 2_000)).isLessThan(0.1);
     }
 
     @Test
     void sendsFewCallsToPreferredInstanceThatStillHangsAfterItsEjection() {
-        LoadBalancer balancer = preferringFirstOfThreeZones(1);
+        LoadBalancer balancer = createBalancerPreferringFirstOfThreeZones(1);
         outcome = id -> id.equals("i0") ? Outcome.TIMEOUT : Outcome.SUCCESS;
-        call(balancer, 10);
-        List<Selection> hanging = new ArrayList<>();
+        makeCalls(balancer, 10);
+        List<Selection> hangingCalls = new ArrayList<>();
 
-        while (hanging.isEmpty() || balancer.choose().id().equals("i0")) {
+        while (hangingCalls.isEmpty() || balancer.choose().id().equals("i0")) {
             Selection selection = balancer.select(RequestContext.empty());
             if (selection.instance().id().equals("i0")) {
-                hanging.add(selection);
+                hangingCalls.add(selection);
             } else {
                 selection.succeeded();
             }
             time.advance(Duration.ofMillis(250));
             balancer.tick();
-            assertThat(hanging).hasSizeLessThan(4);
+            assertThat(hangingCalls).hasSizeLessThan(4);
         }
 
-        hanging.get(0).succeeded();
+        hangingCalls.get(0).succeeded();
         balancer.tick();
         assertThat(balancer.choose().id()).isEqualTo("i0");
     }
 
-    private LoadBalancer preferringFirstOfThreeZones(int perZone) {
-        LoadBalancer balancer = balancer(3 * perZone, ServicePolicy.builder().prefer(Subset.zone("z0")));
-        List<ServiceInstance> fleet = Fleet.of(3 * perZone);
+    private LoadBalancer createBalancerPreferringFirstOfThreeZones(int instancesPerZone) {
+        LoadBalancer balancer =
+                balancer(3 * instancesPerZone, ServicePolicy.builder().prefer(Subset.zone("z0")));
+        List<ServiceInstance> fleet = Fleet.of(3 * instancesPerZone);
         balancer.update(IntStream.range(0, fleet.size())
-                .mapToObj(i -> fleet.get(i).toBuilder().zone("z" + i / perZone).build())
+                .mapToObj(i -> fleet.get(i).toBuilder()
+                        .zone("z" + i / instancesPerZone)
+                        .build())
                 .toList());
         return balancer;
     }
 
-    private double failedShare(LoadBalancer balancer, int calls) {
-        failed = 0;
-        call(balancer, calls);
-        return (double) failed / calls;
+    private double measureFailureRate(LoadBalancer balancer, int calls) {
+        failures = 0;
+        makeCalls(balancer, calls);
+        return (double) failures / calls;
     }
 
     private LoadBalancer balancer(int instances, ServicePolicy.Builder policy) {
@@ -291,28 +294,28 @@ class HealthScoresTest {
     }
 
     private void callFor(LoadBalancer balancer, Duration duration) {
-        long end = time.nanoTime() + duration.toNanos();
-        while (time.nanoTime() - end < 0) {
-            call(balancer, 10);
+        long endNanos = time.nanoTime() + duration.toNanos();
+        while (time.nanoTime() - endNanos < 0) {
+            makeCalls(balancer, 10);
         }
     }
 
     /** Makes one call at a time, and returns the share of {@code i0}. */
-    private double call(LoadBalancer balancer, int calls) {
-        int odd = 0;
+    private double makeCalls(LoadBalancer balancer, int calls) {
+        int firstInstanceCalls = 0;
         for (int i = 0; i < calls; i++) {
             String key = "k" + random.nextInt(5_000);
             Selection selection = balancer.select(RequestContext.keyed(key));
             String id = selection.instance().id();
-            time.advance(Duration.ofMillis(millis.applyAsInt(id)));
+            time.advance(Duration.ofMillis(latencyMillis.applyAsInt(id)));
             Outcome result = outcome.apply(id);
             selection.complete(result);
-            failed += result.isFailure() ? 1 : 0;
-            odd += id.equals("i0") ? 1 : 0;
+            failures += result.isFailure() ? 1 : 0;
+            firstInstanceCalls += id.equals("i0") ? 1 : 0;
             if (i % 10 == 0) {
                 balancer.tick();
             }
         }
-        return (double) odd / calls;
+        return (double) firstInstanceCalls / calls;
     }
 }

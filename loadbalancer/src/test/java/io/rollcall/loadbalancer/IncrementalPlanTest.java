@@ -42,22 +42,24 @@ class IncrementalPlanTest {
         Random random = new Random(seed);
         List<ServiceInstance> instances = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
-            instances.add(any(i, allServe, random));
+            instances.add(randomInstance(i, allServe, random));
         }
         LoadBalancer balancer = Balancers.of(policy, instances);
 
         for (int change = 0; change < 200; change++) {
-            int at = random.nextInt(instances.size());
+            int index = random.nextInt(instances.size());
             switch (random.nextInt(6)) {
-                case 0 -> instances.add(at, any(100 + change, allServe, random));
+                case 0 -> instances.add(index, randomInstance(100 + change, allServe, random));
                 case 1 ->
-                    instances.subList(at, instances.size() > 4 ? at + 1 : at).clear();
+                    instances
+                            .subList(index, instances.size() > 4 ? index + 1 : index)
+                            .clear();
                 default ->
                     instances.set(
-                            at,
-                            any(0, allServe, random).toBuilder()
-                                    .id(instances.get(at).id())
-                                    .host(instances.get(at).host())
+                            index,
+                            randomInstance(0, allServe, random).toBuilder()
+                                    .id(instances.get(index).id())
+                                    .host(instances.get(index).host())
                                     .build());
             }
             balancer.update(instances);
@@ -66,7 +68,7 @@ class IncrementalPlanTest {
         }
     }
 
-    private static ServiceInstance any(int i, boolean serves, Random random) {
+    private static ServiceInstance randomInstance(int i, boolean serves, Random random) {
         return Fleet.instance("i" + i)
                 .status(!serves && random.nextInt(6) == 0 ? InstanceStatus.DRAINING : InstanceStatus.UP)
                 .env(random.nextInt(6) == 0 ? "test" : "prod")
@@ -80,15 +82,15 @@ class IncrementalPlanTest {
     private static List<String> choices(LoadBalancer balancer) {
         List<String> choices = new ArrayList<>();
         for (int key = 0; key < 30; key++) {
-            RequestContext.Attributes keyed = RequestContext.keyed("k" + key);
+            RequestContext.Attributes keyedRequest = RequestContext.keyed("k" + key);
             RequestContext request = switch (key % 3) {
-                case 0 -> keyed;
-                case 1 -> keyed.and("canary", "yes");
-                default -> keyed.and("zone", "a");
+                case 0 -> keyedRequest;
+                case 1 -> keyedRequest.and("canary", "yes");
+                default -> keyedRequest.and("zone", "a");
             };
             try {
                 choices.add(balancer.choose(request).toString());
-            } catch (NoInstanceException none) {
+            } catch (NoInstanceException e) {
                 choices.add("none");
             }
         }
@@ -96,9 +98,9 @@ class IncrementalPlanTest {
     }
 
     @Test
-    void onlyPoolsWithTheChangedInstanceAreCompiled() {
-        List<String> compiled = new ArrayList<>();
-        Strategy counted = new Strategy() {
+    void compilesOnlyPoolsWithChangedInstance() {
+        List<String> compiledPools = new ArrayList<>();
+        Strategy recordingStrategy = new Strategy() {
             @Override
             public String name() {
                 return "counted";
@@ -106,23 +108,24 @@ class IncrementalPlanTest {
 
             @Override
             public Picker compile(Candidates candidates) {
-                compiled.add(candidates.size() + " of "
+                compiledPools.add(candidates.size() + " of "
                         + candidates.list().get(0).instance().version());
                 return request -> candidates.list().get(0);
             }
         };
-        ServiceInstance one = Fleet.instance("a").version("1.0.0").build();
-        ServiceInstance two = Fleet.instance("b").version("2.0.0").build();
+        ServiceInstance v1Instance = Fleet.instance("a").version("1.0.0").build();
+        ServiceInstance v2Instance = Fleet.instance("b").version("2.0.0").build();
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder()
-                        .strategy(counted)
+                        .strategy(recordingStrategy)
                         .route(Route.when(attribute("v").is("1")).to(Subset.version("1.x")))
                         .route(Route.when(attribute("v").is("2")).to(Subset.version("2.x"))),
-                List.of(one, two));
-        compiled.clear();
+                List.of(v1Instance, v2Instance));
+        compiledPools.clear();
 
-        balancer.update(List.of(one, two.toBuilder().metadata("x", "y").build()));
+        balancer.update(
+                List.of(v1Instance, v2Instance.toBuilder().metadata("x", "y").build()));
 
-        assertThat(compiled).containsExactly("1 of 2.0.0", "2 of 1.0.0");
+        assertThat(compiledPools).containsExactly("1 of 2.0.0", "2 of 1.0.0");
     }
 }

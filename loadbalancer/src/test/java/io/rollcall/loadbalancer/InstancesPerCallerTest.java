@@ -21,10 +21,10 @@ class InstancesPerCallerTest {
 
     @Test
     void callerUsesStableSubset() {
-        Set<String> once = subset("caller-1", Fleet.of(50), List.of(), 5);
+        Set<String> firstSubset = subset("caller-1", Fleet.of(50), List.of(), 5);
 
-        assertThat(once).hasSize(5).isEqualTo(subset("caller-1", Fleet.of(50), List.of(), 5));
-        assertThat(once).isNotEqualTo(subset("caller-2", Fleet.of(50), List.of(), 5));
+        assertThat(firstSubset).hasSize(5).isEqualTo(subset("caller-1", Fleet.of(50), List.of(), 5));
+        assertThat(firstSubset).isNotEqualTo(subset("caller-2", Fleet.of(50), List.of(), 5));
     }
 
     @Test
@@ -34,51 +34,51 @@ class InstancesPerCallerTest {
 
     @Test
     void replacesOnlyRemovedInstanceInSubsets() {
-        List<ServiceInstance> fewer = new ArrayList<>(Fleet.of(50));
-        ServiceInstance gone = fewer.remove(17);
+        List<ServiceInstance> remainingInstances = new ArrayList<>(Fleet.of(50));
+        ServiceInstance removedInstance = remainingInstances.remove(17);
         for (int caller = 0; caller < 20; caller++) {
-            Set<String> before = subset("caller-" + caller, Fleet.of(50), List.of(), 5);
-            Set<String> after = subset("caller-" + caller, fewer, List.of(), 5);
-            after.removeAll(before);
-            assertThat(after).hasSize(before.contains(gone.id()) ? 1 : 0);
+            Set<String> oldSubset = subset("caller-" + caller, Fleet.of(50), List.of(), 5);
+            Set<String> newSubset = subset("caller-" + caller, remainingInstances, List.of(), 5);
+            newSubset.removeAll(oldSubset);
+            assertThat(newSubset).hasSize(oldSubset.contains(removedInstance.id()) ? 1 : 0);
         }
     }
 
     @Test
     void spreadsKnownCallersEvenlyOverInstances() {
-        List<ServiceInstance> callers = Fleet.in("caller", 100);
-        Map<String, Integer> users = new HashMap<>();
+        List<ServiceInstance> callers = Fleet.inZone("caller", 100);
+        Map<String, Integer> callersByInstance = new HashMap<>();
         for (ServiceInstance caller : callers) {
-            Set<String> chosen = subset(caller.id(), Fleet.of(30), callers, 6);
-            assertThat(chosen).hasSize(6);
-            chosen.forEach(id -> users.merge(id, 1, Integer::sum));
+            Set<String> subset = subset(caller.id(), Fleet.of(30), callers, 6);
+            assertThat(subset).hasSize(6);
+            subset.forEach(id -> callersByInstance.merge(id, 1, Integer::sum));
         }
 
         // 100 callers with 6 of 30 instances each give 20 callers per instance. The limit is 5% above that.
-        assertThat(users.values()).hasSize(30).allMatch(count -> count <= 21);
+        assertThat(callersByInstance.values()).hasSize(30).allMatch(count -> count <= 21);
     }
 
     @Test
     void movesFewConnectionsWhenInstanceOrKnownCallerLeaves() {
-        List<ServiceInstance> callers = Fleet.in("caller", 200);
-        List<ServiceInstance> stayed = callers.subList(1, 200);
+        List<ServiceInstance> callers = Fleet.inZone("caller", 200);
+        List<ServiceInstance> remainingCallers = callers.subList(1, 200);
         List<ServiceInstance> instances = Fleet.of(100);
-        int instanceGone = 0;
-        int callerGone = 0;
-        for (ServiceInstance caller : stayed) {
-            Set<String> before = subset(caller.id(), instances, callers, 10);
-            instanceGone += added(before, subset(caller.id(), instances.subList(1, 100), callers, 10));
-            callerGone += added(before, subset(caller.id(), instances, stayed, 10));
+        int instanceRemovalMoves = 0;
+        int callerRemovalMoves = 0;
+        for (ServiceInstance caller : remainingCallers) {
+            Set<String> oldSubset = subset(caller.id(), instances, callers, 10);
+            instanceRemovalMoves += countAdded(oldSubset, subset(caller.id(), instances.subList(1, 100), callers, 10));
+            callerRemovalMoves += countAdded(oldSubset, subset(caller.id(), instances, remainingCallers, 10));
         }
 
         // The removed instance had 20 of the 1,990 connections.
-        assertThat(instanceGone).isLessThan(100);
-        assertThat(callerGone).isLessThan(100);
+        assertThat(instanceRemovalMoves).isLessThan(100);
+        assertThat(callerRemovalMoves).isLessThan(100);
     }
 
-    private static int added(Set<String> before, Set<String> after) {
-        after.removeAll(before);
-        return after.size();
+    private static int countAdded(Set<String> oldSubset, Set<String> newSubset) {
+        newSubset.removeAll(oldSubset);
+        return newSubset.size();
     }
 
     private static Set<String> subset(

@@ -13,22 +13,22 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how a hash strategy distinguishes a tenant's quota from overload if the rejected calls are not retried. */
 class KeyQuotaTest {
-    private static final String LOWERED = "i0 gets";
+    private static final String REDUCED_SHARE = "i0 gets";
 
     private SimulatedService service = new SimulatedService(3, "ring-hash");
 
     @Test
     void keepsShareIfOneOfSeveralKeysIsRejected() {
-        send(30, call -> "tenant-" + call % 2, call -> call % 2 == 0);
+        sendCalls(30, call -> "tenant-" + call % 2, call -> call % 2 == 0);
 
-        assertThat(service.explanation()).doesNotContain(LOWERED);
+        assertThat(service.explanation()).doesNotContain(REDUCED_SHARE);
     }
 
     @Test
     void keepsShareIfQuotaOfOnlyKeyLetsSomeCallsThrough() {
-        send(30, call -> "tenant", call -> call % 100 != 0);
+        sendCalls(30, call -> "tenant", call -> call % 100 != 0);
 
-        assertThat(service.explanation()).doesNotContain(LOWERED);
+        assertThat(service.explanation()).doesNotContain(REDUCED_SHARE);
     }
 
     @Test
@@ -36,38 +36,38 @@ class KeyQuotaTest {
         service = new SimulatedService(
                 3, ServicePolicy.builder().strategy("ring-hash").outlierDetection(OutlierDetection.disabled()));
 
-        send(30, call -> "tenant-" + call % 2, call -> call % 2 == 0);
+        sendCalls(30, call -> "tenant-" + call % 2, call -> call % 2 == 0);
 
-        assertThat(service.explanation()).doesNotContain(LOWERED);
+        assertThat(service.explanation()).doesNotContain(REDUCED_SHARE);
     }
 
     @Test
     void lowersShareIfInstanceAcceptsNothingForTenSeconds() {
-        send(9, call -> "tenant", call -> call > 0);
-        assertThat(service.explanation()).doesNotContain(LOWERED);
+        sendCalls(9, call -> "tenant", call -> call > 0);
+        assertThat(service.explanation()).doesNotContain(REDUCED_SHARE);
 
-        send(3, call -> "tenant", call -> true);
-        assertThat(service.explanation()).contains(LOWERED);
+        sendCalls(3, call -> "tenant", call -> true);
+        assertThat(service.explanation()).contains(REDUCED_SHARE);
     }
 
     @Test
     void lowersShareIfInstanceRejectsAllOfItsFewKeys() {
-        send(30, call -> "tenant-" + service.random.nextInt(4), call -> call % 3 != 0);
+        sendCalls(30, call -> "tenant-" + service.random.nextInt(4), call -> call % 3 != 0);
 
-        assertThat(service.explanation()).contains(LOWERED);
+        assertThat(service.explanation()).contains(REDUCED_SHARE);
     }
 
     @Test
     void ignoresKeysWithoutHashStrategy() {
         service = new SimulatedService(3, "round-robin");
 
-        send(30, call -> "tenant", call -> call % 2 == 0);
+        sendCalls(30, call -> "tenant", call -> call % 2 == 0);
 
-        assertThat(service.explanation()).contains(LOWERED);
+        assertThat(service.explanation()).contains(REDUCED_SHARE);
     }
 
     /** Sends 50 calls per second to instance 0, and as many successful calls to instance 1. */
-    private void send(int seconds, IntFunction<String> key, IntPredicate isRejected) {
+    private void sendCalls(int seconds, IntFunction<String> key, IntPredicate isRejected) {
         for (int call = 0; call < 50 * seconds; call++) {
             RequestContext request = RequestContext.keyed(key.apply(call));
             service.balancer

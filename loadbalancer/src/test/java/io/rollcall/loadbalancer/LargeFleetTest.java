@@ -31,13 +31,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that a change to many instances does not recompile the routing plan once per instance. */
 class LargeFleetTest {
     private static final int SIZE = 1_000;
-    /** A small number compared with the {@value #SIZE} instances, half of which change. */
-    private static final int FEW = 150;
+    /** This limit is small compared with the {@value #SIZE} instances, half of which change. */
+    private static final int MAX_PLANS = 150;
 
     private final VirtualTime time = new VirtualTime();
     private final AtomicInteger plans = new AtomicInteger();
 
-    private boolean areBack;
+    private boolean probesSucceed;
 
     /** Returns all strategies except the example strategy, which always picks the same instance. */
     static Stream<String> strategies() {
@@ -49,7 +49,7 @@ class LargeFleetTest {
                 .policy(ServicePolicy.builder().strategy(strategy).build())
                 .randomness(Randomness.seeded(1))
                 .clock(time)
-                .probe(instance -> CompletableFuture.completedFuture(areBack))
+                .probe(instance -> CompletableFuture.completedFuture(probesSucceed))
                 .listener(new LoadBalancerListener() {
                     @Override
                     public void onPlanCompiled(PlanCompiledEvent event) {
@@ -67,7 +67,7 @@ class LargeFleetTest {
     }
 
     /** Returns how many calls each dead instance receives. */
-    private static Map<String, Integer> refusals(LoadBalancer balancer, int calls) {
+    private static Map<String, Integer> countRefusals(LoadBalancer balancer, int calls) {
         Map<String, Integer> refusals = new TreeMap<>();
         for (int call = 0; call < calls; call++) {
             try (Selection selection = balancer.select(RequestContext.keyed("k" + call))) {
@@ -84,19 +84,19 @@ class LargeFleetTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void eachOfManyDeadInstancesGetsOneCall(String strategy) {
-        Map<String, Integer> refusals = refusals(balancer(strategy, Fleet.of(SIZE)), 5 * SIZE);
+    void callsEachDeadInstanceOnce(String strategy) {
+        Map<String, Integer> refusals = countRefusals(balancer(strategy, Fleet.of(SIZE)), 5 * SIZE);
 
         assertThat(refusals).hasSizeGreaterThan(SIZE / 3);
         assertThat(refusals.values()).containsOnly(1);
-        assertThat(plans).hasValueLessThan(FEW);
+        assertThat(plans).hasValueLessThan(MAX_PLANS);
     }
 
     @Test
     void returningInstancesShareOnePlanRebuild() {
         LoadBalancer balancer = balancer("round-robin", Fleet.of(SIZE));
-        refusals(balancer, 3 * SIZE);
-        areBack = true;
+        countRefusals(balancer, 3 * SIZE);
+        probesSucceed = true;
         time.advance(Duration.ofSeconds(2));
         balancer.tick();
         plans.set(0);
@@ -116,7 +116,7 @@ class LargeFleetTest {
         balancer.tick();
 
         assertThat(balancer.explain(RequestContext.empty()).candidates()).hasSize(SIZE / 2);
-        assertThat(plans).hasValueLessThan(FEW);
+        assertThat(plans).hasValueLessThan(MAX_PLANS);
     }
 
     @ParameterizedTest
@@ -125,20 +125,20 @@ class LargeFleetTest {
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(SIZE));
         LoadBalancer balancer = balancer(strategy, fleet);
         for (int i = 0; i < SIZE / 4; i++) {
-            ServiceInstance leaving = fleet.remove(i);
-            ServiceInstance draining =
+            ServiceInstance removedInstance = fleet.remove(i);
+            ServiceInstance drainingInstance =
                     fleet.get(i).toBuilder().status(InstanceStatus.DRAINING).build();
-            fleet.set(i, draining);
+            fleet.set(i, drainingInstance);
             balancer.update(fleet);
 
             assertThat(balancer.snapshot().instances()).hasSize(fleet.size());
             for (int call = 0; call < 5; call++) {
-                assertThat(fleet.indexOf(balancer.choose(RequestContext.keyed(leaving.id() + call))))
+                assertThat(fleet.indexOf(balancer.choose(RequestContext.keyed(removedInstance.id() + call))))
                         .isGreaterThan(i);
             }
         }
 
-        assertThat(plans).hasValueLessThan(2 * FEW);
+        assertThat(plans).hasValueLessThan(2 * MAX_PLANS);
     }
 
     @ParameterizedTest
@@ -147,11 +147,11 @@ class LargeFleetTest {
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(SIZE));
         LoadBalancer balancer = balancer(strategy, fleet);
         RequestContext request = RequestContext.keyed("k");
-        ServiceInstance leaving = balancer.explain(request).choice();
-        fleet.remove(leaving);
+        ServiceInstance removedInstance = balancer.explain(request).choice();
+        fleet.remove(removedInstance);
         balancer.update(fleet);
 
-        assertThat(balancer.explain(request).choice()).isNotEqualTo(leaving);
+        assertThat(balancer.explain(request).choice()).isNotEqualTo(removedInstance);
         assertThat(balancer.explain(request).candidates()).hasSize(fleet.size());
     }
 
@@ -171,13 +171,13 @@ class LargeFleetTest {
     void findsChosenInstanceAfterMembershipChanges() {
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(SIZE));
         LoadBalancer balancer = balancer("random", fleet);
-        ServiceInstance gone = fleet.get(7);
-        assertThat(balancer.select(RequestContext.empty(), gone)).isPresent();
-        fleet.remove(gone);
+        ServiceInstance removedInstance = fleet.get(7);
+        assertThat(balancer.select(RequestContext.empty(), removedInstance)).isPresent();
+        fleet.remove(removedInstance);
         fleet.add(0, Fleet.instance("new").build());
         balancer.update(fleet);
 
-        assertThat(balancer.select(RequestContext.empty(), gone)).isEmpty();
+        assertThat(balancer.select(RequestContext.empty(), removedInstance)).isEmpty();
         assertThat(fleet)
                 .allMatch(instance -> balancer.select(RequestContext.empty(), instance)
                         .orElseThrow()
@@ -190,14 +190,14 @@ class LargeFleetTest {
         LoadBalancer balancer = balancer("least-request", Fleet.of(SIZE));
         Map<String, Integer> refusals = new ConcurrentHashMap<>();
         IntStream.range(0, 8)
-                .mapToObj(thread -> CompletableFuture.runAsync(() ->
-                        refusals(balancer, 3 * SIZE).forEach((id, count) -> refusals.merge(id, count, Integer::sum))))
+                .mapToObj(thread -> CompletableFuture.runAsync(() -> countRefusals(balancer, 3 * SIZE)
+                        .forEach((id, count) -> refusals.merge(id, count, Integer::sum))))
                 .toList()
                 .forEach(CompletableFuture::join);
         plans.set(0);
 
         assertThat(refusals).hasSizeGreaterThan(SIZE / 3);
-        assertThat(refusals(balancer, SIZE).keySet()).doesNotContainAnyElementsOf(refusals.keySet());
+        assertThat(countRefusals(balancer, SIZE).keySet()).doesNotContainAnyElementsOf(refusals.keySet());
     }
 
     @Test

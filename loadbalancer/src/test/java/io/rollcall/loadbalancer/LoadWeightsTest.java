@@ -26,7 +26,7 @@ class LoadWeightsTest {
     private static final int CALLS_PER_SECOND = 120;
 
     private final VirtualTime time = new VirtualTime();
-    private final Map<String, Integer> lastSecond = new HashMap<>();
+    private final Map<String, Integer> lastSecondCalls = new HashMap<>();
     /** Computes an instance's load report from the number of calls it served in the last second. */
     private BiFunction<String, Double, Map<String, Double>> report =
             (id, calls) -> Map.of("rps_fractional", calls, "application_utilization", calls / capacity(id));
@@ -34,11 +34,11 @@ class LoadWeightsTest {
     private LoadBalancer balancer = LoadBalancer.of("orders");
 
     @BeforeEach
-    void balance() {
-        balance("smooth-weighted-round-robin", LoadWeights.byUtilization());
+    void createBalancer() {
+        createBalancer("smooth-weighted-round-robin", LoadWeights.byUtilization());
     }
 
-    private void balance(String strategy, LoadWeights weights) {
+    private void createBalancer(String strategy, LoadWeights weights) {
         balancer = LoadBalancer.builder("orders")
                 .randomness(Randomness.seeded(1))
                 .policy(ServicePolicy.builder()
@@ -53,18 +53,18 @@ class LoadWeightsTest {
     /** Makes calls whose responses report the load of the last second. */
     private void callFor(int seconds) {
         for (int second = 0; second < seconds; second++) {
-            Map<String, Integer> served = new HashMap<>();
+            Map<String, Integer> callCounts = new HashMap<>();
             for (int call = 0; call < CALLS_PER_SECOND; call++) {
                 try (Selection selection = balancer.select(RequestContext.empty())) {
                     String id = selection.instance().id();
-                    double calls = lastSecond.getOrDefault(id, 0);
+                    double calls = lastSecondCalls.getOrDefault(id, 0);
                     selection.reportLoad(new LoadReport(report.apply(id, calls)));
                     selection.succeeded();
-                    served.merge(id, 1, Integer::sum);
+                    callCounts.merge(id, 1, Integer::sum);
                 }
             }
-            lastSecond.clear();
-            lastSecond.putAll(served);
+            lastSecondCalls.clear();
+            lastSecondCalls.putAll(callCounts);
             time.advance(Duration.ofSeconds(1));
             balancer.tick();
         }
@@ -76,14 +76,14 @@ class LoadWeightsTest {
 
     private void assertShares(int... calls) {
         for (int i = 0; i < calls.length; i++) {
-            assertThat(lastSecond.get("i" + i)).as("i" + i).isCloseTo(calls[i], within(5));
+            assertThat(lastSecondCalls.get("i" + i)).as("i" + i).isCloseTo(calls[i], within(5));
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"smooth-weighted-round-robin", "round-robin"})
-    void instancesGetCallsByTheirCapacity(String strategy) {
-        balance(strategy, LoadWeights.byUtilization());
+    void distributesCallsByCapacity(String strategy) {
+        createBalancer(strategy, LoadWeights.byUtilization());
 
         callFor(9);
         assertShares(40, 40, 40);
@@ -96,7 +96,7 @@ class LoadWeightsTest {
 
     @Test
     void usesLocalCallRateIfReportHasNoRate() {
-        balance("smooth-weighted-round-robin", LoadWeights.by("named_metrics.gpu"));
+        createBalancer("smooth-weighted-round-robin", LoadWeights.by("named_metrics.gpu"));
         report = (id, calls) -> Map.of("named_metrics.gpu", calls / capacity(id));
 
         callFor(40);
@@ -111,7 +111,7 @@ class LoadWeightsTest {
 
         callFor(15);
 
-        assertThat(lastSecond.get("i0")).isLessThan(30);
+        assertThat(lastSecondCalls.get("i0")).isLessThan(30);
     }
 
     @Test

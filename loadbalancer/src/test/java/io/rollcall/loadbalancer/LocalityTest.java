@@ -78,10 +78,10 @@ class LocalityTest {
     }
 
     @Test
-    void picksFollowTheShares() {
+    void distributesPicksByZoneShare() {
         LoadBalancer balancer = balancer(Locality.ofZone("a"));
-        balancer.update(fleet(Fleet.in("a", 2), Fleet.in("b", 6), Fleet.in("c", 2)));
-        balancer.setCallers(fleet(Fleet.in("a", 5), Fleet.in("b", 3), Fleet.in("c", 2)));
+        balancer.update(fleet(Fleet.inZone("a", 2), Fleet.inZone("b", 6), Fleet.inZone("c", 2)));
+        balancer.setCallers(fleet(Fleet.inZone("a", 5), Fleet.inZone("b", 3), Fleet.inZone("c", 2)));
 
         assertThat(zoneShare(balancer, "a")).isCloseTo(0.4, within(0.02));
         assertThat(zoneShare(balancer, "c")).isZero();
@@ -91,11 +91,11 @@ class LocalityTest {
     @Test
     void keepsCallsThatRemainingHalfOfZoneCanServe() {
         LoadBalancer balancer = balancer(Locality.ofZone("a"));
-        balancer.setCallers(fleet(Fleet.in("a", 8), Fleet.in("b", 8), Fleet.in("c", 4)));
-        balancer.update(fleet(Fleet.in("a", 10), Fleet.in("b", 6), Fleet.in("c", 4)));
+        balancer.setCallers(fleet(Fleet.inZone("a", 8), Fleet.inZone("b", 8), Fleet.inZone("c", 4)));
+        balancer.update(fleet(Fleet.inZone("a", 10), Fleet.inZone("b", 6), Fleet.inZone("c", 4)));
         assertThat(zoneShare(balancer, "a")).isEqualTo(1);
 
-        balancer.update(fleet(Fleet.in("a", 5), Fleet.in("b", 6), Fleet.in("c", 4)));
+        balancer.update(fleet(Fleet.inZone("a", 5), Fleet.inZone("b", 6), Fleet.inZone("c", 4)));
 
         // Zone a has a third of the capacity and 40% of the callers. Zone b is full, so only c has spare capacity.
         assertThat(zoneShare(balancer, "a")).isCloseTo(5 / 6.0, within(0.02));
@@ -105,46 +105,48 @@ class LocalityTest {
     @Test
     void sendsOnlyLocalCallersToRecoveredZone() {
         VirtualTime time = new VirtualTime();
-        List<ServiceInstance> others = fleet(Fleet.in("a", 3), Fleet.in("b", 3));
-        List<ServiceInstance> all = fleet(others, Fleet.in("c", 3));
-        List<LoadBalancer> elsewhere = List.of(balancer(Locality.auto("a"), time), balancer(Locality.auto("b"), time));
-        LoadBalancer there = balancer(Locality.auto("c"), time);
-        List<LoadBalancer> callers = List.of(elsewhere.get(0), elsewhere.get(1), there);
+        List<ServiceInstance> survivors = fleet(Fleet.inZone("a", 3), Fleet.inZone("b", 3));
+        List<ServiceInstance> instances = fleet(survivors, Fleet.inZone("c", 3));
+        List<LoadBalancer> remoteCallers =
+                List.of(balancer(Locality.auto("a"), time), balancer(Locality.auto("b"), time));
+        LoadBalancer localCaller = balancer(Locality.auto("c"), time);
+        List<LoadBalancer> callers = List.of(remoteCallers.get(0), remoteCallers.get(1), localCaller);
         callers.forEach(caller -> {
-            caller.setCallers(all);
-            caller.update(all);
-            caller.update(others);
+            caller.setCallers(instances);
+            caller.update(instances);
+            caller.update(survivors);
         });
-        assertThat(callsTo("a", there, 10_000)).isCloseTo(5_000, within(200));
+        assertThat(countCallsTo("a", localCaller, 10_000)).isCloseTo(5_000, within(200));
 
-        callers.forEach(caller -> caller.update(all));
+        callers.forEach(caller -> caller.update(instances));
 
-        int last = 0;
+        int localCalls = 0;
         for (int second = 0; second < 120; second++) {
-            assertThat(elsewhere)
-                    .allSatisfy(caller -> assertThat(callsTo("c", caller, 100)).isZero());
-            last = callsTo("c", there, 100);
+            assertThat(remoteCallers)
+                    .allSatisfy(
+                            caller -> assertThat(countCallsTo("c", caller, 100)).isZero());
+            localCalls = countCallsTo("c", localCaller, 100);
             time.advance(Duration.ofSeconds(1));
             callers.forEach(LoadBalancer::tick);
         }
-        assertThat(last).isEqualTo(100);
+        assertThat(localCalls).isEqualTo(100);
     }
 
     /** Makes successful calls, and returns how many go to {@code zone}. */
-    private static int callsTo(String zone, LoadBalancer caller, int calls) {
-        int there = 0;
+    private static int countCallsTo(String zone, LoadBalancer caller, int calls) {
+        int zoneCalls = 0;
         for (int i = 0; i < calls; i++) {
             Selection call = caller.select(RequestContext.empty());
-            there += zone.equals(call.instance().zone()) ? 1 : 0;
+            zoneCalls += zone.equals(call.instance().zone()) ? 1 : 0;
             call.succeeded();
         }
-        return there;
+        return zoneCalls;
     }
 
     @Test
-    void aSmallServiceIsNotSplitByZone() {
+    void ignoresZonesInSmallService() {
         LoadBalancer balancer = balancer(Locality.ofZone("a"));
-        balancer.update(fleet(Fleet.in("a", 1), Fleet.in("b", 4)));
+        balancer.update(fleet(Fleet.inZone("a", 1), Fleet.inZone("b", 4)));
 
         assertThat(zoneShare(balancer, "a")).isCloseTo(0.2, within(0.02));
     }
@@ -152,12 +154,12 @@ class LocalityTest {
     @Test
     void excludesEjectedInstancesFromZoneCapacity() {
         LoadBalancer balancer = balancer(Locality.ofZone("a"));
-        balancer.update(fleet(Fleet.in("a", 3), Fleet.in("b", 3), Fleet.in("c", 3)));
+        balancer.update(fleet(Fleet.inZone("a", 3), Fleet.inZone("b", 3), Fleet.inZone("c", 3)));
         assertThat(zoneShare(balancer, "a")).isEqualTo(1);
 
-        ServiceInstance failing = balancer.choose();
-        balancer.select(RequestContext.empty(), failing).orElseThrow().failed();
-        balancer.select(RequestContext.empty(), failing).orElseThrow().failed();
+        ServiceInstance failingInstance = balancer.choose();
+        balancer.select(RequestContext.empty(), failingInstance).orElseThrow().failed();
+        balancer.select(RequestContext.empty(), failingInstance).orElseThrow().failed();
 
         // The zone has 2 of 8 instances and a third of the callers, so 75% of its calls stay local.
         assertThat(zoneShare(balancer, "a")).isCloseTo(0.75, within(0.02));
@@ -182,10 +184,10 @@ class LocalityTest {
     }
 
     private static double zoneShare(LoadBalancer balancer, String zone) {
-        List<String> chosen = new ArrayList<>();
+        List<String> chosenZones = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
-            chosen.add(String.valueOf(balancer.choose().zone()));
+            chosenZones.add(String.valueOf(balancer.choose().zone()));
         }
-        return chosen.stream().filter(zone::equals).count() / 10_000.0;
+        return chosenZones.stream().filter(zone::equals).count() / 10_000.0;
     }
 }

@@ -39,13 +39,13 @@ class OutlierDetectionTest {
     void lowersShareWithEachFailureAndThenEjects() {
         LoadBalancer balancer = balancer(4, defaults -> {});
 
-        report(balancer, "i0", Outcome.SERVER_ERROR, 1);
+        reportOutcomes(balancer, "i0", Outcome.SERVER_ERROR, 1);
         assertThat(Balancers.shares(balancer, 40)).containsEntry("i0", 10);
 
-        report(balancer, "i0", Outcome.SERVER_ERROR, 1);
+        reportOutcomes(balancer, "i0", Outcome.SERVER_ERROR, 1);
         assertThat(Balancers.shares(balancer, 1_300).get("i0")).isCloseTo(100, within(2));
 
-        report(balancer, "i0", Outcome.SERVER_ERROR, 2);
+        reportOutcomes(balancer, "i0", Outcome.SERVER_ERROR, 2);
         assertThat(Balancers.shares(balancer, 30)).doesNotContainKey("i0").containsEntry("i1", 10);
         assertThat(events)
                 .singleElement(STRING)
@@ -56,9 +56,9 @@ class OutlierDetectionTest {
     @Test
     void restoresShareAfterSuccesses() {
         LoadBalancer balancer = balancer(4, defaults -> {});
-        report(balancer, "i0", Outcome.SERVER_ERROR, 3);
+        reportOutcomes(balancer, "i0", Outcome.SERVER_ERROR, 3);
 
-        report(balancer, "i0", Outcome.SUCCESS, 20);
+        reportOutcomes(balancer, "i0", Outcome.SUCCESS, 20);
         balancer.tick();
 
         assertThat(Balancers.shares(balancer, 40)).containsEntry("i0", 10);
@@ -67,10 +67,10 @@ class OutlierDetectionTest {
     @Test
     void recoversQuicklyAfterFirstSuccessFollowingAnOutage() {
         LoadBalancer balancer = balancer(4, defaults -> {});
-        report(balancer, "i0", Outcome.TIMEOUT, 2);
-        pass(balancer, Duration.ofSeconds(45));
+        reportOutcomes(balancer, "i0", Outcome.TIMEOUT, 2);
+        advanceAndTick(balancer, Duration.ofSeconds(45));
 
-        report(balancer, "i0", Outcome.SUCCESS, 4);
+        reportOutcomes(balancer, "i0", Outcome.SUCCESS, 4);
         balancer.tick();
 
         assertThat(Balancers.shares(balancer, 40)).containsEntry("i0", 10);
@@ -80,9 +80,9 @@ class OutlierDetectionTest {
     void ejectsAfterTwoTimeoutsHoweverFarApart() {
         LoadBalancer balancer = balancer(4, defaults -> {});
 
-        report(balancer, "i0", Outcome.TIMEOUT, 1);
-        pass(balancer, Duration.ofMinutes(10));
-        report(balancer, "i0", Outcome.TIMEOUT, 1);
+        reportOutcomes(balancer, "i0", Outcome.TIMEOUT, 1);
+        advanceAndTick(balancer, Duration.ofMinutes(10));
+        reportOutcomes(balancer, "i0", Outcome.TIMEOUT, 1);
 
         assertThat(Balancers.shares(balancer, 30)).doesNotContainKey("i0");
     }
@@ -91,7 +91,7 @@ class OutlierDetectionTest {
     void countsConcurrentFailuresOnce() {
         LoadBalancer balancer = balancer(4, defaults -> {});
 
-        Balancers.begin(balancer, RequestContext.empty(), 200).stream()
+        Balancers.startCalls(balancer, RequestContext.empty(), 200).stream()
                 .filter(call -> call.instance().id().equals("i0"))
                 .forEach(call -> call.complete(Outcome.SERVER_ERROR));
 
@@ -102,7 +102,7 @@ class OutlierDetectionTest {
     void ejectsAfterTwoConnectionFailures() {
         LoadBalancer balancer = balancer(4, defaults -> {});
 
-        report(balancer, "i0", Outcome.CONNECTION_ERROR, 2);
+        reportOutcomes(balancer, "i0", Outcome.CONNECTION_ERROR, 2);
 
         assertThat(Balancers.shares(balancer, 30)).doesNotContainKey("i0");
     }
@@ -111,7 +111,7 @@ class OutlierDetectionTest {
     void ignoresCallsThatAreCancelledImmediately() {
         LoadBalancer balancer = balancer(4, defaults -> {});
 
-        report(balancer, "i0", Outcome.CANCELLED, 100);
+        reportOutcomes(balancer, "i0", Outcome.CANCELLED, 100);
 
         assertThat(Balancers.shares(balancer, 40)).containsEntry("i0", 10);
     }
@@ -120,14 +120,14 @@ class OutlierDetectionTest {
     @ValueSource(ints = {100, 1_000, 20_000})
     void decaysWithTimeAndNotWithTicks(int millis) {
         LoadBalancer balancer = balancer(4, defaults -> {});
-        report(balancer, "i0", Outcome.CONNECTION_ERROR, 2);
+        reportOutcomes(balancer, "i0", Outcome.CONNECTION_ERROR, 2);
 
-        for (int passed = 0; passed < 40_000; passed += millis) {
-            pass(balancer, Duration.ofMillis(millis));
+        for (int elapsedMillis = 0; elapsedMillis < 40_000; elapsedMillis += millis) {
+            advanceAndTick(balancer, Duration.ofMillis(millis));
         }
         assertThat(events).hasSize(1);
 
-        pass(balancer, Duration.ofSeconds(2));
+        advanceAndTick(balancer, Duration.ofSeconds(2));
         assertThat(events).last().isEqualTo("returned i0");
     }
 
@@ -140,7 +140,7 @@ class OutlierDetectionTest {
         }
         assertThat(Balancers.shares(balancer, 40)).containsOnlyKeys("i3");
 
-        report(balancer, "i3", Outcome.SERVER_ERROR, 4);
+        reportOutcomes(balancer, "i3", Outcome.SERVER_ERROR, 4);
         balancer.tick();
         assertThat(Balancers.shares(balancer, 400)).hasSize(4);
     }
@@ -158,21 +158,21 @@ class OutlierDetectionTest {
     }
 
     @Test
-    void theOnlyInstanceIsNeverEjected() {
+    void neverEjectsOnlyInstance() {
         LoadBalancer balancer = balancer(1, defaults -> {});
 
-        report(balancer, "i0", Outcome.SERVER_ERROR, 50);
+        reportOutcomes(balancer, "i0", Outcome.SERVER_ERROR, 50);
 
         assertThat(balancer.choose().id()).isEqualTo("i0");
         assertThat(events).isEmpty();
     }
 
     @Test
-    void anEjectionIsExplained() {
+    void explainsEjection() {
         LoadBalancer balancer = balancer(2, defaults -> {});
 
-        report(balancer, "i1", Outcome.CONNECTION_ERROR, 2);
-        pass(balancer, Duration.ofSeconds(18));
+        reportOutcomes(balancer, "i1", Outcome.CONNECTION_ERROR, 2);
+        advanceAndTick(balancer, Duration.ofSeconds(18));
 
         assertThat(balancer.explain(RequestContext.empty()).toString())
                 .contains(
@@ -183,7 +183,7 @@ class OutlierDetectionTest {
     @Tag("F49")
     void endsEjectionsWhenOutlierDetectionIsDisabled() {
         LoadBalancer balancer = balancer(4, defaults -> {});
-        report(balancer, "i0", Outcome.SERVER_ERROR, 4);
+        reportOutcomes(balancer, "i0", Outcome.SERVER_ERROR, 4);
 
         balancer.setPolicy(balancer.policy().toBuilder()
                 .outlierDetection(OutlierDetection.disabled())
@@ -197,14 +197,14 @@ class OutlierDetectionTest {
     @Tag("F49")
     void shortensEjectionsWhenPolicyChanges() {
         LoadBalancer balancer = balancer(4, defaults -> {});
-        report(balancer, "i0", Outcome.SERVER_ERROR, 4);
+        reportOutcomes(balancer, "i0", Outcome.SERVER_ERROR, 4);
 
         balancer.setPolicy(balancer.policy().toBuilder()
                 .outlierDetection(detection -> detection.maxEjection(Duration.ofSeconds(10)))
                 .build());
         assertThat(Balancers.shares(balancer, 30)).doesNotContainKey("i0");
 
-        pass(balancer, Duration.ofSeconds(10));
+        advanceAndTick(balancer, Duration.ofSeconds(10));
         assertThat(events).last().isEqualTo("returned i0");
     }
 
@@ -260,30 +260,30 @@ class OutlierDetectionTest {
 
     @Test
     void stopsSelectingInstanceBeforeReportingItsEjection() {
-        Map<String, Set<String>> calledAt = new LinkedHashMap<>();
+        Map<String, Set<String>> chosenIdsByEvent = new LinkedHashMap<>();
         List<LoadBalancer> balancer = new ArrayList<>();
         balancer.add(balancer(4, ServicePolicy.defaults(), new LoadBalancerListener() {
             @Override
             public void onInstanceEjected(InstanceEjectedEvent event) {
-                calledAt.put("ejected", calledMeanwhile(balancer.get(0)));
+                chosenIdsByEvent.put("ejected", chooseOnAnotherThread(balancer.get(0)));
             }
 
             @Override
             public void onInstanceReturned(InstanceReturnedEvent event) {
-                calledAt.put("returned", calledMeanwhile(balancer.get(0)));
+                chosenIdsByEvent.put("returned", chooseOnAnotherThread(balancer.get(0)));
             }
         }));
 
-        report(balancer.get(0), "i0", Outcome.CONNECTION_ERROR, 2);
-        pass(balancer.get(0), Duration.ofSeconds(75));
+        reportOutcomes(balancer.get(0), "i0", Outcome.CONNECTION_ERROR, 2);
+        advanceAndTick(balancer.get(0), Duration.ofSeconds(75));
 
-        assertThat(calledAt)
+        assertThat(chosenIdsByEvent)
                 .containsExactly(
                         entry("ejected", Set.of("i1", "i2", "i3")), entry("returned", Set.of("i0", "i1", "i2", "i3")));
     }
 
     /** Returns the instances that other threads call while this thread notifies a listener. */
-    private static Set<String> calledMeanwhile(LoadBalancer balancer) {
+    private static Set<String> chooseOnAnotherThread(LoadBalancer balancer) {
         return CompletableFuture.supplyAsync(
                         () -> Balancers.shares(balancer, 400).keySet())
                 .join();
@@ -299,7 +299,7 @@ class OutlierDetectionTest {
     }
 
     private LoadBalancer balancer(int instances, ServicePolicy policy) {
-        return balancer(instances, policy, new Recorder());
+        return balancer(instances, policy, new RecordingListener());
     }
 
     private LoadBalancer balancer(int instances, ServicePolicy policy, LoadBalancerListener listener) {
@@ -313,21 +313,21 @@ class OutlierDetectionTest {
         return balancer;
     }
 
-    private void pass(LoadBalancer balancer, Duration by) {
-        time.advance(by);
+    private void advanceAndTick(LoadBalancer balancer, Duration duration) {
+        time.advance(duration);
         balancer.tick();
     }
 
     private void reportUntilEjected(LoadBalancer balancer, String id) {
         for (int i = 0; i < 20 && events.stream().noneMatch(event -> event.startsWith("ejected " + id)); i++) {
-            report(balancer, id, Outcome.SERVER_ERROR, 1);
-            report(balancer, "i3", Outcome.SUCCESS, 20);
+            reportOutcomes(balancer, id, Outcome.SERVER_ERROR, 1);
+            reportOutcomes(balancer, "i3", Outcome.SUCCESS, 20);
         }
     }
 
-    private static void report(LoadBalancer balancer, String id, Outcome outcome, int times) {
+    private static void reportOutcomes(LoadBalancer balancer, String id, Outcome outcome, int times) {
         ServiceInstance instance = balancer.snapshot().instances().stream()
-                .filter(one -> one.id().equals(id))
+                .filter(candidate -> candidate.id().equals(id))
                 .findFirst()
                 .orElseThrow();
         for (int i = 0; i < times; i++) {
@@ -335,7 +335,7 @@ class OutlierDetectionTest {
         }
     }
 
-    private final class Recorder implements LoadBalancerListener {
+    private final class RecordingListener implements LoadBalancerListener {
         @Override
         public void onInstanceReturned(InstanceReturnedEvent event) {
             events.add("returned " + event.instance().id());

@@ -23,36 +23,38 @@ class OutlierThresholdsTest {
 
     @ParameterizedTest
     @CsvSource({"0.005, 0.28, 0.36", "0.02, 0.03, 0.2", "0.15, 0, 0.15"})
-    void lowersShareFromAboutTwoPercentFailures(double failing, double minShare, double maxShare) {
-        service.status = instance -> instance == 0 && service.random.nextDouble() < failing ? 500 : 200;
+    void lowersShareFromAboutTwoPercentFailures(double failureRate, double minShare, double maxShare) {
+        service.status = instance -> instance == 0 && service.random.nextDouble() < failureRate ? 500 : 200;
 
-        assertThat(service.traffic(20, 300).shareOf(0)).isBetween(minShare, maxShare);
+        assertThat(service.sendTraffic(20, 300).shareOf(0)).isBetween(minShare, maxShare);
     }
 
     /** The README makes these two claims. */
     @ParameterizedTest
     @CsvSource({"50, 0.2, 0, 0.02", "200, 0.2, 0, 0.01", "50, 0.05, 0.06, 0.11", "200, 0.05, 0.06, 0.11"})
-    void canaryLosesItsShareOnlyIfManyCallsFail(int callsPerSecond, double failing, double minShare, double maxShare) {
+    void canaryLosesItsShareOnlyIfManyCallsFail(
+            int callsPerSecond, double failureRate, double minShare, double maxShare) {
         Route split = Route.split().add(90, Subset.version("1.x")).add(10, Subset.version("2.x"));
         service = new SimulatedService(3, ServicePolicy.builder().route(split));
         service.balancer.update(List.of(
                 Fleet.instance("i0").version("2.0.0").build(),
                 Fleet.instance("i1").version("1.4.0").build(),
                 Fleet.instance("i2").version("1.4.0").build()));
-        service.status = instance -> instance == 0 && service.random.nextDouble() < failing ? 500 : 200;
+        service.status = instance -> instance == 0 && service.random.nextDouble() < failureRate ? 500 : 200;
 
-        assertThat(service.traffic(callsPerSecond, 300).shareOf(0)).isBetween(minShare, maxShare);
+        assertThat(service.sendTraffic(callsPerSecond, 300).shareOf(0)).isBetween(minShare, maxShare);
     }
 
     @ParameterizedTest(name = "{1} ms instead of {0} ms")
     @CsvSource({"100, 305, false", "100, 315, true", "1, 12, false", "1, 14, true"})
-    void countsResponseAsSlowAboveThreeTimesUsualLatencyPlusTenMilliseconds(int usual, int millis, boolean slow) {
-        service.serviceTime = instance -> usual / 1000.0;
-        service.traffic(10, 10);
-        service.pass(1);
+    void countsResponseAsSlowAboveThreeTimesUsualLatencyPlusTenMilliseconds(
+            int baselineMillis, int millis, boolean slow) {
+        service.serviceTime = instance -> baselineMillis / 1000.0;
+        service.sendTraffic(10, 10);
+        service.advanceTime(1);
 
         service.call(0, 20, millis / 1000.0, Outcome.SUCCESS);
-        service.pass(0.25);
+        service.advanceTime(0.25);
 
         assertThat(service.explanation().contains("were slow")).isEqualTo(slow);
     }
@@ -60,11 +62,11 @@ class OutlierThresholdsTest {
     @ParameterizedTest
     @CsvSource({"3.8, 0.012, 0.035", "50, 0.001, 0.012"})
     void lowersShareOfSlowInstanceWithItsLatencyButNeverEjects(double factor, double minShare, double maxShare) {
-        service.traffic(5, 20);
+        service.sendTraffic(5, 20);
         service.serviceTime = instance -> instance == 0 ? 0.02 * factor : 0.02;
-        service.traffic(5, 300);
+        service.sendTraffic(5, 300);
 
-        assertThat(service.traffic(5, 1_500).shareOf(0)).isBetween(minShare / 2, maxShare);
+        assertThat(service.sendTraffic(5, 1_500).shareOf(0)).isBetween(minShare / 2, maxShare);
         assertThat(service.ejections).isEmpty();
     }
 
@@ -92,11 +94,11 @@ class OutlierThresholdsTest {
     void avoidsInstancesThatRejectEverythingAtLowRates(int status) {
         service = new SimulatedService(20, "least-request");
         service.serviceTime = instance -> 1;
-        service.traffic(30, 20);
+        service.sendTraffic(30, 20);
 
         service.status = instance -> instance < 8 ? status : 200;
 
-        assertThat(service.traffic(30, 100).failedShare()).isLessThan(0.1);
+        assertThat(service.sendTraffic(30, 100).failedShare()).isLessThan(0.1);
         assertThat(service.ejections).isEmpty();
     }
 
@@ -105,7 +107,7 @@ class OutlierThresholdsTest {
     void keepsSharesIfAllInstancesRejectEverything(int status) {
         service.status = instance -> status;
 
-        assertThat(service.traffic(3, 600).shareOf(0)).isBetween(0.28, 0.38);
+        assertThat(service.sendTraffic(3, 600).shareOf(0)).isBetween(0.28, 0.38);
         assertThat(service.healthEvents).isEmpty();
     }
 
@@ -113,11 +115,11 @@ class OutlierThresholdsTest {
     @CsvSource({"200, 12, 24", "20, 12, 24", "0.5, 35, 75.25"})
     void ejectsForLongerIfCallerMakesFewCalls(double callsPerSecond, double minSeconds, double maxSeconds) {
         service = new SimulatedService(3, "round-robin");
-        service.traffic(callsPerSecond, 30);
-        service.pass(0.1);
+        service.sendTraffic(callsPerSecond, 30);
+        service.advanceTime(0.1);
 
         service.call(0, 2, 0, Outcome.TIMEOUT);
-        service.traffic(callsPerSecond, 80);
+        service.sendTraffic(callsPerSecond, 80);
 
         assertThat(service.ejectedSeconds).hasSize(1);
         assertThat(service.ejectedSeconds.get(0)).isBetween(minSeconds, maxSeconds);
@@ -125,11 +127,11 @@ class OutlierThresholdsTest {
 
     @Test
     void reportsExpectedDurationOfEjection() {
-        service.traffic(100, 30);
-        service.pass(0.1);
+        service.sendTraffic(100, 30);
+        service.advanceTime(0.1);
 
         service.call(0, 2, 0, Outcome.TIMEOUT);
-        service.traffic(100, 30);
+        service.sendTraffic(100, 30);
 
         assertThat(service.ejections.get(0).duration().toMillis() / 1000.0)
                 .isCloseTo(service.ejectedSeconds.get(0), within(0.5));
@@ -141,9 +143,9 @@ class OutlierThresholdsTest {
         service = new SimulatedService(
                 3, ServicePolicy.builder().outlierDetection(o -> o.maxEjection(Duration.ofSeconds(maxEjection))));
 
-        service.start(0).eject("its circuit breaker opened");
+        service.startCall(0).eject("its circuit breaker opened");
         assertThat(relativeShare()).isZero();
-        service.pass(80);
+        service.advanceTime(80);
 
         assertThat(service.ejectedSeconds).containsExactly(seconds);
     }
@@ -151,29 +153,29 @@ class OutlierThresholdsTest {
     @Test
     void ignoresEjectionByClientIfNoOtherInstanceIsReachable() {
         service = new SimulatedService(2, "least-request");
-        service.start(1).complete(Outcome.CONNECTION_REFUSED);
+        service.startCall(1).complete(Outcome.CONNECTION_REFUSED);
 
-        service.start(0).eject("its circuit breaker opened");
+        service.startCall(0).eject("its circuit breaker opened");
 
         assertThat(service.ejections).extracting(event -> event.instance().id()).containsExactly("i1");
     }
 
     @ParameterizedTest
     @CsvSource({"20, 0.1, 2", "20, 0.25, 5", "200, 0.02, 4", "20, 0.01, 1"})
-    void ejectsAtMostMaxEjectedOfLargeFleet(int instances, double maxEjected, int ejected) {
+    void ejectsAtMostMaxEjectedOfLargeFleet(int instances, double maxEjected, int expectedEjections) {
         service = new SimulatedService(
                 instances, ServicePolicy.builder().outlierDetection(o -> o.maxEjected(maxEjected)));
-        service.traffic(100, 1);
+        service.sendTraffic(100, 1);
 
         for (int instance = 0; instance < 8; instance++) {
             for (int i = 0; i < 6 && service.ejections.size() <= instance; i++) {
                 service.call(instance, 1, 0, Outcome.SERVER_ERROR);
                 service.call(instances - 1, 100, 0, Outcome.SUCCESS);
-                service.pass(0.25);
+                service.advanceTime(0.25);
             }
         }
 
-        assertThat(service.ejections).hasSize(ejected);
+        assertThat(service.ejections).hasSize(expectedEjections);
         assertThat(service.ejectedSeconds).isEmpty();
     }
 
@@ -181,12 +183,12 @@ class OutlierThresholdsTest {
     @CsvSource({"25, false", "35, true"})
     void judgesNewInstanceOnceItWasFastForThirtySeconds(int fastSeconds, boolean judged) {
         service.balancer.update(Fleet.of(3).subList(1, 3));
-        service.traffic(50, 10);
+        service.sendTraffic(50, 10);
         service.balancer.update(Fleet.of(3));
-        service.traffic(50, fastSeconds);
+        service.sendTraffic(50, fastSeconds);
 
         service.serviceTime = instance -> instance == 0 ? 0.5 : 0.02;
-        service.traffic(50, 120);
+        service.sendTraffic(50, 120);
 
         assertThat(service.healthEvents.stream().anyMatch(InstanceHealthChangedEvent::degraded))
                 .isEqualTo(judged);
@@ -196,7 +198,7 @@ class OutlierThresholdsTest {
     void halvesFailuresAtOneCallInTenSeconds() {
         service.status = instance -> instance == 0 ? 500 : 200;
 
-        assertThat(service.traffic(0.1, 5_000).failedShare()).isBetween(0.1, 0.2);
+        assertThat(service.sendTraffic(0.1, 5_000).failedShare()).isBetween(0.1, 0.2);
     }
 
     /** Returns the traffic of instance 0, relative to that of instance 1. */

@@ -27,9 +27,9 @@ class OverloadTest {
     private static final int ATTEMPTS = 3;
 
     private final VirtualTime time = new VirtualTime();
-    private final Map<String, Integer> received = new TreeMap<>();
+    private final Map<String, Integer> callsByInstance = new TreeMap<>();
     private Duration retryAfter = Duration.ZERO;
-    private int refusals;
+    private int rejections;
     private int attempts;
 
     /** Returns all strategies except the test strategy that ignores shares and picks the newest instance. */
@@ -45,10 +45,10 @@ class OverloadTest {
     void sendsFewCallsToOverloadedInstance(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
 
-        call(balancer, (instance, heavy) -> instance.equals("i0"));
+        makeCalls(balancer, (instance, isHeavyUser) -> instance.equals("i0"));
 
-        assertThat(refusals).isZero();
-        assertThat(received.getOrDefault("i0", 0)).isBetween(1, CALLS / 20);
+        assertThat(rejections).isZero();
+        assertThat(callsByInstance.getOrDefault("i0", 0)).isBetween(1, CALLS / 20);
         assertThat(balancer.explain(RequestContext.empty()).toString())
                 .contains("i0 gets 5% of its share: refused 100% of its latest")
                 .doesNotContain("ejected");
@@ -60,9 +60,9 @@ class OverloadTest {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
         int[] calls = {0};
 
-        call(balancer, (instance, heavy) -> instance.equals("i0") && ++calls[0] % 3 == 0);
+        makeCalls(balancer, (instance, isHeavyUser) -> instance.equals("i0") && ++calls[0] % 3 == 0);
 
-        assertThat(refusals).isZero();
+        assertThat(rejections).isZero();
         assertThat(share("i0")).isGreaterThan(0.5);
         assertThat(balancer.explain(RequestContext.empty()).toString())
                 .containsPattern("i0 gets (6|7).% of its share: refused 3.% of its latest")
@@ -73,22 +73,22 @@ class OverloadTest {
     void shiftsLoadOfTwoOverloadedInstancesToThird() {
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(), Fleet.of(3), time);
 
-        call(balancer, (instance, heavy) -> !instance.equals("i2"));
+        makeCalls(balancer, (instance, isHeavyUser) -> !instance.equals("i2"));
 
-        assertThat(refusals).isLessThan(CALLS / 100);
+        assertThat(rejections).isLessThan(CALLS / 100);
         assertThat(attempts).isLessThan(CALLS * 120 / 100);
     }
 
     @Test
     void restoresShareWhenInstanceAcceptsCallsAgain() {
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(), Fleet.of(3), time);
-        call(balancer, (instance, heavy) -> instance.equals("i0"));
+        makeCalls(balancer, (instance, isHeavyUser) -> instance.equals("i0"));
 
-        call(balancer, (instance, heavy) -> false);
-        received.clear();
-        call(balancer, (instance, heavy) -> false);
+        makeCalls(balancer, (instance, isHeavyUser) -> false);
+        callsByInstance.clear();
+        makeCalls(balancer, (instance, isHeavyUser) -> false);
 
-        assertThat(received.getOrDefault("i0", 0)).isCloseTo(CALLS / 3, within(CALLS / 30));
+        assertThat(callsByInstance.getOrDefault("i0", 0)).isCloseTo(CALLS / 3, within(CALLS / 30));
     }
 
     @Test
@@ -96,9 +96,9 @@ class OverloadTest {
         LoadBalancer balancer = Balancers.of(Strategies.roundRobin(), Fleet.of(3), time);
         retryAfter = Duration.ofSeconds(60);
 
-        call(balancer, (instance, heavy) -> instance.equals("i0"));
+        makeCalls(balancer, (instance, isHeavyUser) -> instance.equals("i0"));
 
-        assertThat(received.getOrDefault("i0", 0)).isLessThan(20);
+        assertThat(callsByInstance.getOrDefault("i0", 0)).isLessThan(20);
         assertThat(balancer.explain(RequestContext.empty()).toString())
                 .containsPattern(
                         "left out: i0 refused 100% of its latest \\d+ calls, and its Retry-After ends in 3\\d s");
@@ -113,7 +113,7 @@ class OverloadTest {
         retryAfter = Duration.ofSeconds(60);
         int[] calls = {0};
 
-        call(balancer, (instance, heavy) -> instance.equals("i0") && ++calls[0] % 20 == 0);
+        makeCalls(balancer, (instance, isHeavyUser) -> instance.equals("i0") && ++calls[0] % 20 == 0);
 
         assertThat(share("i0")).isCloseTo(0.95, within(0.06));
     }
@@ -125,11 +125,11 @@ class OverloadTest {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
         retryAfter = Duration.ofSeconds(60);
 
-        call(balancer, (instance, heavy) -> true);
+        makeCalls(balancer, (instance, isHeavyUser) -> true);
 
-        assertThat(refusals).isEqualTo(CALLS);
+        assertThat(rejections).isEqualTo(CALLS);
         assertThat(attempts).isLessThan(CALLS * 102 / 100);
-        assertThatAllShareAlike(balancer);
+        assertEqualWeights(balancer);
     }
 
     @ParameterizedTest
@@ -138,11 +138,11 @@ class OverloadTest {
     void keepsSharesIfUserExceedsQuota(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
 
-        call(balancer, (instance, heavy) -> heavy);
+        makeCalls(balancer, (instance, isHeavyUser) -> isHeavyUser);
 
-        assertThat(refusals).isEqualTo(CALLS / 5);
+        assertThat(rejections).isEqualTo(CALLS / 5);
         assertThat(attempts).isLessThan(CALLS * 102 / 100);
-        assertThatAllShareAlike(balancer);
+        assertEqualWeights(balancer);
     }
 
     @ParameterizedTest
@@ -150,9 +150,9 @@ class OverloadTest {
     void distinguishesOverloadFromQuota(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
 
-        call(balancer, (instance, heavy) -> heavy || instance.equals("i0"));
+        makeCalls(balancer, (instance, isHeavyUser) -> isHeavyUser || instance.equals("i0"));
 
-        assertThat(refusals).isBetween(CALLS / 5, CALLS / 5 + CALLS / 100);
+        assertThat(rejections).isBetween(CALLS / 5, CALLS / 5 + CALLS / 100);
         assertThat(attempts).isLessThan(CALLS * 110 / 100);
         assertThat(balancer.explain(RequestContext.empty()).stages())
                 .extracting(Explanation.Stage::name)
@@ -170,38 +170,38 @@ class OverloadTest {
             balancer.select(RequestContext.empty()).complete(Outcome.OVERLOADED);
         }
 
-        assertThatAllShareAlike(balancer);
+        assertEqualWeights(balancer);
     }
 
     /** Returns the requests of one of the three instances, relative to an equal share. */
     private double share(String id) {
-        return received.getOrDefault(id, 0) * 3.0 / attempts;
+        return callsByInstance.getOrDefault(id, 0) * 3.0 / attempts;
     }
 
-    private static void assertThatAllShareAlike(LoadBalancer balancer) {
+    private static void assertEqualWeights(LoadBalancer balancer) {
         assertThat(balancer.explain(RequestContext.empty()).candidates())
                 .extracting(Explanation.CandidateStats::weight)
                 .containsOnly((double) Fleet.of(1).get(0).weight());
     }
 
     /** Makes a call every 5 ms, 20% of them from one heavy user. Retries rejected calls as the SDK does. */
-    private void call(LoadBalancer balancer, BiPredicate<String, Boolean> refuses) {
+    private void makeCalls(LoadBalancer balancer, BiPredicate<String, Boolean> rejects) {
         for (int i = 0; i < CALLS; i++) {
-            boolean heavy = i % 5 == 0;
-            String user = heavy ? "heavy" : "user-" + i % 997;
+            boolean isHeavyUser = i % 5 == 0;
+            String user = isHeavyUser ? "heavy" : "user-" + i % 997;
             Optional<Selection> selection = Optional.of(balancer.select(RequestContext.keyed(user)));
-            boolean refused = true;
-            for (int attempt = 1; refused && selection.isPresent(); attempt++) {
+            boolean rejected = true;
+            for (int attempt = 1; rejected && selection.isPresent(); attempt++) {
                 Selection call = selection.get();
-                refused = refuses.test(call.instance().id(), heavy);
+                rejected = rejects.test(call.instance().id(), isHeavyUser);
                 attempts++;
-                received.merge(call.instance().id(), 1, Integer::sum);
+                callsByInstance.merge(call.instance().id(), 1, Integer::sum);
                 call.reportRetryAfter(retryAfter);
-                call.complete(refused ? Outcome.OVERLOADED : Outcome.SUCCESS);
-                boolean again = refused && attempt < ATTEMPTS && !call.isFailingEverywhere();
-                selection = again ? call.next() : Optional.empty();
+                call.complete(rejected ? Outcome.OVERLOADED : Outcome.SUCCESS);
+                boolean shouldRetry = rejected && attempt < ATTEMPTS && !call.isFailingEverywhere();
+                selection = shouldRetry ? call.next() : Optional.empty();
             }
-            refusals += refused ? 1 : 0;
+            rejections += rejected ? 1 : 0;
             time.advance(Duration.ofMillis(5));
             if (i % 50 == 0) {
                 balancer.tick();

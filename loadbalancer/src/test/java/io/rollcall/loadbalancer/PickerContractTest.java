@@ -23,17 +23,17 @@ import org.junit.jupiter.api.Test;
 
 /** A picker must return one of its candidates. Any other result is reported as an error of the strategy. */
 class PickerContractTest {
-    private static final List<ServiceInstance> TWO = Fleet.of(2);
+    private static final List<ServiceInstance> FLEET = Fleet.of(2);
 
     @Test
     void rejectsNullPick() {
-        refused(candidates -> request -> nothing(), "null");
+        assertPickRejected(candidates -> request -> nullCandidate(), "null");
     }
 
     @Test
     @SuppressWarnings("NullAway") // The null is deliberate.
     void rejectsNullPicker() {
-        LoadBalancer balancer = Balancers.of(strategy(candidates -> null), TWO);
+        LoadBalancer balancer = Balancers.of(strategy(candidates -> null), FLEET);
 
         assertThat(balancer.explain(RequestContext.empty()).toString())
                 .contains("strategy own for users: compile returned null instead of a picker");
@@ -41,19 +41,22 @@ class PickerContractTest {
 
     @Test
     void rejectsCandidateOfAnotherClass() {
-        refused(candidates -> request -> new Decorated(candidates.list().get(0)), Decorated.class.getName());
+        assertPickRejected(
+                candidates ->
+                        request -> new DecoratedCandidate(candidates.list().get(0)),
+                DecoratedCandidate.class.getName());
     }
 
     @Test
     void rejectsCandidateOfAnotherService() {
-        List<Candidate> kept = new ArrayList<>();
-        Strategy keepsOne = strategy(candidates -> {
-            kept.addAll(candidates.list());
-            return request -> kept.get(0);
+        List<Candidate> retainedCandidates = new ArrayList<>();
+        Strategy retainingStrategy = strategy(candidates -> {
+            retainedCandidates.addAll(candidates.list());
+            return request -> retainedCandidates.get(0);
         });
-        Balancers.of(keepsOne, List.of(Fleet.instance("elsewhere").build()));
+        Balancers.of(retainingStrategy, List.of(Fleet.instance("elsewhere").build()));
 
-        LoadBalancer balancer = Balancers.of(keepsOne, TWO);
+        LoadBalancer balancer = Balancers.of(retainingStrategy, FLEET);
 
         assertThatIllegalStateException()
                 .isThrownBy(balancer::choose)
@@ -62,15 +65,15 @@ class PickerContractTest {
 
     @Test
     void rejectsCandidateExcludedByRoute() {
-        List<Candidate> kept = new ArrayList<>();
-        Strategy keepsOne = strategy(candidates -> {
+        List<Candidate> retainedCandidates = new ArrayList<>();
+        Strategy retainingStrategy = strategy(candidates -> {
             candidates.list().stream()
                     .filter(c -> "1.0.0".equals(c.instance().version()))
-                    .forEach(kept::add);
-            return request -> kept.get(0);
+                    .forEach(retainedCandidates::add);
+            return request -> retainedCandidates.get(0);
         });
         LoadBalancer balancer = Balancers.of(
-                ServicePolicy.builder().strategy(keepsOne).route(Route.to(Subset.version("2.x"))),
+                ServicePolicy.builder().strategy(retainingStrategy).route(Route.to(Subset.version("2.x"))),
                 List.of(
                         Fleet.instance("old").version("1.0.0").build(),
                         Fleet.instance("new").version("2.0.0").build()));
@@ -81,40 +84,40 @@ class PickerContractTest {
     }
 
     @Test
-    void aStrategyMayDecorateAnother() {
-        Strategy decorating = strategy(candidates -> {
-            Picker inner = Strategies.roundRobin().compile(candidates);
-            return request -> inner.pick(request);
+    void allowsStrategyToDecorateAnother() {
+        Strategy decorator = strategy(candidates -> {
+            Picker delegate = Strategies.roundRobin().compile(candidates);
+            return request -> delegate.pick(request);
         });
 
-        assertThat(Balancers.shares(Balancers.of(decorating, TWO), 10))
+        assertThat(Balancers.shares(Balancers.of(decorator, FLEET), 10))
                 .containsEntry("i0", 5)
                 .containsEntry("i1", 5);
     }
 
     @Test
-    void oneStrategyObjectServesManyServices() {
-        for (Supplier<Strategy> builtIn : List.<Supplier<Strategy>>of(
+    void sharesStrategyObjectBetweenServices() {
+        for (Supplier<Strategy> factory : List.<Supplier<Strategy>>of(
                 Strategies::roundRobin, Strategies::leastRequest, Strategies::peakEwma, Strategies::maglev)) {
-            Strategy shared = builtIn.get();
-            LoadBalancer one = Balancers.of(shared, Fleet.in("a", 3));
-            LoadBalancer other = Balancers.of(shared, Fleet.in("b", 3));
+            Strategy sharedStrategy = factory.get();
+            LoadBalancer firstBalancer = Balancers.of(sharedStrategy, Fleet.inZone("a", 3));
+            LoadBalancer secondBalancer = Balancers.of(sharedStrategy, Fleet.inZone("b", 3));
 
-            assertThat(Balancers.shares(one, 30).keySet()).allMatch(id -> id.startsWith("a-"));
-            assertThat(Balancers.shares(other, 30).keySet()).allMatch(id -> id.startsWith("b-"));
+            assertThat(Balancers.shares(firstBalancer, 30).keySet()).allMatch(id -> id.startsWith("a-"));
+            assertThat(Balancers.shares(secondBalancer, 30).keySet()).allMatch(id -> id.startsWith("b-"));
         }
     }
 
-    private static void refused(Function<Candidates, Picker> compile, String what) {
-        LoadBalancer balancer = Balancers.of(strategy(compile), TWO);
+    private static void assertPickRejected(Function<Candidates, Picker> compiler, String description) {
+        LoadBalancer balancer = Balancers.of(strategy(compiler), FLEET);
         assertThatIllegalStateException()
                 .isThrownBy(balancer::choose)
                 .withMessageStartingWith("strategy own for users: its picker returned ")
-                .withMessageContaining(what)
+                .withMessageContaining(description)
                 .withMessageContaining("(expected: one of the candidates that it was compiled for)");
     }
 
-    private static Strategy strategy(Function<Candidates, Picker> compile) {
+    private static Strategy strategy(Function<Candidates, Picker> compiler) {
         return new Strategy() {
             @Override
             public String name() {
@@ -123,36 +126,36 @@ class PickerContractTest {
 
             @Override
             public Picker compile(Candidates candidates) {
-                return compile.apply(candidates);
+                return compiler.apply(candidates);
             }
         };
     }
 
     @SuppressWarnings("NullAway") // The null is deliberate.
-    private static Candidate nothing() {
+    private static Candidate nullCandidate() {
         return null;
     }
 
     /** A wrapped candidate, which a strategy may inspect but must not return. */
-    private record Decorated(Candidate inner) implements Candidate {
+    private record DecoratedCandidate(Candidate delegate) implements Candidate {
         @Override
         public ServiceInstance instance() {
-            return inner.instance();
+            return delegate.instance();
         }
 
         @Override
         public double weight() {
-            return inner.weight();
+            return delegate.weight();
         }
 
         @Override
         public int inFlight() {
-            return inner.inFlight();
+            return delegate.inFlight();
         }
 
         @Override
         public <T> T memory(Class<T> type, Supplier<T> initial) {
-            return inner.memory(type, initial);
+            return delegate.memory(type, initial);
         }
     }
 }

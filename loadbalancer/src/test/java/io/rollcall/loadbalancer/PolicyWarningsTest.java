@@ -33,7 +33,7 @@ class PolicyWarningsTest {
         return Route.split().add(100 - percent, Subset.version("1.x")).add(percent, Subset.version(canary));
     }
 
-    static Stream<Arguments> misfits() {
+    static Stream<Arguments> mismatchedSetups() {
         return Stream.of(
                 Arguments.of(policy(split(10, "2.x")), "version", "- 2.0.0", "i0 (no version) matches no route"),
                 Arguments.of(policy(split(0, "2.x")), "version", "a1b2c3d 2.0.0", "no instance has version 1.x"),
@@ -43,7 +43,7 @@ class PolicyWarningsTest {
     }
 
     @ParameterizedTest(name = "{3}")
-    @MethodSource("misfits")
+    @MethodSource("mismatchedSetups")
     void warnsOnceOnNextTick(ServicePolicy.Builder policy, String key, String values, String example) {
         LoadBalancer balancer = balancer(policy, warnings::add);
 
@@ -61,15 +61,15 @@ class PolicyWarningsTest {
     }
 
     static Stream<Arguments> ordinarySetups() {
-        Route testers =
+        Route testerRoute =
                 Route.when(RequestMatch.attribute("x-canary").is("true")).to(Subset.version("3.x"));
-        Route pinned = Route.to(Subset.metadata("version").sameAs("x-version"));
+        Route pinnedRoute = Route.to(Subset.metadata("version").sameAs("x-version"));
         return Stream.of(
                 Arguments.of(policy(split(10, "2.x")), "version", "1.4.0"),
                 Arguments.of(policy(split(10, "2.x")), "version", "1.4.0 2.0.0 3.0.0"),
-                Arguments.of(policy(testers, split(10, "2.x")), "version", "1.4.0 3.0.0"),
-                Arguments.of(policy(pinned, split(10, "2.x")), "version", "1.4.0 3.0.0"),
-                Arguments.of(policy(testers), "version", "1.4.0"),
+                Arguments.of(policy(testerRoute, split(10, "2.x")), "version", "1.4.0 3.0.0"),
+                Arguments.of(policy(pinnedRoute, split(10, "2.x")), "version", "1.4.0 3.0.0"),
+                Arguments.of(policy(testerRoute), "version", "1.4.0"),
                 Arguments.of(policy(split(0, "1.5.x")), "version", "1.4.0 1.5.0"),
                 Arguments.of(policy(split(10, "1.x")), "version", "1.4.0"),
                 Arguments.of(policy(split(10, "2.x").strict()), "version", "1.4.0 3.0.0"),
@@ -85,7 +85,7 @@ class PolicyWarningsTest {
 
     @ParameterizedTest(name = "{index}: {2}")
     @MethodSource("ordinarySetups")
-    void staysQuietInOrdinarySetup(ServicePolicy.Builder policy, String key, String values) {
+    void doesNotWarnInOrdinarySetup(ServicePolicy.Builder policy, String key, String values) {
         LoadBalancer balancer = balancer(policy, warnings::add);
 
         balancer.update(fleet(key, values));
@@ -96,21 +96,21 @@ class PolicyWarningsTest {
 
     @Test
     void acceptsUpdatesWhileLogIsBlocked() throws Exception {
-        CompletableFuture<String> written = new CompletableFuture<>();
-        CompletableFuture<Boolean> unblocked =
+        CompletableFuture<String> loggedLine = new CompletableFuture<>();
+        CompletableFuture<Boolean> logRelease =
                 new CompletableFuture<Boolean>().completeOnTimeout(false, 1, TimeUnit.MINUTES);
         LoadBalancer balancer = balancer(policy(), line -> {
-            written.complete(line);
-            unblocked.join();
+            loggedLine.complete(line);
+            logRelease.join();
         });
         balancer.update(fleet("env", "prod staging"));
         new Thread(balancer::tick).start();
-        written.get(1, TimeUnit.MINUTES);
+        loggedLine.get(1, TimeUnit.MINUTES);
 
         balancer.update(fleet("env", "prod"));
         balancer.tick();
 
-        assertThat(unblocked.complete(true)).isTrue();
+        assertThat(logRelease.complete(true)).isTrue();
     }
 
     private static LoadBalancer balancer(ServicePolicy.Builder policy, Consumer<String> log) {

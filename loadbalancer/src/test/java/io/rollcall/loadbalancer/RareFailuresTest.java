@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a service whose instance 0 fails a few percent of its calls. */
 class RareFailuresTest {
-    private static final String LOWERED = "of its share";
+    private static final String REDUCED_SHARE = "of its share";
 
     private SimulatedService service = new SimulatedService(3, "least-request");
 
@@ -34,7 +34,7 @@ class RareFailuresTest {
         service = new SimulatedService(instances, strategy);
         failRandomly(rate);
 
-        assertThat(service.traffic(50, 600).failedShare()).isLessThan(rate / instances / 3);
+        assertThat(service.sendTraffic(50, 600).failedShare()).isLessThan(rate / instances / 3);
         assertThat(service.ejections).isEmpty();
     }
 
@@ -59,14 +59,14 @@ class RareFailuresTest {
             return service.random.nextDouble() < (instance == 0 ? 0.02 : 0.05) ? failure : 200;
         };
 
-        assertThat(service.traffic(50, 300).shareOf(1)).isLessThan(0.55);
+        assertThat(service.sendTraffic(50, 300).shareOf(1)).isLessThan(0.55);
     }
 
     @Test
     void keepsSharesIfAllInstancesFailEqually() {
         service.status = instance -> service.random.nextDouble() < 0.03 ? 500 : 200;
 
-        assertThat(service.traffic(50, 300).shareOf(0)).isBetween(0.3, 0.37);
+        assertThat(service.sendTraffic(50, 300).shareOf(0)).isBetween(0.3, 0.37);
     }
 
     @ParameterizedTest
@@ -74,7 +74,7 @@ class RareFailuresTest {
     void toleratesHalfAPercentOfFailuresAtAnyCallRate(int callsPerSecond, int seconds) {
         failEvery(200);
 
-        assertThat(service.traffic(callsPerSecond, seconds).shareOf(0)).isGreaterThan(0.31);
+        assertThat(service.sendTraffic(callsPerSecond, seconds).shareOf(0)).isGreaterThan(0.31);
     }
 
     @Test
@@ -84,14 +84,15 @@ class RareFailuresTest {
             service.call(0, 24, 0, Outcome.SUCCESS);
             service.call(1, 50, 0, Outcome.SUCCESS);
         }
-        service.pass(0.25);
+        service.advanceTime(0.25);
 
-        assertThat(service.explanation()).doesNotContain(LOWERED);
+        assertThat(service.explanation()).doesNotContain(REDUCED_SHARE);
     }
 
     @Test
     void limitsQueueingInLargeBusyFleet() {
-        assertThat(latencyAtHighLoad(ServicePolicy.builder())).isLessThan(2 * latencyAtHighLoad(withoutDetection()));
+        assertThat(latencyAtHighLoad(ServicePolicy.builder()))
+                .isLessThan(2 * latencyAtHighLoad(policyWithoutDetection()));
     }
 
     @ParameterizedTest
@@ -102,26 +103,26 @@ class RareFailuresTest {
         failUntilAvoided();
 
         service.status = instance -> 200;
-        service.traffic(callsPerSecond, seconds);
+        service.sendTraffic(callsPerSecond, seconds);
 
-        assertThat(service.explanation()).doesNotContain(LOWERED);
+        assertThat(service.explanation()).doesNotContain(REDUCED_SHARE);
     }
 
     @Test
     void restoresShareSoonAfterFrequentFailures() {
-        service.traffic(40, 20);
+        service.sendTraffic(40, 20);
         failEvery(3);
-        service.traffic(40, 30);
+        service.sendTraffic(40, 30);
 
         service.status = instance -> 200;
-        service.traffic(40, 40);
+        service.sendTraffic(40, 40);
 
-        assertThat(service.explanation()).doesNotContain(LOWERED);
+        assertThat(service.explanation()).doesNotContain(REDUCED_SHARE);
     }
 
     static Stream<ServicePolicy.Builder> policiesWithoutComparison() {
         return Stream.of(
-                withoutDetection(),
+                policyWithoutDetection(),
                 ServicePolicy.builder().strategy("ring-hash"),
                 ServicePolicy.builder().route(Route.to(Subset.all())));
     }
@@ -132,10 +133,10 @@ class RareFailuresTest {
         failUntilAvoided();
 
         service.balancer.setPolicy(policy.build());
-        service.pass(0.25);
+        service.advanceTime(0.25);
 
-        assertThat(service.explanation()).doesNotContain(LOWERED);
-        assertThat(service.traffic(100, 60).shareOf(0)).isGreaterThan(0.28);
+        assertThat(service.explanation()).doesNotContain(REDUCED_SHARE);
+        assertThat(service.sendTraffic(100, 60).shareOf(0)).isGreaterThan(0.28);
     }
 
     @Test
@@ -146,7 +147,7 @@ class RareFailuresTest {
                 .toList());
         failUntilAvoided();
 
-        Traffic traffic = service.traffic(50, 60);
+        Traffic traffic = service.sendTraffic(50, 60);
 
         assertThat(IntStream.range(3, 9).mapToDouble(traffic::shareOf).sum()).isLessThan(0.02);
     }
@@ -157,11 +158,11 @@ class RareFailuresTest {
         service.workers = 4;
         service.serviceTime = instance -> 0.1;
         failEvery(25);
-        IntUnaryOperator rare = service.status;
-        service.status = instance -> instance == 1 ? status : rare.applyAsInt(instance);
+        IntUnaryOperator rarelyFailingStatus = service.status;
+        service.status = instance -> instance == 1 ? status : rarelyFailingStatus.applyAsInt(instance);
 
         // Each instance can serve 40 calls per second, so the only healthy instance is not enough.
-        Traffic traffic = service.traffic(60, 200);
+        Traffic traffic = service.sendTraffic(60, 200);
 
         assertThat(traffic.failedShare()).isLessThan(0.04);
         assertThat(traffic.meanLatency()).isLessThan(0.15);
@@ -169,25 +170,25 @@ class RareFailuresTest {
 
     @ParameterizedTest
     @CsvSource({"0, true", "2, false"})
-    void comparesSharedInstanceButNotPreviewWithSharedInstances(int failing, boolean degraded) {
+    void comparesSharedInstanceButNotPreviewWithSharedInstances(int failingIndex, boolean degraded) {
         service = new SimulatedService(0, ServicePolicy.builder().laneHeader("x-lane"));
         ServiceInstance preview = Fleet.instance("i2").metadata("lane", "pr-1").build();
         service.balancer.update(
                 Stream.concat(Fleet.of(2).stream(), Stream.of(preview)).toList());
 
         for (int call = 1; call <= 1_000; call++) {
-            Outcome rare = call % 25 == 0 ? Outcome.SERVER_ERROR : Outcome.SUCCESS;
-            service.call(0, 1, 0.01, failing == 0 ? rare : Outcome.SUCCESS);
+            Outcome outcome = call % 25 == 0 ? Outcome.SERVER_ERROR : Outcome.SUCCESS;
+            service.call(0, 1, 0.01, failingIndex == 0 ? outcome : Outcome.SUCCESS);
             service.call(1, 1, 0.01, Outcome.SUCCESS);
             service.balancer
                     .select(RequestContext.of("x-lane", "pr-1"))
-                    .complete(failing == 2 ? rare : Outcome.SUCCESS);
+                    .complete(failingIndex == 2 ? outcome : Outcome.SUCCESS);
         }
 
         assertThat(service.healthEvents).hasSize(degraded ? 1 : 0);
     }
 
-    private static ServicePolicy.Builder withoutDetection() {
+    private static ServicePolicy.Builder policyWithoutDetection() {
         return ServicePolicy.builder().outlierDetection(OutlierDetection.disabled());
     }
 
@@ -197,13 +198,13 @@ class RareFailuresTest {
         service.workers = 4;
         service.serviceTime = instance -> 0.2 * Math.exp(0.5 * service.random.nextGaussian() - 0.125);
         failRandomly(0.03);
-        return service.traffic(147, 200).meanLatency();
+        return service.sendTraffic(147, 200).meanLatency();
     }
 
     private void failUntilAvoided() {
         failEvery(25);
-        service.traffic(100, 60);
-        assertThat(service.explanation()).contains(LOWERED);
+        service.sendTraffic(100, 60);
+        assertThat(service.explanation()).contains(REDUCED_SHARE);
     }
 
     private void failRandomly(double rate) {

@@ -28,15 +28,15 @@ class RequireTest {
     private static final ServiceInstance NEW =
             Fleet.instance("i1").version("2.0.0").build();
 
-    private static ServicePolicy.Builder only(String range) {
+    private static ServicePolicy.Builder requireVersion(String range) {
         return ServicePolicy.builder().strategy("smooth-weighted-round-robin").require(Subset.version(range));
     }
 
     @Test
     void treatsNewlyExcludedInstanceAsRemovedButStillExplainsIt() {
-        LoadBalancer balancer = Balancers.of(only("*"), List.of(OLD, NEW));
+        LoadBalancer balancer = Balancers.of(requireVersion("*"), List.of(OLD, NEW));
 
-        balancer.setPolicy(only("1.x").build());
+        balancer.setPolicy(requireVersion("1.x").build());
 
         assertThat(balancer.select(RequestContext.empty(), NEW)).isEmpty();
         assertThat(balancer.explain(RequestContext.empty()).toString()).contains("i1 version 2.0.0");
@@ -44,17 +44,18 @@ class RequireTest {
 
     @Test
     void skipsSlowStartOfInstanceThatNewPolicyAllows() {
-        LoadBalancer balancer = Balancers.of(only("1.x"), List.of(OLD, NEW));
+        LoadBalancer balancer = Balancers.of(requireVersion("1.x"), List.of(OLD, NEW));
 
-        balancer.setPolicy(
-                only("*").slowStart(SlowStart.over(Duration.ofMinutes(1))).build());
+        balancer.setPolicy(requireVersion("*")
+                .slowStart(SlowStart.over(Duration.ofMinutes(1)))
+                .build());
 
         assertThat(Balancers.shares(balancer, 100)).isEqualTo(Map.of("i0", 50, "i1", 50));
     }
 
     @Test
     void excludesRelabeledInstanceOfLargeServiceBeforeNextTick() {
-        List<ServiceInstance> fleet = new ArrayList<>(Fleet.in("a", 200));
+        List<ServiceInstance> fleet = new ArrayList<>(Fleet.inZone("a", 200));
         LoadBalancer balancer = Balancers.of(ServicePolicy.builder().require(Subset.zone("a")), fleet);
 
         fleet.set(7, fleet.get(7).toBuilder().zone("b").build());
@@ -65,7 +66,9 @@ class RequireTest {
 
     static Stream<Named<Consumer<LoadBalancer>>> changesThatDiscardStatistics() {
         return Stream.of(
-                Named.of("policy", balancer -> balancer.setPolicy(only("1.x").build())),
+                Named.of(
+                        "policy",
+                        balancer -> balancer.setPolicy(requireVersion("1.x").build())),
                 Named.of(
                         "metadata",
                         balancer -> balancer.update(
@@ -84,12 +87,12 @@ class RequireTest {
     @ParameterizedTest
     @MethodSource("changesThatDiscardStatistics")
     void endsEjectionAndDegradationIfStatisticsAreDiscarded(Consumer<LoadBalancer> change) {
-        SimulatedService service = new SimulatedService(0, only("<3"));
+        SimulatedService service = new SimulatedService(0, requireVersion("<3"));
         service.balancer.update(List.of(OLD, NEW));
         service.call(1, 10, 0.01, Outcome.SERVER_ERROR);
 
         change.accept(service.balancer);
-        service.pass(2);
+        service.advanceTime(2);
 
         assertThat(service.ejections).hasSize(1);
         assertThat(service.ejectedSeconds).hasSize(1);

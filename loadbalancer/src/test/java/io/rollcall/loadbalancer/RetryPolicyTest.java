@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class RetryPolicyTest {
-    private static final Duration TICK = Duration.ofMillis(10);
+    private static final Duration DELAY = Duration.ofMillis(10);
 
     @Test
     void hasConservativeDefaults() {
@@ -28,13 +28,13 @@ class RetryPolicyTest {
         RetryPolicy policy = RetryPolicy.builder()
                 .onStatus(429, 503)
                 .onTimeout(false)
-                .backoff(TICK, TICK)
+                .backoff(DELAY, DELAY)
                 .maxRetryAfter(Duration.ZERO)
                 .build();
 
         assertThat(policy.statuses()).containsExactlyInAnyOrder(429, 503);
         assertThat(policy.onTimeout()).isFalse();
-        assertThat(policy.backoffMax()).isEqualTo(TICK);
+        assertThat(policy.backoffMax()).isEqualTo(DELAY);
         assertThat(policy.maxRetryAfter()).isZero();
         assertThat(RetryPolicy.builder().onStatus().build().statuses()).isEmpty();
     }
@@ -46,11 +46,11 @@ class RetryPolicyTest {
         assertThatThrownBy(() -> builder.onStatus(200)).hasMessage("onStatus: 200 (expected: 400 to 599)");
         assertThatThrownBy(() -> ServicePolicy.builder().attemptTimeout(Duration.ZERO))
                 .hasMessage("attemptTimeout: 0ms (expected: > 0)");
-        assertThatThrownBy(() -> ServicePolicy.builder().timeout(TICK.negated()))
+        assertThatThrownBy(() -> ServicePolicy.builder().timeout(DELAY.negated()))
                 .hasMessage("timeout: -0.01s (expected: > 0)");
-        assertThatThrownBy(() -> builder.backoff(TICK, Duration.ofMillis(9)))
+        assertThatThrownBy(() -> builder.backoff(DELAY, Duration.ofMillis(9)))
                 .hasMessage("max: 9ms (expected: base 10ms or more)");
-        assertThatThrownBy(() -> builder.maxRetryAfter(TICK.negated()))
+        assertThatThrownBy(() -> builder.maxRetryAfter(DELAY.negated()))
                 .hasMessage("maxRetryAfter: -0.01s (expected: 0 or more)");
     }
 }

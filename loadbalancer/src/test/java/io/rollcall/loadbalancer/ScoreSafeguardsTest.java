@@ -22,16 +22,16 @@ class ScoreSafeguardsTest {
 
     @ParameterizedTest
     @CsvSource({"CLIENT_ERROR, 14, were rejected (4xx)", "SERVER_ERROR, 3, failed"})
-    void judgesInstanceAgainAfterAllInstancesHaveRecovered(Outcome bad, int calls, String reason) {
+    void judgesInstanceAgainAfterAllInstancesHaveRecovered(Outcome badOutcome, int calls, String reason) {
         for (int round = 0; round < 100; round++) {
-            List.of(0, 1, 2).forEach(instance -> service.call(instance, 1, 0.1, bad));
+            List.of(0, 1, 2).forEach(instance -> service.call(instance, 1, 0.1, badOutcome));
         }
         for (int instance = 0; instance < 3; instance++) {
             service.call(instance, 40, 0.1, Outcome.SUCCESS);
         }
         service.call(1, 1_500, 0, Outcome.SUCCESS);
 
-        service.call(0, calls, 0, bad);
+        service.call(0, calls, 0, badOutcome);
 
         assertThat(service.explanation()).contains(reason + ", against 0%");
     }
@@ -39,9 +39,9 @@ class ScoreSafeguardsTest {
     @Test
     void lowersShareOnlyOnceForOverload() {
         service.status = instance -> instance == 0 ? 429 : 200;
-        service.traffic(300, 5);
+        service.sendTraffic(300, 5);
 
-        assertThat(service.traffic(300, 10).shareOf(0)).isBetween(0.015, 0.04);
+        assertThat(service.sendTraffic(300, 10).shareOf(0)).isBetween(0.015, 0.04);
     }
 
     @Test
@@ -60,20 +60,20 @@ class ScoreSafeguardsTest {
     @ParameterizedTest
     @CsvSource({"true, false", "false, true"})
     void countsSlowCallsOnceIfTheyOverlap(boolean overlap, boolean penalized) {
-        service = warm("least-request");
+        service = createWarmService("least-request");
 
         if (overlap) {
             List<Selection> calls =
-                    Stream.generate(() -> service.start(0)).limit(8).toList();
-            service.pass(1);
+                    Stream.generate(() -> service.startCall(0)).limit(8).toList();
+            service.advanceTime(1);
             for (Selection call : calls.subList(0, 7)) {
-                service.pass(0.02);
+                service.advanceTime(0.02);
                 call.succeeded();
             }
         } else {
             service.call(0, 7, 0.1, Outcome.SUCCESS);
         }
-        service.pass(0.25);
+        service.advanceTime(0.25);
 
         assertThat(service.explanation().contains("were slow")).isEqualTo(penalized);
     }
@@ -81,18 +81,18 @@ class ScoreSafeguardsTest {
     @ParameterizedTest
     @CsvSource({"true, false", "false, true"})
     void ignoresSlowCallsOnlyIfLaterCallWasFast(boolean fastCallIsLater, boolean penalized) {
-        service = warm("least-request");
+        service = createWarmService("least-request");
 
         for (int i = 0; i < 10; i++) {
-            Selection slow = service.start(0);
-            service.pass(fastCallIsLater ? 0.98 : 0);
+            Selection slowCall = service.startCall(0);
+            service.advanceTime(fastCallIsLater ? 0.98 : 0);
             if (fastCallIsLater) {
                 service.call(0, 1, 0.02, Outcome.SUCCESS);
             }
-            service.pass(fastCallIsLater ? 0 : 1);
-            slow.succeeded();
+            service.advanceTime(fastCallIsLater ? 0 : 1);
+            slowCall.succeeded();
         }
-        service.pass(0.25);
+        service.advanceTime(0.25);
 
         assertThat(service.explanation().contains("were slow")).isEqualTo(penalized);
     }
@@ -100,13 +100,13 @@ class ScoreSafeguardsTest {
     @Test
     void restoresShareOfSlowInstanceIfTheOnlyOtherInstanceFails() {
         service = new SimulatedService(2, "least-request");
-        service.traffic(10, 10);
+        service.sendTraffic(10, 10);
         service.serviceTime = instance -> instance == 0 ? 0.5 : 0.02;
-        service.traffic(10, 30);
+        service.sendTraffic(10, 30);
         assertThat(service.explanation()).contains("were slow");
 
         service.status = instance -> instance == 1 ? 500 : 200;
-        service.traffic(10, 5);
+        service.sendTraffic(10, 5);
 
         assertThat(service.explanation()).doesNotContain("were slow");
     }
@@ -128,13 +128,13 @@ class ScoreSafeguardsTest {
         List<String> owners = Balancers.owners(service.balancer, 200);
 
         service.call(0, 3, 0, Outcome.SERVER_ERROR);
-        service.pass(0.25);
+        service.advanceTime(0.25);
         assertThat(Balancers.owners(service.balancer, 200)).isEqualTo(owners);
 
         service.call(0, 1, 0, Outcome.SERVER_ERROR);
         assertThat(Balancers.owners(service.balancer, 200)).doesNotContain("i0");
 
-        service.pass(76);
+        service.advanceTime(76);
         assertThat(Balancers.owners(service.balancer, 200)).isEqualTo(owners);
     }
 
@@ -142,21 +142,21 @@ class ScoreSafeguardsTest {
     void remembersRejectionsLongerThanFailures() {
         service.call(0, 100, 0, Outcome.CLIENT_ERROR);
 
-        service.pass(400);
+        service.advanceTime(400);
         assertThat(service.explanation()).contains("were rejected");
 
-        service.pass(400);
+        service.advanceTime(400);
         assertThat(service.explanation()).doesNotContain("were rejected");
     }
 
     @Test
     void ejectsForClientOnlyOnceAndOnlyKnownInstances() {
-        Selection removed = service.start(2);
+        Selection callToRemovedInstance = service.startCall(2);
         service.balancer.update(Fleet.of(2));
 
-        removed.eject("its circuit breaker opened");
-        service.start(0).eject("its circuit breaker opened");
-        service.start(0).eject("its circuit breaker opened");
+        callToRemovedInstance.eject("its circuit breaker opened");
+        service.startCall(0).eject("its circuit breaker opened");
+        service.startCall(0).eject("its circuit breaker opened");
 
         assertThat(service.ejections).extracting(event -> event.instance().id()).containsExactly("i0");
     }
@@ -166,21 +166,21 @@ class ScoreSafeguardsTest {
         service = new SimulatedService(
                 4, ServicePolicy.builder().strategy("rendezvous").outlierDetection(o -> o.maxEjected(0.25)));
         service.status = instance -> instance < 2 ? 500 : 200;
-        service.traffic(50, 10);
+        service.sendTraffic(50, 10);
 
-        assertThat(service.traffic(50, 100).failedShare()).isCloseTo(0.01, within(0.01));
+        assertThat(service.sendTraffic(50, 100).failedShare()).isCloseTo(0.01, within(0.01));
     }
 
     @Test
     void leavesMoreTrafficToSlightlySlowInstance() {
         service = new SimulatedService(3, "least-request");
         service.serviceTime = instance -> 0.1;
-        service.traffic(10, 10);
-        service.pass(1);
+        service.sendTraffic(10, 10);
+        service.advanceTime(1);
 
         service.call(0, 150, 0.315, Outcome.SUCCESS);
         service.call(1, 1, 0.1, Outcome.SUCCESS);
-        service.pass(0.25);
+        service.advanceTime(0.25);
 
         assertThat(service.explanation()).contains("i0 gets 3% of its share");
     }
@@ -189,7 +189,7 @@ class ScoreSafeguardsTest {
     void doesNotPreferIdleInstanceWithErrorsToBusyInstances() {
         service = new SimulatedService(3, "least-request");
         for (int i = 0; i < 40; i++) {
-            service.start(1 + i % 2);
+            service.startCall(1 + i % 2);
         }
 
         service.call(0, 2, 0, Outcome.SERVER_ERROR);
@@ -202,7 +202,7 @@ class ScoreSafeguardsTest {
     @Test
     void doesNotCompareWithUnreachableInstance() {
         service = new SimulatedService(2, "round-robin");
-        service.start(1).complete(Outcome.CONNECTION_REFUSED);
+        service.startCall(1).complete(Outcome.CONNECTION_REFUSED);
         service.balancer.update(Fleet.of(2));
         service.ejections.clear();
 
@@ -221,15 +221,15 @@ class ScoreSafeguardsTest {
             service.call(instance, 2, 0, Outcome.TIMEOUT);
             service.call(149, 500, 0, Outcome.SUCCESS);
         }
-        service.pass(0.25);
+        service.advanceTime(0.25);
 
         assertThat(service.ejections).hasSize(3);
     }
 
-    private static SimulatedService warm(String strategy) {
+    private static SimulatedService createWarmService(String strategy) {
         SimulatedService service = new SimulatedService(3, strategy);
-        service.traffic(10, 10);
-        service.pass(1);
+        service.sendTraffic(10, 10);
+        service.advanceTime(1);
         return service;
     }
 }

@@ -44,22 +44,22 @@ final class SimulatedService implements LoadBalancerListener {
     IntToDoubleFunction serviceTime = instance -> 0.02;
     int workers = 1000;
     double timeLimit = 10;
-    Outcome atTimeLimit = Outcome.TIMEOUT;
+    Outcome timeLimitOutcome = Outcome.TIMEOUT;
 
     private final VirtualTime time = new VirtualTime();
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::order));
-    private final Map<Integer, PriorityQueue<Double>> workersFreeAt = new HashMap<>();
-    private final Map<String, Double> ejectedAt = new HashMap<>();
+    private final Map<Integer, PriorityQueue<Double>> workerFreeTimes = new HashMap<>();
+    private final Map<String, Double> ejectionTimes = new HashMap<>();
     private long nanos;
     private long order;
 
     private record Event(long nanos, long order, Runnable action) {}
 
-    /** The results of the calls that {@link #traffic} made. */
+    /** The results of the calls that {@link #sendTraffic} made. */
     static final class Traffic {
         private final List<Integer> instances = new ArrayList<>();
-        private int failed;
+        private int failures;
         private double totalLatency;
 
         double meanLatency() {
@@ -67,7 +67,7 @@ final class SimulatedService implements LoadBalancerListener {
         }
 
         double failedShare() {
-            return (double) failed / instances.size();
+            return (double) failures / instances.size();
         }
 
         double shareOf(int instance) {
@@ -90,8 +90,7 @@ final class SimulatedService implements LoadBalancerListener {
         tick();
     }
 
-    /** Starts a call to the given instance. */
-    Selection start(int instance) {
+    Selection startCall(int instance) {
         return balancer.select(
                         RequestContext.empty(), Fleet.instance("i" + instance).build())
                 .orElseThrow();
@@ -100,23 +99,25 @@ final class SimulatedService implements LoadBalancerListener {
     /** Makes consecutive calls to the given instance, each of which ends with {@code outcome} after {@code seconds}. */
     void call(int instance, int times, double seconds, Outcome outcome) {
         for (int i = 0; i < times; i++) {
-            Selection selection = start(instance);
-            pass(seconds);
+            Selection selection = startCall(instance);
+            advanceTime(seconds);
             selection.complete(outcome);
         }
     }
 
     /** Sends calls at random times. Calls that are still waiting at the end do not count as failed. */
-    Traffic traffic(double callsPerSecond, double seconds) {
+    Traffic sendTraffic(double callsPerSecond, double seconds) {
         Traffic traffic = new Traffic();
-        for (double at = 0; at < seconds; at += random.nextExponential() / callsPerSecond) {
-            after(at, () -> send(traffic));
+        for (double offsetSeconds = 0;
+                offsetSeconds < seconds;
+                offsetSeconds += random.nextExponential() / callsPerSecond) {
+            schedule(offsetSeconds, () -> sendCall(traffic));
         }
-        pass(seconds);
+        advanceTime(seconds);
         return traffic;
     }
 
-    private void send(Traffic traffic) {
+    private void sendCall(Traffic traffic) {
         Selection selection = balancer.select(RequestContext.keyed("k" + random.nextInt(5_000)));
         int instance = Integer.parseInt(selection.instance().id().substring(1));
         int response = status.applyAsInt(instance);
@@ -125,25 +126,25 @@ final class SimulatedService implements LoadBalancerListener {
             case HANGS -> Double.POSITIVE_INFINITY;
             default -> 0.001;
         };
-        Outcome outcome = latency > timeLimit ? atTimeLimit : Outcome.ofStatus(response);
+        Outcome outcome = latency > timeLimit ? timeLimitOutcome : Outcome.ofStatus(response);
         traffic.instances.add(instance);
         traffic.totalLatency += Math.min(latency, timeLimit);
-        after(Math.min(latency, timeLimit), () -> {
-            traffic.failed += outcome == Outcome.SUCCESS ? 0 : 1;
+        schedule(Math.min(latency, timeLimit), () -> {
+            traffic.failures += outcome == Outcome.SUCCESS ? 0 : 1;
             selection.complete(outcome);
         });
     }
 
     /** Returns the latency of a request. An instance also works on requests whose caller has given up. */
     private double enqueue(int instance) {
-        PriorityQueue<Double> freeAt =
-                workersFreeAt.computeIfAbsent(instance, key -> new PriorityQueue<>(Collections.nCopies(workers, 0.0)));
-        double end = Math.max(now(), freeAt.remove()) + serviceTime.applyAsDouble(instance);
-        freeAt.add(end);
+        PriorityQueue<Double> freeTimes = workerFreeTimes.computeIfAbsent(
+                instance, key -> new PriorityQueue<>(Collections.nCopies(workers, 0.0)));
+        double end = Math.max(now(), freeTimes.remove()) + serviceTime.applyAsDouble(instance);
+        freeTimes.add(end);
         return end - now();
     }
 
-    void pass(double seconds) {
+    void advanceTime(double seconds) {
         long end = nanos + Math.round(seconds * 1e9);
         while (events.element().nanos() <= end) {
             Event event = events.remove();
@@ -160,12 +161,12 @@ final class SimulatedService implements LoadBalancerListener {
     @Override
     public void onInstanceEjected(InstanceEjectedEvent event) {
         ejections.add(event);
-        ejectedAt.put(event.instance().id(), now());
+        ejectionTimes.put(event.instance().id(), now());
     }
 
     @Override
     public void onInstanceReturned(InstanceReturnedEvent event) {
-        ejectedSeconds.add(now() - ejectedAt.remove(event.instance().id()));
+        ejectedSeconds.add(now() - ejectionTimes.remove(event.instance().id()));
     }
 
     @Override
@@ -175,7 +176,7 @@ final class SimulatedService implements LoadBalancerListener {
 
     private void tick() {
         balancer.tick();
-        after(0.25, this::tick);
+        schedule(0.25, this::tick);
     }
 
     private void advanceTo(long target) {
@@ -183,7 +184,7 @@ final class SimulatedService implements LoadBalancerListener {
         nanos = target;
     }
 
-    private void after(double seconds, Runnable action) {
+    private void schedule(double seconds, Runnable action) {
         events.add(new Event(nanos + Math.round(seconds * 1e9), order++, action));
     }
 

@@ -53,7 +53,7 @@ class SlowStartTest {
     }
 
     @Test
-    void anInstanceThatComesUpStartsSlowly() {
+    void startsSlowStartWhenInstanceComesUp() {
         LoadBalancer balancer = balancer(Strategies.roundRobin());
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(3));
         fleet.add(Fleet.instance("late").status(InstanceStatus.STARTING).build());
@@ -86,20 +86,20 @@ class SlowStartTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SlowStart.adaptive().toBuilder().aggression(2).build());
 
-        SlowStart.Builder withWindow = SlowStart.over(Duration.ofSeconds(30)).toBuilder();
-        assertThat(withWindow.minShare(0.5).build().factor(0)).isEqualTo(0.5);
+        SlowStart.Builder builder = SlowStart.over(Duration.ofSeconds(30)).toBuilder();
+        assertThat(builder.minShare(0.5).build().factor(0)).isEqualTo(0.5);
     }
 
     @Test
     void aggressionAboveOneIsFastAtFirst() {
-        SlowStart fast = SlowStart.builder()
+        SlowStart slowStart = SlowStart.builder()
                 .window(Duration.ofSeconds(100))
                 .aggression(2)
                 .build();
 
-        assertThat(fast.factor(Duration.ofSeconds(25).toNanos())).isEqualTo(0.5);
-        assertThat(fast.factor(Duration.ofSeconds(100).toNanos())).isEqualTo(1);
-        assertThat(fast.factor(0)).isEqualTo(0.1);
+        assertThat(slowStart.factor(Duration.ofSeconds(25).toNanos())).isEqualTo(0.5);
+        assertThat(slowStart.factor(Duration.ofSeconds(100).toNanos())).isEqualTo(1);
+        assertThat(slowStart.factor(0)).isEqualTo(0.1);
     }
 
     private LoadBalancer balancer(Strategy strategy) {

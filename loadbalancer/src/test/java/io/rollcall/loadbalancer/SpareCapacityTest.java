@@ -18,58 +18,58 @@ class SpareCapacityTest {
     void warmUp() {
         service.workers = 8;
         service.serviceTime = instance -> serviceTime();
-        service.traffic(60, 20);
+        service.sendTraffic(60, 20);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"TIMEOUT", "CANCELLED"})
-    void keepsQueuesShorterThanTimeLimit(Outcome atTimeLimit) {
+    void keepsQueuesShorterThanTimeLimit(Outcome timeLimitOutcome) {
         service.timeLimit = 1;
-        service.atTimeLimit = atTimeLimit;
+        service.timeLimitOutcome = timeLimitOutcome;
         service.status = instance -> instance == 0 ? 500 : 200;
 
         // The healthy instances have room for all but 15% of the calls. Round robin fails 33%.
-        assertThat(service.traffic(94, 100).failedShare()).isLessThan(0.25);
+        assertThat(service.sendTraffic(94, 100).failedShare()).isLessThan(0.25);
     }
 
     @Test
     void forgetsTimeLimitOfSingleCall() {
         service.status = instance -> instance == 0 ? 500 : 200;
-        service.traffic(70, 20);
+        service.sendTraffic(70, 20);
 
         service.call(1, 1, 0.1, Outcome.TIMEOUT);
 
-        assertThat(service.traffic(70, 100).failedShare()).isLessThan(0.01);
+        assertThat(service.sendTraffic(70, 100).failedShare()).isLessThan(0.01);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {400, 500})
     void acceptsQueueingBeforeItReturnsCallsToInstanceThatServesNothing(int status) {
         service.status = instance -> instance == 0 ? status : 200;
-        service.traffic(77, 20);
+        service.sendTraffic(77, 20);
 
-        assertThat(service.traffic(77, 200).failedShare()).isLessThan(0.025);
+        assertThat(service.sendTraffic(77, 200).failedShare()).isLessThan(0.025);
     }
 
     @Test
     void returnsOnlyExcessCallsToEjectedInstanceAndExplainsWhy() {
         service.status = instance -> instance == 0 ? 500 : 200;
-        service.traffic(100, 40);
+        service.sendTraffic(100, 40);
 
-        assertThat(service.traffic(100, 60).failedShare()).isBetween(0.17, 0.24);
+        assertThat(service.sendTraffic(100, 60).failedShare()).isBetween(0.17, 0.24);
         assertThat(service.explanation()).contains("the other instances are overloaded");
 
-        service.traffic(20, 30);
-        assertThat(service.traffic(20, 60).failedShare()).isLessThan(0.01);
+        service.sendTraffic(20, 30);
+        assertThat(service.sendTraffic(20, 60).failedShare()).isLessThan(0.01);
         assertThat(service.explanation()).doesNotContain("overloaded");
     }
 
     @Test
     void returnsCallsToSlowInstanceIfItsCapacityIsNeeded() {
         service.serviceTime = instance -> (instance == 0 ? 5 : 1) * serviceTime();
-        service.traffic(40, 60);
+        service.sendTraffic(40, 60);
 
-        Traffic traffic = service.traffic(84, 200);
+        Traffic traffic = service.sendTraffic(84, 200);
 
         assertThat(traffic.failedShare()).isZero();
         assertThat(traffic.shareOf(0)).isGreaterThan(0.04);

@@ -37,15 +37,15 @@ class SplitTest {
     }
 
     /** Returns the major version of the instance that each request goes to. */
-    private static int[] majors(LoadBalancer balancer, int requests, IntFunction<RequestContext> request) {
+    private static int[] chooseMajorVersions(LoadBalancer balancer, int requests, IntFunction<RequestContext> request) {
         return IntStream.range(0, requests)
                 .map(i ->
                         Integer.parseInt(balancer.choose(request.apply(i)).id().substring(1)) % 5)
                 .toArray();
     }
 
-    private static int[] majors(LoadBalancer balancer, int requests) {
-        return majors(balancer, requests, i -> RequestContext.empty());
+    private static int[] chooseMajorVersions(LoadBalancer balancer, int requests) {
+        return chooseMajorVersions(balancer, requests, i -> RequestContext.empty());
     }
 
     @ParameterizedTest
@@ -54,24 +54,24 @@ class SplitTest {
         int[] weights =
                 List.of(split.split(" ")).stream().mapToInt(Integer::parseInt).toArray();
         int total = IntStream.of(weights).sum();
-        int[] majors = majors(balancer(split(weights)), 3_500);
+        int[] majors = chooseMajorVersions(balancer(split(weights)), 3_500);
 
-        for (int from = 0; from + 1_000 <= majors.length; from += 37) {
+        for (int start = 0; start + 1_000 <= majors.length; start += 37) {
             int[] counts = new int[weights.length];
-            IntStream.range(from, from + 1_000).forEach(i -> counts[majors[i]]++);
+            IntStream.range(start, start + 1_000).forEach(i -> counts[majors[i]]++);
             for (int i = 0; i < weights.length; i++) {
-                assertThat(counts[i]).as("from %d", from).isEqualTo(1_000 * weights[i] / total);
+                assertThat(counts[i]).as("from %d", start).isEqualTo(1_000 * weights[i] / total);
             }
         }
     }
 
     @Seeds(30)
-    void anySplitIsWithinATurnOfItsSharesOverAnyThousand(Seeds.Case it) {
-        int[] weights = IntStream.range(0, it.between(2, 5))
-                .map(i -> it.between(1, 400))
+    void keepsRandomSplitCloseToSharesOverThousandPicks(Seeds.Generator generator) {
+        int[] weights = IntStream.range(0, generator.between(2, 5))
+                .map(i -> generator.between(1, 400))
                 .toArray();
         int total = IntStream.of(weights).sum();
-        int[] majors = majors(balancer(split(weights)), 1_000 + it.between(0, 2_000));
+        int[] majors = chooseMajorVersions(balancer(split(weights)), 1_000 + generator.between(0, 2_000));
         int[] counts = new int[weights.length];
         IntStream.range(majors.length - 1_000, majors.length).forEach(i -> counts[majors[i]]++);
 
@@ -91,7 +91,7 @@ class SplitTest {
                     .map(instance ->
                             instance.toBuilder().metadata("build", build).build())
                     .toList());
-            counts[majors(balancer, 1)[0]]++;
+            counts[chooseMajorVersions(balancer, 1)[0]]++;
         }
 
         assertThat(counts).containsExactly(900, 100);
@@ -100,37 +100,42 @@ class SplitTest {
     @Test
     void keepsUserOnSameDestination() {
         LoadBalancer balancer = balancer(split(90, 10).stickyBy("User-Id"));
-        int[] first = majors(balancer, 2_000, SplitTest::user);
+        int[] firstMajors = chooseMajorVersions(balancer, 2_000, SplitTest::user);
 
-        assertThat(majors(balancer, 2_000, SplitTest::user)).isEqualTo(first);
-        assertThat(IntStream.of(first).filter(major -> major == 1).count()).isBetween(160L, 240L);
+        assertThat(chooseMajorVersions(balancer, 2_000, SplitTest::user)).isEqualTo(firstMajors);
+        assertThat(IntStream.of(firstMajors).filter(major -> major == 1).count())
+                .isBetween(160L, 240L);
     }
 
     @Test
-    void aCanaryThatGrowsKeepsItsUsers() {
-        int[] few = majors(balancer(split(90, 10).stickyBy("user-id")), 2_000, SplitTest::user);
-        int[] more = majors(balancer(split(70, 30).stickyBy("user-id")), 2_000, SplitTest::user);
+    void keepsCanaryUsersWhenCanaryGrows() {
+        int[] smallCanaryMajors =
+                chooseMajorVersions(balancer(split(90, 10).stickyBy("user-id")), 2_000, SplitTest::user);
+        int[] largeCanaryMajors =
+                chooseMajorVersions(balancer(split(70, 30).stickyBy("user-id")), 2_000, SplitTest::user);
 
-        assertThat(IntStream.range(0, 2_000).filter(i -> few[i] == 1)).allMatch(i -> more[i] == 1);
-        assertThat(IntStream.of(more).sum()).isGreaterThan(2 * IntStream.of(few).sum());
+        assertThat(IntStream.range(0, 2_000).filter(i -> smallCanaryMajors[i] == 1))
+                .allMatch(i -> largeCanaryMajors[i] == 1);
+        assertThat(IntStream.of(largeCanaryMajors).sum())
+                .isGreaterThan(2 * IntStream.of(smallCanaryMajors).sum());
     }
 
     @Test
     void fallsBackToKeyAndThenRotationIfAttributeIsMissing() {
         LoadBalancer balancer = balancer(split(50, 50).stickyBy("user-id"));
-        int[] byKey = majors(balancer, 100, i -> RequestContext.keyed("same"));
-        int[] byTurns = majors(balancer, 100);
+        int[] keyedMajors = chooseMajorVersions(balancer, 100, i -> RequestContext.keyed("same"));
+        int[] keylessMajors = chooseMajorVersions(balancer, 100);
 
-        assertThat(byKey).containsOnly(byKey[0]);
-        assertThat(IntStream.of(byTurns).sum()).isEqualTo(50);
+        assertThat(keyedMajors).containsOnly(keyedMajors[0]);
+        assertThat(IntStream.of(keylessMajors).sum()).isEqualTo(50);
     }
 
     @Test
     void routesEqualAttributeAndKeyToSameDestination() {
         LoadBalancer balancer = balancer(split(50, 50).stickyBy("user-id"));
 
-        assertThat(majors(balancer, 200, i -> RequestContext.keyed("u" + i)))
-                .isEqualTo(majors(balancer, 200, SplitTest::user));
+        assertThat(chooseMajorVersions(balancer, 200, i -> RequestContext.keyed("u" + i)))
+                .isEqualTo(chooseMajorVersions(balancer, 200, SplitTest::user));
     }
 
     @Test
@@ -138,7 +143,7 @@ class SplitTest {
         LoadBalancer balancer = balancer(split(90, 10));
         List<Integer> majors = IntStream.range(0, 10_000)
                 .parallel()
-                .mapToObj(i -> majors(balancer, 1)[0])
+                .mapToObj(i -> chooseMajorVersions(balancer, 1)[0])
                 .toList();
 
         assertThat(majors.stream().filter(major -> major == 1)).hasSize(1_000);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how a strategy with an external dependency reports that it cannot pick. */
 class StrategyFailureTest {
-    private final Dependent strategy = new Dependent();
+    private final DependentStrategy strategy = new DependentStrategy();
     private final List<StrategyFailureEvent> events = new ArrayList<>();
     private final LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
             .randomness(Randomness.seeded(1))
@@ -60,7 +60,7 @@ class StrategyFailureTest {
         assertThat(events).last().isEqualTo(new StrategyFailureEvent(Fleet.SERVICE, "dependent", null));
     }
 
-    private static final class Dependent implements Strategy {
+    private static final class DependentStrategy implements Strategy {
         private @Nullable String failure;
 
         @Override

@@ -37,27 +37,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Instances that refuse connections, or cannot be connected to for another reason. */
 class UnreachableInstancesTest {
-    private static final Duration SOON = Duration.ofSeconds(1);
+    private static final Duration FIRST_PROBE_DELAY = Duration.ofSeconds(1);
 
     private final VirtualTime time = new VirtualTime();
     private final List<String> events = new ArrayList<>();
-    private final Set<String> dead = new HashSet<>();
-    private final List<String> probed = new ArrayList<>();
+    private final Set<String> deadIds = new HashSet<>();
+    private final List<String> probedIds = new ArrayList<>();
     private final Map<String, Integer> refusals = new TreeMap<>();
 
-    static Stream<Arguments> strategiesAndDead() {
+    static Stream<Arguments> strategiesAndDeadCounts() {
         return Strategies.names().stream()
-                .flatMap(strategy -> Stream.of(1, 5, 9).map(dead -> Arguments.of(strategy, dead)));
+                .flatMap(strategy -> Stream.of(1, 5, 9).map(deadCount -> Arguments.of(strategy, deadCount)));
     }
 
     @ParameterizedTest(name = "{0}, {1} of 10")
-    @MethodSource("strategiesAndDead")
+    @MethodSource("strategiesAndDeadCounts")
     @Tag("F55")
     void skipsInstanceAfterOneRefusedConnection(String strategy, int count) {
         LoadBalancer balancer = balancer(10, ServicePolicy.builder().strategy(strategy));
-        kill(count);
+        killInstances(count);
 
-        assertThat(succeeded(balancer, 1_000)).isEqualTo(1_000);
+        assertThat(countSuccessfulCalls(balancer, 1_000)).isEqualTo(1_000);
 
         assertThat(refusals).hasSizeLessThanOrEqualTo(count);
         assertThat(refusals.values()).containsOnly(1);
@@ -67,8 +67,8 @@ class UnreachableInstancesTest {
     @Tag("F55")
     void usesAllInstancesIfAllRefuseConnections() {
         LoadBalancer balancer = balancer(4, roundRobin());
-        kill(4);
-        assertThat(succeeded(balancer, 10)).isZero();
+        killInstances(4);
+        assertThat(countSuccessfulCalls(balancer, 10)).isZero();
 
         assertThat(Balancers.shares(balancer, 40)).hasSize(4).containsEntry("i0", 10);
         assertThat(balancer.explain(RequestContext.empty()).toString())
@@ -79,11 +79,11 @@ class UnreachableInstancesTest {
     @Tag("F55")
     void restoresAllInstancesWhenNetworkRecovers() {
         LoadBalancer balancer = balancer(4, roundRobin());
-        kill(4);
-        assertThat(succeeded(balancer, 10)).isZero();
+        killInstances(4);
+        assertThat(countSuccessfulCalls(balancer, 10)).isZero();
 
-        dead.clear();
-        pass(balancer, SOON);
+        deadIds.clear();
+        advanceAndTick(balancer, FIRST_PROBE_DELAY);
 
         assertThat(Balancers.shares(balancer, 40)).hasSize(4);
         assertThat(balancer.explain(RequestContext.empty()).toString()).doesNotContain("reached");
@@ -94,11 +94,11 @@ class UnreachableInstancesTest {
     @ValueSource(ints = {4, 150})
     void restoresAllInstancesAsSoonAsOneIsReachable(int instances) {
         LoadBalancer balancer = balancer(instances, roundRobin());
-        kill(instances);
-        succeeded(balancer, 1);
+        killInstances(instances);
+        countSuccessfulCalls(balancer, 1);
 
-        dead.remove("i0");
-        pass(balancer, SOON);
+        deadIds.remove("i0");
+        advanceAndTick(balancer, FIRST_PROBE_DELAY);
         balancer.tick();
 
         assertThat(Balancers.shares(balancer, 10 * instances)).hasSize(instances);
@@ -107,17 +107,17 @@ class UnreachableInstancesTest {
     @Test
     void probesFirstWithinOneSecondAndThenWithinFiveSeconds() {
         LoadBalancer balancer = balancer(4, roundRobin());
-        kill(1);
-        succeeded(balancer, 4);
+        killInstances(1);
+        countSuccessfulCalls(balancer, 4);
 
-        pass(balancer, Duration.ofMillis(490));
-        assertThat(probed).isEmpty();
-        pass(balancer, Duration.ofMillis(510));
-        assertThat(probed).hasSize(1);
+        advanceAndTick(balancer, Duration.ofMillis(490));
+        assertThat(probedIds).isEmpty();
+        advanceAndTick(balancer, Duration.ofMillis(510));
+        assertThat(probedIds).hasSize(1);
 
         for (int probes = 2; probes < 10; probes++) {
-            pass(balancer, Duration.ofSeconds(5));
-            assertThat(probed).hasSize(probes);
+            advanceAndTick(balancer, Duration.ofSeconds(5));
+            assertThat(probedIds).hasSize(probes);
         }
     }
 
@@ -125,18 +125,18 @@ class UnreachableInstancesTest {
     @Tag("F55")
     void restoresInstanceWhenProbeConnects() {
         LoadBalancer balancer = balancer(4, roundRobin());
-        kill(2);
-        succeeded(balancer, 10);
+        killInstances(2);
+        countSuccessfulCalls(balancer, 10);
 
         for (int second = 0; second < 60; second++) {
-            pass(balancer, SOON);
-            succeeded(balancer, 10);
+            advanceAndTick(balancer, FIRST_PROBE_DELAY);
+            countSuccessfulCalls(balancer, 10);
         }
         assertThat(refusals).containsOnly(Map.entry("i0", 1), Map.entry("i1", 1));
-        assertThat(probed.stream().filter("i0"::equals).count()).isBetween(10L, 30L);
+        assertThat(probedIds.stream().filter("i0"::equals).count()).isBetween(10L, 30L);
 
-        dead.remove("i0");
-        pass(balancer, Duration.ofSeconds(5));
+        deadIds.remove("i0");
+        advanceAndTick(balancer, Duration.ofSeconds(5));
         assertThat(Balancers.shares(balancer, 30)).containsOnlyKeys("i0", "i2", "i3");
         assertThat(events).last().isEqualTo("returned i0");
     }
@@ -145,13 +145,13 @@ class UnreachableInstancesTest {
     @Tag("F55")
     void resetsStateOfRestoredInstance() {
         LoadBalancer balancer = balancer(2, ServicePolicy.builder().strategy("peak-ewma"));
-        kill(1);
-        succeeded(balancer, 100);
+        killInstances(1);
+        countSuccessfulCalls(balancer, 100);
 
-        dead.clear();
-        pass(balancer, SOON);
+        deadIds.clear();
+        advanceAndTick(balancer, FIRST_PROBE_DELAY);
 
-        succeeded(balancer, 100);
+        countSuccessfulCalls(balancer, 100);
         assertThat(balancer.explain(RequestContext.empty()).toString()).doesNotContain("cost 5000");
         assertThat(Balancers.shares(balancer, 100).get("i0")).isBetween(30, 70);
     }
@@ -160,8 +160,8 @@ class UnreachableInstancesTest {
     @Tag("F55")
     void appliesEjectionLimitOnlyToReachableInstances() {
         LoadBalancer balancer = balancer(10, roundRobin());
-        kill(5);
-        succeeded(balancer, 20);
+        killInstances(5);
+        countSuccessfulCalls(balancer, 20);
 
         for (int failures = 0; failures < 5; ) {
             Selection selection = balancer.select(RequestContext.empty());
@@ -181,9 +181,9 @@ class UnreachableInstancesTest {
                 .orElseThrow()
                 .eject("it fails");
 
-        kill(2);
+        killInstances(2);
 
-        assertThat(succeeded(balancer, 10)).isEqualTo(10);
+        assertThat(countSuccessfulCalls(balancer, 10)).isEqualTo(10);
         assertThat(Balancers.shares(balancer, 10)).containsOnlyKeys("i2");
     }
 
@@ -194,9 +194,9 @@ class UnreachableInstancesTest {
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(2));
         fleet.add(Fleet.instance("old").status(InstanceStatus.DRAINING).build());
         balancer.update(fleet);
-        kill(2);
+        killInstances(2);
 
-        succeeded(balancer, 2);
+        countSuccessfulCalls(balancer, 2);
 
         assertThat(Balancers.shares(balancer, 10)).containsOnlyKeys("old");
     }
@@ -209,9 +209,9 @@ class UnreachableInstancesTest {
         balancer.update(List.of(
                 Fleet.instance("i0").version("2.0.0").build(),
                 Fleet.instance("v1").version("1.0.0").build()));
-        kill(1);
+        killInstances(1);
 
-        assertThat(succeeded(balancer, 10)).isEqualTo(10);
+        assertThat(countSuccessfulCalls(balancer, 10)).isEqualTo(10);
         assertThat(refusals).containsOnly(Map.entry("i0", 1));
         assertThat(balancer.explain(RequestContext.empty()).toString())
                 .contains("route 1 → version 2.x: no usable instance (i0 not reachable (connection refused))");
@@ -221,9 +221,9 @@ class UnreachableInstancesTest {
     @Tag("F55")
     void keepsUnreachableInstanceWithoutOutlierDetection() {
         LoadBalancer balancer = balancer(4, roundRobin().outlierDetection(OutlierDetection.disabled()));
-        kill(3);
+        killInstances(3);
 
-        assertThat(succeeded(balancer, 40)).isEqualTo(40);
+        assertThat(countSuccessfulCalls(balancer, 40)).isEqualTo(40);
         assertThat(Balancers.shares(balancer, 40)).hasSize(4);
     }
 
@@ -231,8 +231,8 @@ class UnreachableInstancesTest {
     @Tag("F55")
     void restoresInstanceWhenOutlierDetectionIsDisabled() {
         LoadBalancer balancer = balancer(4, roundRobin());
-        kill(1);
-        succeeded(balancer, 10);
+        killInstances(1);
+        countSuccessfulCalls(balancer, 10);
 
         balancer.setPolicy(
                 roundRobin().outlierDetection(OutlierDetection.disabled()).build());
@@ -249,45 +249,46 @@ class UnreachableInstancesTest {
                 .policy(policy.build())
                 .clock(time)
                 .randomness(Randomness.seeded(1))
-                .listener(new Recorder())
-                .probe(this::connects)
+                .listener(new RecordingListener())
+                .probe(this::probeInstance)
                 .build();
         balancer.update(Fleet.of(instances));
         return balancer;
     }
 
-    private CompletableFuture<Boolean> connects(ServiceInstance instance) {
-        probed.add(instance.id());
-        return CompletableFuture.completedFuture(!dead.contains(instance.id()));
+    private CompletableFuture<Boolean> probeInstance(ServiceInstance instance) {
+        probedIds.add(instance.id());
+        return CompletableFuture.completedFuture(!deadIds.contains(instance.id()));
     }
 
-    private void kill(int count) {
-        Fleet.of(count).forEach(instance -> dead.add(instance.id()));
+    private void killInstances(int count) {
+        Fleet.of(count).forEach(instance -> deadIds.add(instance.id()));
     }
 
-    private void pass(LoadBalancer balancer, Duration by) {
-        time.advance(by);
+    private void advanceAndTick(LoadBalancer balancer, Duration duration) {
+        time.advance(duration);
         balancer.tick();
     }
 
     /** Makes calls that try one instance after another until a connection succeeds. */
-    private int succeeded(LoadBalancer balancer, int calls) {
-        int succeeded = 0;
+    private int countSuccessfulCalls(LoadBalancer balancer, int calls) {
+        int successes = 0;
         for (int call = 0; call < calls; call++) {
             Optional<Selection> attempt = Optional.of(balancer.select(RequestContext.keyed("k" + call)));
-            while (attempt.isPresent() && dead.contains(attempt.get().instance().id())) {
+            while (attempt.isPresent()
+                    && deadIds.contains(attempt.get().instance().id())) {
                 refusals.merge(attempt.get().instance().id(), 1, Integer::sum);
                 attempt.get().complete(Outcome.CONNECTION_REFUSED);
                 attempt = attempt.get().next();
             }
             time.advance(Duration.ofMillis(1));
             attempt.ifPresent(Selection::succeeded);
-            succeeded += attempt.isPresent() ? 1 : 0;
+            successes += attempt.isPresent() ? 1 : 0;
         }
-        return succeeded;
+        return successes;
     }
 
-    private final class Recorder implements LoadBalancerListener {
+    private final class RecordingListener implements LoadBalancerListener {
         @Override
         public void onInstanceEjected(InstanceEjectedEvent event) {
             events.add("ejected " + event.instance().id() + ": " + event.reason());

@@ -24,53 +24,54 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class UpdateTest {
     private static final RequestContext ANY = RequestContext.empty();
-    private static final ServiceInstance ONE = Fleet.instance("one").build();
+    private static final ServiceInstance INSTANCE = Fleet.instance("one").build();
 
     static Iterable<String> strategies() {
         return Strategies.names();
     }
 
     /** Completes a 7 ms call, starts another call, applies the change, and returns the instance's statistics. */
-    private static String figuresAfter(UnaryOperator<ServiceInstance.Builder> change) {
+    private static String statsAfter(UnaryOperator<ServiceInstance.Builder> change) {
         VirtualTime time = new VirtualTime();
-        LoadBalancer balancer = Balancers.of(Strategies.peakEwma(), List.of(ONE), time);
+        LoadBalancer balancer = Balancers.of(Strategies.peakEwma(), List.of(INSTANCE), time);
         Selection call = balancer.select(ANY);
         time.advance(Duration.ofMillis(7));
         call.succeeded();
         balancer.select(ANY);
-        balancer.update(List.of(change.apply(ONE.toBuilder()).build()));
+        balancer.update(List.of(change.apply(INSTANCE.toBuilder()).build()));
         return balancer.explain(ANY).candidates().get(0).stats();
     }
 
     @Test
     void keepsStatisticsWhenMetadataChanges() {
-        assertThat(figuresAfter(b -> b.metadata("build", "2"))).isEqualTo("cost 14.0 ms, 1 in flight");
-        assertThat(figuresAfter(b -> b.weight(7))).isEqualTo("cost 14.0 ms, 1 in flight");
+        assertThat(statsAfter(b -> b.metadata("build", "2"))).isEqualTo("cost 14.0 ms, 1 in flight");
+        assertThat(statsAfter(b -> b.weight(7))).isEqualTo("cost 14.0 ms, 1 in flight");
     }
 
     @Test
     @Tag("F28")
     void resetsStatisticsForNewProcessOrAddress() {
-        assertThat(figuresAfter(b -> b.generation(2))).isEqualTo("cost unknown, 0 in flight");
-        assertThat(figuresAfter(b -> b.port(9090))).isEqualTo("cost unknown, 0 in flight");
-        assertThat(figuresAfter(b -> b.host("elsewhere"))).isEqualTo("cost unknown, 0 in flight");
+        assertThat(statsAfter(b -> b.generation(2))).isEqualTo("cost unknown, 0 in flight");
+        assertThat(statsAfter(b -> b.port(9090))).isEqualTo("cost unknown, 0 in flight");
+        assertThat(statsAfter(b -> b.host("elsewhere"))).isEqualTo("cost unknown, 0 in flight");
     }
 
     @Test
     @Tag("F28")
-    void theNewAddressIsCalled() {
-        LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(ONE));
-        ServiceInstance restarted = ONE.toBuilder().port(9090).generation(2).build();
-        balancer.update(List.of(restarted));
+    void callsNewAddressAfterRestart() {
+        LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(INSTANCE));
+        ServiceInstance restartedInstance =
+                INSTANCE.toBuilder().port(9090).generation(2).build();
+        balancer.update(List.of(restartedInstance));
 
-        assertThat(balancer.choose()).isEqualTo(restarted);
+        assertThat(balancer.choose()).isEqualTo(restartedInstance);
     }
 
     @Test
     @Tag("F27")
-    void changedMetadataIsSeen() {
-        LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(ONE));
-        balancer.update(List.of(ONE.toBuilder().metadata("tag", "new").build()));
+    void exposesChangedMetadata() {
+        LoadBalancer balancer = Balancers.of(ServicePolicy.builder(), List.of(INSTANCE));
+        balancer.update(List.of(INSTANCE.toBuilder().metadata("tag", "new").build()));
 
         assertThat(balancer.choose().metadata("tag")).isEqualTo("new");
     }
@@ -78,22 +79,22 @@ class UpdateTest {
     @Test
     void unchangedSnapshotOnlyConfirmsInstances() {
         VirtualTime time = new VirtualTime();
-        LoadBalancer balancer = Balancers.of(Strategies.roundRobin(), List.of(ONE), time);
-        balancer.update(ServiceSnapshot.of(Fleet.SERVICE, 8, List.of(ONE), Source.PULL, time));
+        LoadBalancer balancer = Balancers.of(Strategies.roundRobin(), List.of(INSTANCE), time);
+        balancer.update(ServiceSnapshot.of(Fleet.SERVICE, 8, List.of(INSTANCE), Source.PULL, time));
 
         assertThat(balancer.snapshot().revision()).isEqualTo(8);
         assertThat(balancer.snapshot().source()).isEqualTo(Source.PULL);
-        assertThat(balancer.choose()).isEqualTo(ONE);
+        assertThat(balancer.choose()).isEqualTo(INSTANCE);
     }
 
     @Test
     void toleratesOutcomeForRemovedInstance() {
-        LoadBalancer balancer = Balancers.of(Strategies.peakEwma(), List.of(ONE));
+        LoadBalancer balancer = Balancers.of(Strategies.peakEwma(), List.of(INSTANCE));
         Selection call = balancer.select(ANY);
         balancer.update(Fleet.of(2));
         call.failed();
 
-        assertThat(call.instance()).isEqualTo(ONE);
+        assertThat(call.instance()).isEqualTo(INSTANCE);
         assertThat(balancer.explain(ANY).candidates()).allMatch(c -> c.stats().equals("cost unknown, 0 in flight"));
     }
 
@@ -103,7 +104,7 @@ class UpdateTest {
     @Tag("extended")
     void retainsNoStateOfRemovedInstances(String strategy) {
         LoadBalancer balancer = Balancers.of(Strategies.named(strategy), List.of());
-        List<WeakReference<ServiceInstance>> gone = new ArrayList<>();
+        List<WeakReference<ServiceInstance>> removedInstances = new ArrayList<>();
         for (int generation = 0; generation < 100; generation++) {
             String prefix = "g" + generation + "-";
             List<ServiceInstance> fleet = IntStream.range(0, 100)
@@ -111,23 +112,23 @@ class UpdateTest {
                     .toList();
             balancer.update(fleet);
             balancer.select(ANY).succeeded();
-            fleet.forEach(instance -> gone.add(new WeakReference<>(instance)));
+            fleet.forEach(instance -> removedInstances.add(new WeakReference<>(instance)));
         }
-        balancer.update(List.of(ONE));
+        balancer.update(List.of(INSTANCE));
 
-        assertThat(stillReachable(gone)).isZero();
-        assertThat(balancer.choose()).isEqualTo(ONE);
+        assertThat(countReachable(removedInstances)).isZero();
+        assertThat(balancer.choose()).isEqualTo(INSTANCE);
     }
 
     /** Counts the instances that are still reachable after a limited number of garbage collections. */
-    private static long stillReachable(List<WeakReference<ServiceInstance>> references) {
-        long left = references.size();
-        for (int i = 0; i < 20 && left > 0; i++) {
+    private static long countReachable(List<WeakReference<ServiceInstance>> references) {
+        long reachableCount = references.size();
+        for (int i = 0; i < 20 && reachableCount > 0; i++) {
             System.gc();
-            left = references.stream()
+            reachableCount = references.stream()
                     .filter(reference -> reference.get() != null)
                     .count();
         }
-        return left;
+        return reachableCount;
     }
 }

@@ -20,13 +20,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests a standalone load balancer whose {@code tick} method is never called. */
 class WithoutTicksTest {
     private long nanos;
-    private int reads;
+    private int clockReads;
     private final LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
             .randomness(Randomness.seeded(1))
             .clock(new TimeSource() {
                 @Override
                 public long nanoTime() {
-                    reads++;
+                    clockReads++;
                     return nanos;
                 }
 
@@ -38,12 +38,12 @@ class WithoutTicksTest {
             .build();
 
     /** Makes 20 calls per second. */
-    private void call(int calls, Consumer<Selection> first) {
+    private void makeCalls(int calls, Consumer<Selection> firstInstanceAction) {
         for (int call = 0; call < calls; call++) {
             nanos += Duration.ofMillis(50).toNanos();
             Selection selection = balancer.select(RequestContext.empty());
             if (selection.instance().id().equals("i0")) {
-                first.accept(selection);
+                firstInstanceAction.accept(selection);
             }
             nanos += Duration.ofMillis(1).toNanos();
             selection.succeeded();
@@ -52,18 +52,18 @@ class WithoutTicksTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 300})
-    void anInstanceThatRefusedOnceReturns(int size) {
+    void restoresInstanceThatRefusedConnection(int size) {
         balancer.update(Fleet.of(size));
-        call(20 * size, call -> call.complete(Outcome.CONNECTION_REFUSED));
-        call(2_000, Selection::succeeded);
+        makeCalls(20 * size, call -> call.complete(Outcome.CONNECTION_REFUSED));
+        makeCalls(2_000, Selection::succeeded);
 
         assertThat(Balancers.shares(balancer, 100 * size).get("i0")).isBetween(50, 150);
     }
 
     @Test
-    void anEjectedInstanceReturns() {
+    void restoresEjectedInstance() {
         balancer.update(Fleet.of(3));
-        call(200, Selection::failed);
+        makeCalls(200, Selection::failed);
         nanos += Duration.ofHours(1).toNanos();
 
         assertThat(Balancers.shares(balancer, 300).get("i0")).isBetween(50, 150);
@@ -72,20 +72,20 @@ class WithoutTicksTest {
     @Test
     void startsNewInstanceWithFewCalls() {
         balancer.update(Fleet.of(3).subList(1, 3));
-        call(1_000, Selection::succeeded);
+        makeCalls(1_000, Selection::succeeded);
         balancer.update(Fleet.of(3));
-        int[] first = {0};
-        call(20, fresh -> first[0]++);
+        int[] newInstanceCalls = {0};
+        makeCalls(20, selection -> newInstanceCalls[0]++);
 
-        assertThat(first[0]).isLessThan(3);
+        assertThat(newInstanceCalls[0]).isLessThan(3);
     }
 
     @Test
-    void aNewInstanceGetsItsShare() {
+    void raisesNewInstanceToFullShare() {
         balancer.update(Fleet.of(2));
-        call(100, Selection::succeeded);
+        makeCalls(100, Selection::succeeded);
         balancer.update(Fleet.of(3));
-        call(2_000, Selection::succeeded);
+        makeCalls(2_000, Selection::succeeded);
 
         assertThat(Balancers.shares(balancer, 300).get("i2")).isBetween(50, 150);
     }
@@ -93,14 +93,14 @@ class WithoutTicksTest {
     @Test
     void readsClockOnlyWhileInstanceIsExcluded() {
         balancer.update(Fleet.of(3));
-        reads = 0;
+        clockReads = 0;
         balancer.choose();
-        assertThat(reads).isZero();
+        assertThat(clockReads).isZero();
 
-        call(10, call -> call.complete(Outcome.CONNECTION_REFUSED));
-        reads = 0;
+        makeCalls(10, call -> call.complete(Outcome.CONNECTION_REFUSED));
+        clockReads = 0;
         balancer.choose();
-        assertThat(reads).isEqualTo(1);
+        assertThat(clockReads).isEqualTo(1);
     }
 
     @Test
@@ -109,9 +109,9 @@ class WithoutTicksTest {
                 .slowStart(SlowStart.over(Duration.ofSeconds(60)))
                 .build());
         balancer.update(Fleet.of(2).subList(1, 2));
-        call(100, Selection::succeeded);
+        makeCalls(100, Selection::succeeded);
         balancer.update(Fleet.of(2));
-        call(2_000, Selection::succeeded);
+        makeCalls(2_000, Selection::succeeded);
 
         assertThat(Balancers.shares(balancer, 300).get("i0")).isBetween(100, 200);
     }
@@ -119,8 +119,8 @@ class WithoutTicksTest {
     @Test
     void restoresShareOfOverloadedInstance() {
         balancer.update(Fleet.of(3));
-        call(200, full -> full.complete(Outcome.OVERLOADED));
-        call(4_000, Selection::succeeded);
+        makeCalls(200, selection -> selection.complete(Outcome.OVERLOADED));
+        makeCalls(4_000, Selection::succeeded);
 
         assertThat(Balancers.shares(balancer, 300).get("i0")).isBetween(50, 150);
     }
@@ -128,33 +128,33 @@ class WithoutTicksTest {
     @Test
     void expiresReportedLoad() {
         balancer.update(Fleet.of(3));
-        call(20, full -> full.reportLoad(1_000));
+        makeCalls(20, selection -> selection.reportLoad(1_000));
         for (int call = 0; call < 100; call++) {
             nanos += Duration.ofMillis(50).toNanos();
-            Selection other = balancer.select(RequestContext.empty());
-            other.reportLoad(1);
-            other.succeeded();
+            Selection selection = balancer.select(RequestContext.empty());
+            selection.reportLoad(1);
+            selection.succeeded();
         }
 
         assertThat(Balancers.shares(balancer, 300).get("i0")).isBetween(50, 150);
     }
 
     @Test
-    void aSlowInstanceIsTriedAgain() {
+    void triesSlowInstanceAgain() {
         balancer.setPolicy(
                 ServicePolicy.builder().strategy(Strategies.peakEwma()).build());
         balancer.update(Fleet.of(3));
-        call(20, slow -> nanos += Duration.ofSeconds(2).toNanos());
-        call(4_000, Selection::succeeded);
+        makeCalls(20, selection -> nanos += Duration.ofSeconds(2).toNanos());
+        makeCalls(4_000, Selection::succeeded);
 
         assertThat(Balancers.shares(balancer, 300).get("i0")).isGreaterThan(50);
     }
 
     @Test
-    void anInstanceThatOftenFailsIsEjected() {
+    void ejectsInstanceThatOftenFails() {
         balancer.update(Fleet.of(3));
         int[] calls = {0};
-        call(600, failing -> failing.complete(++calls[0] % 3 == 0 ? Outcome.SUCCESS : Outcome.SERVER_ERROR));
+        makeCalls(600, selection -> selection.complete(++calls[0] % 3 == 0 ? Outcome.SUCCESS : Outcome.SERVER_ERROR));
 
         assertThat(calls[0]).isLessThan(150);
     }

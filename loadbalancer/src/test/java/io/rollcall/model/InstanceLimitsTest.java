@@ -22,17 +22,18 @@ class InstanceLimitsTest {
             numLinesToSkip = 1,
             quoteCharacter = '~',
             maxCharsPerColumn = 4096)
-    void limitsMatchContract(String field, String value, String legal, String schema, String why) {
-        ThrowingCallable use = () -> set(field, unescaped(value));
+    void limitsMatchContract(String field, String value, String validity, String schema, String reason) {
+        ThrowingCallable action = () -> setField(field, unescape(value));
 
-        if (!legal.equals("no")) { // The caller's allowed networks decide whether a link-local address can be called.
-            assertThatCode(use).as(why).doesNotThrowAnyException();
+        if (!validity.equals(
+                "no")) { // The caller's allowed networks decide whether a link-local address can be called.
+            assertThatCode(action).as(reason).doesNotThrowAnyException();
         } else {
-            assertThatIllegalArgumentException().as(why).isThrownBy(use).withMessageContaining("(expected: ");
+            assertThatIllegalArgumentException().as(reason).isThrownBy(action).withMessageContaining("(expected: ");
         }
     }
 
-    private static void set(String field, String value) {
+    private static void setField(String field, String value) {
         ServiceInstance.Builder instance =
                 ServiceInstance.named("orders").host("10.0.0.1").port(8080);
         switch (field) {
@@ -59,7 +60,7 @@ class InstanceLimitsTest {
         }
     }
 
-    private static String unescaped(String value) {
+    private static String unescape(String value) {
         return ESCAPE.matcher(value).replaceAll(escape -> {
             String text = "";
             if (escape.group(1) != null) {

@@ -17,21 +17,21 @@ class RequestContextTest {
 
     @Test
     void isImmutable() {
-        RequestContext.Attributes one = RequestContext.of("a", "1");
-        RequestContext.Attributes two = one.and("b", "2").key("k");
+        RequestContext.Attributes original = RequestContext.of("a", "1");
+        RequestContext.Attributes copy = original.and("b", "2").key("k");
 
-        assertThat(one.attribute("b")).isNull();
-        assertThat(one.key()).isNull();
-        assertThat(two.attribute("a")).isEqualTo("1");
-        assertThat(two.key()).isEqualTo("k");
+        assertThat(original.attribute("b")).isNull();
+        assertThat(original.key()).isNull();
+        assertThat(copy.attribute("a")).isEqualTo("1");
+        assertThat(copy.key()).isEqualTo("k");
         assertThat(RequestContext.empty().attribute("a")).isNull();
         assertThat(RequestContext.keyed("k").key()).isEqualTo("k");
     }
 
     @Test
     void hasNoKeyUnlessGivenOne() {
-        RequestContext bare = name -> null;
+        RequestContext request = name -> null;
 
-        assertThat(bare.key()).isNull();
+        assertThat(request.key()).isNull();
     }
 }

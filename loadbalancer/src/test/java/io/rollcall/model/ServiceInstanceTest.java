@@ -64,10 +64,10 @@ class ServiceInstanceTest {
 
     @Test
     void leavesIdUnsetWhileHostIsUnknown() {
-        ServiceInstance unplaced = ServiceInstance.named("users").port(8080).build();
+        ServiceInstance instance = ServiceInstance.named("users").port(8080).build();
 
-        assertThat(unplaced.id()).isEmpty();
-        assertThat(unplaced.toBuilder().host("h").build().id()).isEqualTo("users-h-8080");
+        assertThat(instance.id()).isEmpty();
+        assertThat(instance.toBuilder().host("h").build().id()).isEqualTo("users-h-8080");
     }
 
     @Test
@@ -134,14 +134,14 @@ class ServiceInstanceTest {
 
     @Test
     void boundsMetadata() {
-        ServiceInstance.Builder full = users();
+        ServiceInstance.Builder builder = users();
         for (int i = 0; i < 64; i++) {
-            full.metadata("k" + i, "v");
+            builder.metadata("k" + i, "v");
         }
 
-        assertThat(full.build().metadata()).hasSize(64);
+        assertThat(builder.build().metadata()).hasSize(64);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> full.metadata("one more", "v"))
+                .isThrownBy(() -> builder.metadata("one more", "v"))
                 .withMessageContaining("at most 64 entries");
         assertThatIllegalArgumentException().isThrownBy(() -> users().metadata("k".repeat(129), "v"));
         assertThatIllegalArgumentException().isThrownBy(() -> users().metadata("", "v"));
@@ -155,13 +155,13 @@ class ServiceInstanceTest {
     @Test
     @Tag("F37")
     void doesNotStoreRejectedEntry() {
-        ServiceInstance.Builder full = users();
+        ServiceInstance.Builder builder = users();
         for (int i = 0; i < 64; i++) {
-            full.metadata("k" + i, "v");
+            builder.metadata("k" + i, "v");
         }
 
-        assertThatIllegalArgumentException().isThrownBy(() -> full.metadata("one more", "v"));
-        assertThat(full.metadata("k0", "w").build().metadata()).hasSize(64).containsEntry("k0", "w");
+        assertThatIllegalArgumentException().isThrownBy(() -> builder.metadata("one more", "v"));
+        assertThat(builder.metadata("k0", "w").build().metadata()).hasSize(64).containsEntry("k0", "w");
     }
 
     @Test
@@ -191,18 +191,18 @@ class ServiceInstanceTest {
     @MethodSource("changes")
     @Tag("F27")
     void equalsDetectsAnyChange(UnaryOperator<ServiceInstance.Builder> change) {
-        ServiceInstance before = users().metadata("tag", "a").build();
+        ServiceInstance original = users().metadata("tag", "a").build();
 
-        assertThat(change.apply(before.toBuilder()).build()).isNotEqualTo(before);
-        assertThat(before.toBuilder().build()).isEqualTo(before).hasSameHashCodeAs(before);
+        assertThat(change.apply(original.toBuilder()).build()).isNotEqualTo(original);
+        assertThat(original.toBuilder().build()).isEqualTo(original).hasSameHashCodeAs(original);
     }
 
     @Test
     void treatsEmptyLaneAsNoLane() {
-        ServiceInstance inLane = users().metadata("lane", "pr-1").build();
+        ServiceInstance preview = users().metadata("lane", "pr-1").build();
 
         assertThat(users().metadata("lane", "").zone("").build()).isEqualTo(users().build());
-        assertThat(inLane.toBuilder().metadata("lane", "").build().metadata()).isEmpty();
+        assertThat(preview.toBuilder().metadata("lane", "").build().metadata()).isEmpty();
         assertThat(users().metadata("flag", "").build().metadata()).containsEntry("flag", "");
     }
 

@@ -14,8 +14,8 @@ public final class VirtualTime implements TimeSource {
     public VirtualTime() {}
 
     /** Moves the clock forward. */
-    public void advance(Duration by) {
-        nanos.addAndGet(by.toNanos());
+    public void advance(Duration duration) {
+        nanos.addAndGet(duration.toNanos());
     }
 
     @Override

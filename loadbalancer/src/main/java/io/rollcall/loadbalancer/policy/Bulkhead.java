@@ -96,7 +96,7 @@ public final class Bulkhead {
          * @throws IllegalArgumentException if {@code calls} is less than 1
          */
         public Builder maxConcurrentCalls(int calls) {
-            this.maxConcurrentCalls = PolicyChecks.atLeast("maxConcurrentCalls", calls, 1);
+            this.maxConcurrentCalls = PolicyChecks.requireAtLeast("maxConcurrentCalls", calls, 1);
             return this;
         }
 
@@ -107,7 +107,7 @@ public final class Bulkhead {
          * @throws IllegalArgumentException if {@code calls} is negative
          */
         public Builder maxQueuedCalls(int calls) {
-            this.maxQueuedCalls = PolicyChecks.atLeast("maxQueuedCalls", calls, 0);
+            this.maxQueuedCalls = PolicyChecks.requireAtLeast("maxQueuedCalls", calls, 0);
             return this;
         }
 

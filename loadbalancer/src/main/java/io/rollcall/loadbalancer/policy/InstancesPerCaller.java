@@ -36,7 +36,8 @@ public final class InstancesPerCaller {
      * @throws IllegalArgumentException if {@code size} is less than 1 or {@code caller} is empty
      */
     public static InstancesPerCaller of(int size, String caller) {
-        return new InstancesPerCaller(PolicyChecks.atLeast("size", size, 1), PolicyChecks.notEmpty("caller", caller));
+        return new InstancesPerCaller(
+                PolicyChecks.requireAtLeast("size", size, 1), PolicyChecks.requireNonEmpty("caller", caller));
     }
 
     /** Returns whether subsetting is enabled. */

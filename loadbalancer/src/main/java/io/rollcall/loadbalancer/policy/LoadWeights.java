@@ -67,8 +67,8 @@ public final class LoadWeights {
 
     /** Returns the utilization in {@code report}, or 0 if the report has none. */
     public double utilization(LoadReport report) {
-        double stated = metric == null ? 0 : report.get(metric);
-        return stated > 0 || !UTILIZATION.equals(metric) ? stated : report.get("cpu_utilization");
+        double value = metric == null ? 0 : report.get(metric);
+        return value > 0 || !UTILIZATION.equals(metric) ? value : report.get("cpu_utilization");
     }
 
     /** Returns the name of the metric that holds the utilization, or null if load-based weights are disabled. */

@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 public final class Locality {
-    private static final int ENVOYS_MINIMUM = 6;
-    private static final Locality DISABLED = new Locality(null, ENVOYS_MINIMUM, List.of());
+    /** This is also Envoy's default. */
+    private static final int DEFAULT_MIN_INSTANCES = 6;
+
+    private static final Locality DISABLED = new Locality(null, DEFAULT_MIN_INSTANCES, List.of());
 
     private final @Nullable String zone;
     private final int minInstances;
@@ -110,7 +112,7 @@ public final class Locality {
      */
     public static final class Builder {
         private @Nullable String zone;
-        private int minInstances = ENVOYS_MINIMUM;
+        private int minInstances = DEFAULT_MIN_INSTANCES;
         private List<String> fallback = List.of();
 
         private Builder() {}
@@ -121,7 +123,7 @@ public final class Locality {
          * @throws IllegalArgumentException if {@code zone} is empty
          */
         public Builder zone(String zone) {
-            this.zone = PolicyChecks.notEmpty("zone", zone);
+            this.zone = PolicyChecks.requireNonEmpty("zone", zone);
             return this;
         }
 
@@ -131,7 +133,7 @@ public final class Locality {
          * @throws IllegalArgumentException if {@code instances} is negative
          */
         public Builder minInstances(int instances) {
-            this.minInstances = PolicyChecks.atLeast("minInstances", instances, 0);
+            this.minInstances = PolicyChecks.requireAtLeast("minInstances", instances, 0);
             return this;
         }
 
@@ -157,7 +159,7 @@ public final class Locality {
          * @throws IllegalArgumentException if no zone was set
          */
         public Locality build() {
-            return new Locality(PolicyChecks.notEmpty("zone", zone), minInstances, fallback);
+            return new Locality(PolicyChecks.requireNonEmpty("zone", zone), minInstances, fallback);
         }
     }
 }

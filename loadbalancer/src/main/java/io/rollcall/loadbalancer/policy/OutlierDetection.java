@@ -133,7 +133,7 @@ public final class OutlierDetection {
          * @throws IllegalArgumentException if {@code time} is not positive
          */
         public Builder maxEjection(Duration time) {
-            this.maxEjection = PolicyChecks.positive("maxEjection", time);
+            this.maxEjection = PolicyChecks.requirePositive("maxEjection", time);
             return this;
         }
 
@@ -145,7 +145,7 @@ public final class OutlierDetection {
          * @throws IllegalArgumentException if {@code share} is not between 0 and 1
          */
         public Builder maxEjected(double share) {
-            this.maxEjected = PolicyChecks.share("maxEjected", share);
+            this.maxEjected = PolicyChecks.requireShare("maxEjected", share);
             return this;
         }
 

@@ -38,10 +38,10 @@ public record ServicePolicies(ServicePolicy defaultPolicy, Map<String, ServicePo
         return services.getOrDefault(service, defaultPolicy);
     }
 
-    /** Returns a copy in which the policies in {@code changed} replace the existing policies of those services. */
-    public ServicePolicies with(Map<String, ServicePolicy> changed) {
-        Map<String, ServicePolicy> all = new HashMap<>(services);
-        all.putAll(changed);
-        return new ServicePolicies(defaultPolicy, all);
+    /** Returns a copy in which the policies in {@code overrides} replace the existing policies of those services. */
+    public ServicePolicies with(Map<String, ServicePolicy> overrides) {
+        Map<String, ServicePolicy> mergedPolicies = new HashMap<>(services);
+        mergedPolicies.putAll(overrides);
+        return new ServicePolicies(defaultPolicy, mergedPolicies);
     }
 }

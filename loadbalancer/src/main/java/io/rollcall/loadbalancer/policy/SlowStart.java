@@ -170,7 +170,7 @@ public final class SlowStart {
          * @throws IllegalArgumentException if {@code window} is negative
          */
         public Builder window(Duration window) {
-            this.window = PolicyChecks.notNegative("window", window);
+            this.window = PolicyChecks.requireNonNegative("window", window);
             this.hasWindow = true;
             return this;
         }
@@ -182,7 +182,7 @@ public final class SlowStart {
          * @throws IllegalArgumentException if {@code aggression} is not positive
          */
         public Builder aggression(double aggression) {
-            this.aggression = PolicyChecks.above("aggression", aggression, 0);
+            this.aggression = PolicyChecks.requireAbove("aggression", aggression, 0);
             this.needsWindow = true;
             return this;
         }
@@ -193,7 +193,7 @@ public final class SlowStart {
          * @throws IllegalArgumentException if {@code share} is not between 0 and 1
          */
         public Builder minShare(double share) {
-            this.minShare = PolicyChecks.share("minShare", share);
+            this.minShare = PolicyChecks.requireShare("minShare", share);
             this.needsWindow = true;
             return this;
         }

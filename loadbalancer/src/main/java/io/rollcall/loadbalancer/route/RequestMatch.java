@@ -52,12 +52,12 @@ public final class RequestMatch {
 
     /** Returns a condition that matches if both this condition and {@code other} match. */
     public RequestMatch and(RequestMatch other) {
-        return new RequestMatch(new Both(condition, other.condition));
+        return new RequestMatch(new And(condition, other.condition));
     }
 
     /** Returns a condition that matches if this condition or {@code other} matches. */
     public RequestMatch or(RequestMatch other) {
-        return new RequestMatch(new Either(condition, other.condition));
+        return new RequestMatch(new Or(condition, other.condition));
     }
 
     @Override
@@ -79,10 +79,10 @@ public final class RequestMatch {
         boolean matches(RequestContext request);
     }
 
-    private record Test(String attribute, ValueMatch test) implements Condition {
+    private record AttributeCondition(String attribute, ValueMatch test) implements Condition {
         @Override
         public boolean matches(RequestContext request) {
-            return test.passes(request.attribute(attribute));
+            return test.matches(request.attribute(attribute));
         }
 
         @Override
@@ -94,31 +94,31 @@ public final class RequestMatch {
         }
     }
 
-    private record Both(Condition one, Condition other) implements Condition {
+    private record And(Condition left, Condition right) implements Condition {
         @Override
         public boolean matches(RequestContext request) {
-            return one.matches(request) && other.matches(request);
+            return left.matches(request) && right.matches(request);
         }
 
         @Override
         public String toString() {
-            return formatOperand(one) + " and " + formatOperand(other);
+            return formatOperand(left) + " and " + formatOperand(right);
         }
 
         private static String formatOperand(Condition condition) {
-            return condition instanceof Either ? "(" + condition + ")" : condition.toString();
+            return condition instanceof Or ? "(" + condition + ")" : condition.toString();
         }
     }
 
-    private record Either(Condition one, Condition other) implements Condition {
+    private record Or(Condition left, Condition right) implements Condition {
         @Override
         public boolean matches(RequestContext request) {
-            return one.matches(request) || other.matches(request);
+            return left.matches(request) || right.matches(request);
         }
 
         @Override
         public String toString() {
-            return one + " or " + other;
+            return left + " or " + right;
         }
     }
 
@@ -137,12 +137,12 @@ public final class RequestMatch {
 
         /** Matches if the attribute equals {@code value}. A query parameter without a value equals the empty string. */
         public RequestMatch is(String value) {
-            return when(new ValueMatch.Is(value));
+            return toMatch(new ValueMatch.Is(value));
         }
 
         /** Matches if the attribute starts with {@code value}. */
         public RequestMatch prefix(String value) {
-            return when(new ValueMatch.Prefix(value));
+            return toMatch(new ValueMatch.Prefix(value));
         }
 
         /**
@@ -153,7 +153,7 @@ public final class RequestMatch {
          * @throws java.util.regex.PatternSyntaxException if {@code pattern} is invalid
          */
         public RequestMatch regex(String pattern) {
-            return when(ValueMatch.Satisfies.regex(pattern));
+            return toMatch(ValueMatch.Satisfies.regex(pattern));
         }
 
         /**
@@ -163,31 +163,31 @@ public final class RequestMatch {
          * @param text a description such as {@code "ends with .png"}. Conditions with the same description are equal.
          */
         public RequestMatch satisfies(String text, Predicate<String> condition) {
-            return when(new ValueMatch.Satisfies(text, condition));
+            return toMatch(new ValueMatch.Satisfies(text, condition));
         }
 
         /** Matches if the request has the attribute. */
         public RequestMatch present() {
-            return when(new ValueMatch.Present(true));
+            return toMatch(new ValueMatch.Present(true));
         }
 
         /** Matches if the request does not have the attribute. */
         public RequestMatch absent() {
-            return when(new ValueMatch.Present(false));
+            return toMatch(new ValueMatch.Present(false));
         }
 
         /** Matches if the attribute equals one of {@code values}. */
         public RequestMatch in(String... values) {
-            return when(new ValueMatch.In(Set.of(values), true));
+            return toMatch(new ValueMatch.In(Set.of(values), true));
         }
 
         /** Matches if the attribute is missing or equals none of {@code values}. */
         public RequestMatch notIn(String... values) {
-            return when(new ValueMatch.In(Set.of(values), false));
+            return toMatch(new ValueMatch.In(Set.of(values), false));
         }
 
-        private RequestMatch when(ValueMatch test) {
-            return new RequestMatch(new Test(name, test));
+        private RequestMatch toMatch(ValueMatch test) {
+            return new RequestMatch(new AttributeCondition(name, test));
         }
     }
 }

@@ -22,21 +22,21 @@ final class BoundedLoad {
     static final double OFF = Double.POSITIVE_INFINITY;
 
     private static final double MAX_FACTOR = 100;
-    private static final int JUMPS = 16;
+    private static final int MAX_JUMPS = 16;
     private static final long STEP = 0x9e3779b97f4a7c15L;
 
-    private final Candidate[] all;
+    private final Candidate[] candidates;
     private final double[] shares;
     private final Randomness random;
     private final long refreshMask;
-    private volatile long total;
+    private volatile long totalLoad;
 
     BoundedLoad(Members members, double factor, Randomness random) {
-        this.all = members.all();
+        this.candidates = members.candidates();
         this.shares = shares(members.weights(), factor);
         this.random = random;
         this.refreshMask = Integer.highestOneBit((members.size() + 3) / 4) - 1;
-        this.total = sum(all);
+        this.totalLoad = sumLoads(candidates);
     }
 
     static double requireValidFactor(double factor) {
@@ -56,14 +56,14 @@ final class BoundedLoad {
      * Returns the instance that owns {@code hash}. If that instance is full, rehashes to find one that has capacity.
      */
     int place(Placement placement, long hash) {
-        int home = placement.at(hash);
-        if (all[home].load() == 0) {
-            return home;
+        int owner = placement.ownerOf(hash);
+        if (candidates[owner].load() == 0) {
+            return owner;
         }
         if ((random.nextLong() & refreshMask) == 0) {
-            total = sum(all);
+            totalLoad = sumLoads(candidates);
         }
-        return hasRoom(home) ? home : walk(placement, hash);
+        return hasRoom(owner) ? owner : findAlternative(placement, hash);
     }
 
     /**
@@ -71,38 +71,38 @@ final class BoundedLoad {
      * 1)⌉, but needs no rounding.
      */
     boolean hasRoom(int i) {
-        return all[i].load() < shares[i] * (total + 1);
+        return candidates[i].load() < shares[i] * (totalLoad + 1);
     }
 
-    private int walk(Placement placement, long hash) {
-        long at = hash;
-        for (int jump = 0; jump < JUMPS; jump++) {
-            at = Hash.mix(at + STEP);
-            int i = placement.at(at);
+    private int findAlternative(Placement placement, long hash) {
+        long probeHash = hash;
+        for (int jump = 0; jump < MAX_JUMPS; jump++) {
+            probeHash = Hash.mix(probeHash + STEP);
+            int i = placement.ownerOf(probeHash);
             if (hasRoom(i)) {
                 return i;
             }
         }
-        total = sum(all);
-        return emptiest();
+        totalLoad = sumLoads(candidates);
+        return findLeastLoaded();
     }
 
-    private int emptiest() {
-        int best = 0;
-        for (int i = 1; i < all.length; i++) {
-            if (all[i].load() * shares[best] < all[best].load() * shares[i]) {
-                best = i;
+    private int findLeastLoaded() {
+        int bestIndex = 0;
+        for (int i = 1; i < candidates.length; i++) {
+            if (candidates[i].load() * shares[bestIndex] < candidates[bestIndex].load() * shares[i]) {
+                bestIndex = i;
             }
         }
-        return best;
+        return bestIndex;
     }
 
     /**
      * Returns the total load. For an instance that reports no load, this client's in-flight calls are counted instead.
      */
-    static long sum(Candidate[] all) {
+    static long sumLoads(Candidate[] candidates) {
         long sum = 0;
-        for (Candidate candidate : all) {
+        for (Candidate candidate : candidates) {
             sum += candidate.load();
         }
         return sum;

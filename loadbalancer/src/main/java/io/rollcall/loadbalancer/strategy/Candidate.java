@@ -59,8 +59,8 @@ public interface Candidate {
     }
 
     /**
-     * Returns the strategy's state for this instance, and calls {@code initial} to create it on first use. Each
+     * Returns the strategy's state for this instance, and calls {@code factory} to create it on first use. Each
      * candidate holds only one such object, so an existing object of another type is replaced.
      */
-    <T> T memory(Class<T> type, Supplier<T> initial);
+    <T> T memory(Class<T> type, Supplier<T> factory);
 }

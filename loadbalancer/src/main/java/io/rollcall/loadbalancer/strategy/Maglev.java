@@ -14,7 +14,7 @@ record Maglev(int tableSize, double boundedLoad) implements TableStrategy {
     }
 
     @Override
-    public MaglevTable build(Members members, @Nullable Object before) {
+    public MaglevTable build(Members members, @Nullable Object previousTable) {
         return MaglevTable.of(members.ids(), members.weights(), tableSize);
     }
 }

@@ -9,7 +9,7 @@ import java.time.Duration;
  * @since 0.1
  */
 public final class PeakEwmaOptions {
-    private static final Duration LONGEST = Duration.ofHours(1);
+    private static final Duration MAX_DURATION = Duration.ofHours(1);
 
     Duration decay = Duration.ofSeconds(10);
     Duration initial = Duration.ofMillis(30);
@@ -44,14 +44,14 @@ public final class PeakEwmaOptions {
      * @throws IllegalArgumentException if {@code choices} is less than 2
      */
     public PeakEwmaOptions choices(int choices) {
-        this.choices = PowerOfChoices.checkedChoices(choices);
+        this.choices = PowerOfChoices.requireValidChoices(choices);
         return this;
     }
 
     private static Duration requireInRange(String name, Duration value) {
-        if (value.isNegative() || value.isZero() || value.compareTo(LONGEST) > 0) {
+        if (value.isNegative() || value.isZero() || value.compareTo(MAX_DURATION) > 0) {
             throw new IllegalArgumentException(name + ": " + DurationFormat.of(value) + " (expected: above 0, at most "
-                    + DurationFormat.of(LONGEST) + ")");
+                    + DurationFormat.of(MAX_DURATION) + ")");
         }
         return value;
     }

@@ -13,13 +13,13 @@ interface Placement {
     long SALT = 0x9e3779b97f4a7c15L;
 
     /** Returns the index of the instance that owns {@code hash}. */
-    int at(long hash);
+    int ownerOf(long hash);
 
     /**
      * Returns the index of the best instance for {@code hash} that is not excluded, or -1 if all are excluded. The
      * result is deterministic for each hash.
      */
-    int next(long hash, IntPredicate excluded);
+    int nextOwner(long hash, IntPredicate excluded);
 
     /** Returns the hash of the request's key, or a random value if the request has no key. */
     static long hash(RequestContext request, Candidates candidates) {

@@ -16,13 +16,13 @@ record RandomChoice(boolean weighted) implements Strategy {
 
     @Override
     public Picker compile(Candidates candidates) {
-        Candidate[] all = candidates.toArray();
+        Candidate[] members = candidates.toArray();
         Randomness random = candidates.randomness();
         double[] weights = weighted ? candidates.weights() : candidates.shares();
         if (weights.length == 0 || (weighted && candidates.equalWeights())) {
-            return (RandomPicker) request -> all[random.nextInt(all.length)];
+            return (RandomPicker) request -> members[random.nextInt(members.length)];
         }
         AliasTable table = AliasTable.of(weights);
-        return (RandomPicker) request -> all[table.at(random.nextLong() >>> 32)];
+        return (RandomPicker) request -> members[table.indexFor(random.nextLong() >>> 32)];
     }
 }

@@ -11,14 +11,14 @@ interface RandomPicker extends Picker {
      * How often a retry draws a random candidate. If every draw returns an already tried candidate, the balancer
      * chooses the candidate itself.
      */
-    int MAX = 4;
+    int MAX_DRAWS = 4;
 
     @Override
     default @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
-        for (int draw = 0; draw < MAX; draw++) {
-            Candidate other = pick(request);
-            if (!tried.test(other)) {
-                return other;
+        for (int draw = 0; draw < MAX_DRAWS; draw++) {
+            Candidate candidate = pick(request);
+            if (!tried.test(candidate)) {
+                return candidate;
             }
         }
         return null;

@@ -24,21 +24,21 @@ record Rendezvous(double boundedLoad) implements Strategy {
 
     @Override
     public Picker compile(Candidates candidates) {
-        return new Highest(Members.of(candidates), candidates, boundedLoad);
+        return new HighestScorePicker(Members.of(candidates), candidates, boundedLoad);
     }
 
-    private static final class Highest implements RandomPicker {
+    private static final class HighestScorePicker implements RandomPicker {
         private static final Predicate<Candidate> NONE = candidate -> false;
 
-        private final Candidate[] all;
+        private final Candidate[] sortedCandidates;
         private final long[] seeds;
         private final double[] weights;
         private final boolean equalWeights;
         private final Candidates candidates;
         private final double[] shares;
 
-        Highest(Members members, Candidates candidates, double boundedLoad) {
-            this.all = members.all();
+        HighestScorePicker(Members members, Candidates candidates, double boundedLoad) {
+            this.sortedCandidates = members.candidates();
             this.seeds = Arrays.stream(members.ids()).mapToLong(Hash::of).toArray();
             this.weights = members.weights();
             this.equalWeights = candidates.equalWeights();
@@ -51,9 +51,9 @@ record Rendezvous(double boundedLoad) implements Strategy {
         public Candidate pick(RequestContext request) {
             long hash = Placement.hash(request, candidates);
             if (shares.length > 0) {
-                return withRoom(hash);
+                return pickWithinLoadLimit(hash);
             }
-            return all[equalWeights ? highest(hash) : highest(hash, NONE)];
+            return sortedCandidates[equalWeights ? findHighestScore(hash) : findHighestScore(hash, NONE)];
         }
 
         @Override
@@ -62,53 +62,53 @@ record Rendezvous(double boundedLoad) implements Strategy {
             if (key == null) {
                 return RandomPicker.super.pickOther(request, tried);
             }
-            int best = highest(Hash.ofKey(key, Placement.SALT), tried);
-            return best < 0 ? null : all[best];
+            int bestIndex = findHighestScore(Hash.ofKey(key, Placement.SALT), tried);
+            return bestIndex < 0 ? null : sortedCandidates[bestIndex];
         }
 
-        private int highest(long hash) {
-            int best = 0;
-            long most = -1;
+        private int findHighestScore(long hash) {
+            int bestIndex = 0;
+            long maxScore = -1;
             for (int i = 0; i < seeds.length; i++) {
                 long score = Hash.mix(hash ^ seeds[i]) >>> 1;
-                if (score > most) {
-                    most = score;
-                    best = i;
+                if (score > maxScore) {
+                    maxScore = score;
+                    bestIndex = i;
                 }
             }
-            return best;
+            return bestIndex;
         }
 
         /** Returns the index of the untried candidate with the highest weighted score, or −1 if all were tried. */
-        private int highest(long hash, Predicate<Candidate> tried) {
-            int best = -1;
-            double most = 0;
+        private int findHighestScore(long hash, Predicate<Candidate> tried) {
+            int bestIndex = -1;
+            double maxScore = 0;
             for (int i = 0; i < seeds.length; i++) {
                 double score = score(hash, i);
-                if (score > most && !tried.test(all[i])) {
-                    most = score;
-                    best = i;
+                if (score > maxScore && !tried.test(sortedCandidates[i])) {
+                    maxScore = score;
+                    bestIndex = i;
                 }
             }
-            return best;
+            return bestIndex;
         }
 
         /**
          * Returns the highest-scoring candidate that is below its load limit. Concurrent calls can push all candidates
          * to their limits, and the limits are then ignored.
          */
-        private Candidate withRoom(long hash) {
-            long total = BoundedLoad.sum(all);
-            int best = -1;
-            double most = 0;
+        private Candidate pickWithinLoadLimit(long hash) {
+            long totalLoad = BoundedLoad.sumLoads(sortedCandidates);
+            int bestIndex = -1;
+            double maxScore = 0;
             for (int i = 0; i < seeds.length; i++) {
                 double score = score(hash, i);
-                if (score > most && all[i].load() < shares[i] * (total + 1)) {
-                    most = score;
-                    best = i;
+                if (score > maxScore && sortedCandidates[i].load() < shares[i] * (totalLoad + 1)) {
+                    maxScore = score;
+                    bestIndex = i;
                 }
             }
-            return all[best >= 0 ? best : highest(hash, NONE)];
+            return sortedCandidates[bestIndex >= 0 ? bestIndex : findHighestScore(hash, NONE)];
         }
 
         private double score(long hash, int i) {

@@ -14,7 +14,7 @@ record RingHash(int minPoints, int maxPoints, double boundedLoad) implements Tab
     }
 
     @Override
-    public HashRing build(Members members, @Nullable Object before) {
-        return HashRing.of(members.ids(), members.weights(), minPoints, maxPoints, before);
+    public HashRing build(Members members, @Nullable Object previousTable) {
+        return HashRing.of(members.ids(), members.weights(), minPoints, maxPoints, previousTable);
     }
 }

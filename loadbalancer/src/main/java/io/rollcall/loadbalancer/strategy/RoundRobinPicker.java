@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * instance's turn, every new call would start at the failing instance. This class is thread-safe.
  */
 final class RoundRobinPicker implements Picker {
-    private final Candidate[] all;
+    private final Candidate[] members;
     private final int @Nullable [] schedule;
     private final int length;
     private final Sequence sequence;
@@ -25,31 +25,31 @@ final class RoundRobinPicker implements Picker {
      * @param schedule the candidate index for each turn, or null to pick each candidate once per round
      */
     RoundRobinPicker(Candidates candidates, int @Nullable [] schedule) {
-        this.all = candidates.toArray();
+        this.members = candidates.toArray();
         this.schedule = schedule;
-        this.length = schedule == null ? all.length : schedule.length;
+        this.length = schedule == null ? members.length : schedule.length;
         this.random = candidates.randomness();
         this.sequence = candidates.keep(Sequence.class, () -> new Sequence((int) random.nextLong()));
     }
 
     @Override
     public Candidate pick(RequestContext request) {
-        return at(length == 1 ? 0 : sequence.next(length)); // one candidate needs no counter
+        return candidateAt(length == 1 ? 0 : sequence.next(length)); // one candidate needs no counter
     }
 
     @Override
     public Candidate peek(RequestContext request) {
-        return at(sequence.peek(length));
+        return candidateAt(sequence.peek(length));
     }
 
     @Override
     public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
-        RandomPicker drawn = any -> at(random.nextInt(length));
-        return drawn.pickOther(request, tried);
+        RandomPicker randomPicker = unused -> candidateAt(random.nextInt(length));
+        return randomPicker.pickOther(request, tried);
     }
 
-    private Candidate at(int turn) {
-        int[] scheduled = schedule;
-        return all[scheduled == null ? turn : scheduled[turn]];
+    private Candidate candidateAt(int turn) {
+        int[] order = schedule;
+        return members[order == null ? turn : order[turn]];
     }
 }

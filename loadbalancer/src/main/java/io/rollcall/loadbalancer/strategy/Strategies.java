@@ -88,7 +88,7 @@ public final class Strategies {
 
     /** Returns the {@link #peakEwma() peak-ewma} strategy with custom options. */
     public static Strategy peakEwma(Consumer<PeakEwmaOptions> options) {
-        return new PeakEwma(with(options, new PeakEwmaOptions()));
+        return new PeakEwma(applyOptions(options, new PeakEwmaOptions()));
     }
 
     /**
@@ -103,7 +103,7 @@ public final class Strategies {
 
     /** Returns the {@link #ringHash() ring-hash} strategy with custom options. */
     public static Strategy ringHash(Consumer<RingHashOptions> options) {
-        return new RingHash(with(options, new RingHashOptions()));
+        return new RingHash(applyOptions(options, new RingHashOptions()));
     }
 
     /**
@@ -117,7 +117,7 @@ public final class Strategies {
 
     /** Returns the {@link #maglev() maglev} strategy with custom options. */
     public static Strategy maglev(Consumer<MaglevOptions> options) {
-        return new Maglev(with(options, new MaglevOptions()));
+        return new Maglev(applyOptions(options, new MaglevOptions()));
     }
 
     /**
@@ -149,17 +149,18 @@ public final class Strategies {
     public static Strategy named(String name) {
         int colon = name.indexOf(':');
         if (colon >= 0) {
-            return provider(name, name.substring(0, colon)).create(name);
+            return findProvider(name, name.substring(0, colon)).create(name);
         }
-        Map<String, Strategy> known = loadAll();
-        Strategy found = known.get(name);
-        if (found == null) {
-            throw new IllegalArgumentException("strategy: \"" + name + "\" (expected: one of " + known.keySet() + ")");
+        Map<String, Strategy> strategies = loadAll();
+        Strategy strategy = strategies.get(name);
+        if (strategy == null) {
+            throw new IllegalArgumentException(
+                    "strategy: \"" + name + "\" (expected: one of " + strategies.keySet() + ")");
         }
-        return found;
+        return strategy;
     }
 
-    private static StrategyProvider provider(String name, String scheme) {
+    private static StrategyProvider findProvider(String name, String scheme) {
         for (StrategyProvider provider : ServiceLoader.load(StrategyProvider.class)) {
             if (provider.scheme().equals(scheme)) {
                 return provider;
@@ -176,13 +177,13 @@ public final class Strategies {
 
     /** Returns all strategies by name. A built-in strategy takes precedence over a custom strategy of the same name. */
     private static Map<String, Strategy> loadAll() {
-        Map<String, Strategy> known = new TreeMap<>();
-        ServiceLoader.load(Strategy.class).forEach(custom -> known.put(custom.name(), custom));
-        builtIn().forEach(strategy -> known.put(strategy.name(), strategy));
-        return known;
+        Map<String, Strategy> strategies = new TreeMap<>();
+        ServiceLoader.load(Strategy.class).forEach(strategy -> strategies.put(strategy.name(), strategy));
+        builtInStrategies().forEach(strategy -> strategies.put(strategy.name(), strategy));
+        return strategies;
     }
 
-    private static List<Strategy> builtIn() {
+    private static List<Strategy> builtInStrategies() {
         return List.of(
                 roundRobin(),
                 smoothWeightedRoundRobin(),
@@ -195,7 +196,7 @@ public final class Strategies {
                 rendezvous());
     }
 
-    private static <T> T with(Consumer<? super T> options, T defaults) {
+    private static <T> T applyOptions(Consumer<? super T> options, T defaults) {
         options.accept(defaults);
         return defaults;
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class TableCache {
     private static final int MAX_TABLES = 2;
 
-    private List<Kept> latest = List.of();
+    private List<Entry> entries = List.of();
 
     static TableCache of(Candidates candidates) {
         return candidates.keep(TableCache.class, TableCache::new);
@@ -28,23 +28,23 @@ final class TableCache {
      * @param type the class of the table
      * @param options the strategy options on which the table depends
      */
-    synchronized <T> T get(Class<T> type, Object options, String[] ids, double[] weights, Supplier<T> build) {
-        Kept kept = latest.stream()
-                .filter(k -> type.isInstance(k.table) && k.isFor(options, ids, weights))
+    synchronized <T> T get(Class<T> type, Object options, String[] ids, double[] weights, Supplier<T> factory) {
+        Entry entry = entries.stream()
+                .filter(e -> type.isInstance(e.table) && e.isFor(options, ids, weights))
                 .findFirst()
-                .orElseGet(() -> new Kept(options, ids, weights, build.get()));
-        latest = Stream.concat(Stream.of(kept), latest.stream().filter(k -> k != kept))
+                .orElseGet(() -> new Entry(options, ids, weights, factory.get()));
+        entries = Stream.concat(Stream.of(entry), entries.stream().filter(e -> e != entry))
                 .limit(MAX_TABLES)
                 .toList();
-        return type.cast(kept.table);
+        return type.cast(entry.table);
     }
 
     /** Returns the most recently used table, or null if the cache is empty. */
-    synchronized @Nullable Object latest() {
-        return latest.isEmpty() ? null : latest.get(0).table;
+    synchronized @Nullable Object latestTable() {
+        return entries.isEmpty() ? null : entries.get(0).table;
     }
 
-    private record Kept(Object options, String[] ids, double[] weights, Object table) {
+    private record Entry(Object options, String[] ids, double[] weights, Object table) {
         boolean isFor(Object otherOptions, String[] otherIds, double[] otherWeights) {
             return options.equals(otherOptions) && Arrays.equals(weights, otherWeights) && Arrays.equals(ids, otherIds);
         }

@@ -17,9 +17,9 @@ interface TableStrategy extends Strategy {
     /**
      * Builds the table. The result depends only on {@code members} and this strategy's options.
      *
-     * @param before a previous table that may speed up the build, or null
+     * @param previousTable a previous table that may speed up the build, or null
      */
-    Placement build(Members members, @Nullable Object before);
+    Placement build(Members members, @Nullable Object previousTable);
 
     @Override
     default boolean hashesKeys() {
@@ -29,14 +29,14 @@ interface TableStrategy extends Strategy {
     @Override
     default Picker compile(Candidates candidates) {
         Members members = Members.of(candidates);
-        TableCache kept = TableCache.of(candidates);
-        Placement table =
-                kept.get(Placement.class, this, members.ids(), members.weights(), () -> build(members, kept.latest()));
+        TableCache cache = TableCache.of(candidates);
+        Placement table = cache.get(
+                Placement.class, this, members.ids(), members.weights(), () -> build(members, cache.latestTable()));
         return boundedLoad() == BoundedLoad.OFF
-                ? new TablePicker(candidates, members.all(), table)
+                ? new TablePicker(candidates, members.candidates(), table)
                 : new BoundedPicker(
                         candidates,
-                        members.all(),
+                        members.candidates(),
                         table,
                         new BoundedLoad(members, boundedLoad(), candidates.randomness()));
     }
@@ -44,18 +44,18 @@ interface TableStrategy extends Strategy {
     /** Picks the instance that owns the request's key. */
     class TablePicker implements RandomPicker {
         final Candidates candidates;
-        final Candidate[] all;
+        final Candidate[] members;
         final Placement table;
 
-        TablePicker(Candidates candidates, Candidate[] all, Placement table) {
+        TablePicker(Candidates candidates, Candidate[] members, Placement table) {
             this.candidates = candidates;
-            this.all = all;
+            this.members = members;
             this.table = table;
         }
 
         @Override
         public Candidate pick(RequestContext request) {
-            return all[table.at(Placement.hash(request, candidates))];
+            return members[table.ownerOf(Placement.hash(request, candidates))];
         }
 
         @Override
@@ -63,35 +63,35 @@ interface TableStrategy extends Strategy {
             String key = candidates.key(request);
             return key == null
                     ? RandomPicker.super.pickOther(request, tried)
-                    : next(Hash.ofKey(key, Placement.SALT), tried);
+                    : nextCandidate(Hash.ofKey(key, Placement.SALT), tried);
         }
 
         @Nullable
-        Candidate next(long hash, Predicate<Candidate> excluded) {
-            int next = table.next(hash, i -> excluded.test(all[i]));
-            return next < 0 ? null : all[next];
+        Candidate nextCandidate(long hash, Predicate<Candidate> excluded) {
+            int index = table.nextOwner(hash, i -> excluded.test(members[i]));
+            return index < 0 ? null : members[index];
         }
     }
 
     /** Picks the instance that owns the request's key, or another instance if the owner has reached its load bound. */
     final class BoundedPicker extends TablePicker {
-        private final BoundedLoad bound;
+        private final BoundedLoad loadLimit;
 
-        BoundedPicker(Candidates candidates, Candidate[] all, Placement table, BoundedLoad bound) {
-            super(candidates, all, table);
-            this.bound = bound;
+        BoundedPicker(Candidates candidates, Candidate[] members, Placement table, BoundedLoad loadLimit) {
+            super(candidates, members, table);
+            this.loadLimit = loadLimit;
         }
 
         @Override
         public Candidate pick(RequestContext request) {
-            return all[bound.place(table, Placement.hash(request, candidates))];
+            return members[loadLimit.place(table, Placement.hash(request, candidates))];
         }
 
         @Override
         @Nullable
-        Candidate next(long hash, Predicate<Candidate> excluded) {
-            int next = table.next(hash, i -> excluded.test(all[i]) || !bound.hasRoom(i));
-            return next < 0 ? super.next(hash, excluded) : all[next];
+        Candidate nextCandidate(long hash, Predicate<Candidate> excluded) {
+            int index = table.nextOwner(hash, i -> excluded.test(members[i]) || !loadLimit.hasRoom(i));
+            return index < 0 ? super.nextCandidate(hash, excluded) : members[index];
         }
     }
 }

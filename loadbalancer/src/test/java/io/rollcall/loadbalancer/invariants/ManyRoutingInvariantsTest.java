@@ -11,7 +11,7 @@ class ManyRoutingInvariantsTest extends RoutingInvariantsTest {
 
     @Override
     Stream<Setup> setups() {
-        long first = SETUPS * Long.getLong("rollcall.fuzz.seed", 1);
-        return LongStream.range(first, first + SETUPS).mapToObj(Setup::new);
+        long firstSeed = SETUPS * Long.getLong("rollcall.fuzz.seed", 1);
+        return LongStream.range(firstSeed, firstSeed + SETUPS).mapToObj(Setup::new);
     }
 }

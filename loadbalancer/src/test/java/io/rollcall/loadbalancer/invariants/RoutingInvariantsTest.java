@@ -30,53 +30,54 @@ class RoutingInvariantsTest {
     @ParameterizedTest
     @MethodSource("setups")
     void crossesNoRestriction(Setup setup) {
-        Run run = new Run(setup, Setup.concat(setup.staging(), setup.previews()));
-        run.sendsLaneHeader = true;
+        Simulation simulation = new Simulation(setup, Setup.concat(setup.staging(), setup.previews()));
+        simulation.sendsLaneHeader = true;
 
-        assertThat(run.play(10).attempts)
+        assertThat(simulation.runFor(10).attempts)
                 .isNotEmpty()
-                .allMatch(attempt -> "prod".equals(attempt.to().env()), "is in prod")
-                .allMatch(attempt -> attempt.to().weight() > 0, "has a weight")
-                .allMatch(attempt -> attempt.to().status() != InstanceStatus.DOWN, "is not down")
+                .allMatch(attempt -> "prod".equals(attempt.instance().env()), "is in prod")
+                .allMatch(attempt -> attempt.instance().weight() > 0, "has a weight")
+                .allMatch(attempt -> attempt.instance().status() != InstanceStatus.DOWN, "is not down")
                 .allMatch(attempt -> followsRoutes(attempt, setup), "follows its lane or route");
     }
 
-    private static boolean followsRoutes(Run.Attempt attempt, Setup setup) {
-        String lane = attempt.to().metadata("lane");
+    private static boolean followsRoutes(Simulation.Attempt attempt, Setup setup) {
+        String lane = attempt.instance().metadata("lane");
         if (lane != null) {
             return lane.equals(attempt.request().attribute("x-lane"));
         }
-        if (!setup.hasRoutes() || attempt.first().metadata("lane") != null) {
+        if (!setup.hasRoutes() || attempt.firstInstance().metadata("lane") != null) {
             return true;
         }
         boolean isTester = setup.hasTesterRoute && attempt.request().attribute("x-canary") != null;
-        boolean hasMoved = isCanary(attempt.to()) != isCanary(attempt.first());
-        if (setup.strict && !setup.orElse && (hasMoved || (isTester && !isCanary(attempt.to())))) {
+        boolean hasMoved = isCanary(attempt.instance()) != isCanary(attempt.firstInstance());
+        if (setup.strict && !setup.hasFallback && (hasMoved || (isTester && !isCanary(attempt.instance())))) {
             return false;
         }
-        if (setup.strict && !isTester && !setup.hasSplit && isCanary(attempt.to())) {
+        if (setup.strict && !isTester && !setup.hasSplit && isCanary(attempt.instance())) {
             return false;
         }
-        int destinationSize = isCanary(attempt.first()) ? setup.canaries : setup.stable;
+        int destinationSize = isCanary(attempt.firstInstance()) ? setup.canaryCount : setup.stableCount;
         return setup.incident != Setup.Incident.NONE || !hasMoved || attempt.number() > destinationSize;
     }
 
     @ParameterizedTest
     @MethodSource("setups")
     void ignoresExcludedInstancesAndIdlePreviews(Setup setup) {
-        List<String> alone = new Run(setup, List.of()).play(12).trace;
+        List<String> baselineTrace = new Simulation(setup, List.of()).runFor(12).trace;
 
-        assertThat(new Run(setup, Setup.concat(setup.staging(), setup.previews())).play(12).trace)
-                .isEqualTo(alone);
+        assertThat(new Simulation(setup, Setup.concat(setup.staging(), setup.previews())).runFor(12).trace)
+                .isEqualTo(baselineTrace);
     }
 
     @ParameterizedTest
     @MethodSource("setups")
     void ignoresCallersInOtherEnvironment(Setup setup) {
-        setup.zones |= !setup.subsets;
-        Run mixed = new Run(setup, List.of(), 0, Setup.concat(Setup.callers(3), setup.staging()));
+        setup.usesZones |= !setup.usesSubsets;
+        Simulation mixedSimulation =
+                new Simulation(setup, List.of(), 0, Setup.concat(Setup.callers(3), setup.staging()));
 
-        assertThat(mixed.play(2).trace).isEqualTo(new Run(setup, List.of()).play(2).trace);
+        assertThat(mixedSimulation.runFor(2).trace).isEqualTo(new Simulation(setup, List.of()).runFor(2).trace);
     }
 
     @ParameterizedTest
@@ -84,52 +85,54 @@ class RoutingInvariantsTest {
     void keepsSplitDuringRollingUpdate(Setup setup) {
         setup.hasSplit = true;
         setup.incident = Setup.Incident.ROLLING_UPDATE;
-        Run run = new Run(setup, List.of());
-        run.sendsTesterHeader = false;
+        Simulation simulation = new Simulation(setup, List.of());
+        simulation.sendsTesterHeader = false;
 
-        List<Run.Attempt> calls = run.play(15).firstAttempts();
+        List<Simulation.Attempt> calls = simulation.runFor(15).firstAttempts();
 
-        long toCanary = calls.stream().filter(call -> isCanary(call.to())).count();
-        assertThat(100.0 * toCanary / calls.size()).isCloseTo(setup.percent, within(setup.sticky ? 4.5 : 0.2));
+        long canaryCalls =
+                calls.stream().filter(call -> isCanary(call.instance())).count();
+        assertThat(100.0 * canaryCalls / calls.size()).isCloseTo(setup.canaryPercent, within(setup.sticky ? 4.5 : 0.2));
     }
 
     @ParameterizedTest
     @MethodSource("setups")
     void sharesCallsBySplitAndWeight(Setup setup) {
         setup.incident = Setup.Incident.NONE;
-        setup.hedges = false;
-        setup.prefer = false;
-        setup.subsets &= !setup.hashesKeys(); // Building that many tables takes too long.
-        setup.weights &= !setup.subsets && !List.of("random", "round-robin").contains(setup.strategy);
-        int callers = setup.subsets ? 24 : 3;
-        List<String> called = new ArrayList<>();
+        setup.usesHedging = false;
+        setup.prefersZone = false;
+        setup.usesSubsets &= !setup.hashesKeys(); // Building that many tables takes too long.
+        setup.usesWeights &=
+                !setup.usesSubsets && !List.of("random", "round-robin").contains(setup.strategy);
+        int callers = setup.usesSubsets ? 24 : 3;
+        List<String> calledIds = new ArrayList<>();
 
         for (int caller = 0; caller < callers; caller++) {
-            Run run = new Run(setup, List.of(), caller, Setup.callers(callers));
-            run.sendsTesterHeader = false;
-            called.addAll(run.play(24 / callers).trace);
+            Simulation simulation = new Simulation(setup, List.of(), caller, Setup.callers(callers));
+            simulation.sendsTesterHeader = false;
+            calledIds.addAll(simulation.runFor(24 / callers).trace);
         }
 
-        List<ServiceInstance> serving = setup.fleet().subList(0, setup.stable + setup.canaries);
-        for (ServiceInstance instance : serving) {
-            double expected = called.size() * expectedShare(instance, serving, setup);
-            double slack = setup.subsets || setup.strategy.equals("ring-hash") ? 0.5 : 0.3;
+        List<ServiceInstance> servingInstances = setup.fleet().subList(0, setup.stableCount + setup.canaryCount);
+        for (ServiceInstance instance : servingInstances) {
+            double expected = calledIds.size() * expectedShare(instance, servingInstances, setup);
+            double slack = setup.usesSubsets || setup.strategy.equals("ring-hash") ? 0.5 : 0.3;
             double tolerance = slack * expected + 5 * Math.sqrt(expected);
             // Subsetting promises only an upper bound.
-            assertThat((double) Collections.frequency(called, instance.id()))
+            assertThat((double) Collections.frequency(calledIds, instance.id()))
                     .as(instance.id())
-                    .isBetween(setup.subsets ? 0 : expected - tolerance, expected + tolerance);
+                    .isBetween(setup.usesSubsets ? 0 : expected - tolerance, expected + tolerance);
         }
     }
 
-    private static double expectedShare(ServiceInstance instance, List<ServiceInstance> serving, Setup setup) {
-        double weights = serving.stream()
+    private static double expectedShare(ServiceInstance instance, List<ServiceInstance> servingInstances, Setup setup) {
+        double weights = servingInstances.stream()
                 .filter(other -> !setup.hasRoutes() || isCanary(other) == isCanary(instance))
                 .mapToInt(ServiceInstance::weight)
                 .sum();
-        double ofCanary = setup.hasSplit ? setup.percent / 100.0 : 0;
-        double ofDestination = isCanary(instance) ? ofCanary : 1 - ofCanary;
-        return (setup.hasRoutes() ? ofDestination : 1) * instance.weight() / weights;
+        double canaryShare = setup.hasSplit ? setup.canaryPercent / 100.0 : 0;
+        double destinationShare = isCanary(instance) ? canaryShare : 1 - canaryShare;
+        return (setup.hasRoutes() ? destinationShare : 1) * instance.weight() / weights;
     }
 
     @ParameterizedTest
@@ -137,16 +140,16 @@ class RoutingInvariantsTest {
     void movesUsersOnlyTowardsGrowingStickyCanary(Setup setup) {
         setup.hasSplit = true;
         setup.sticky = true;
-        LoadBalancer first = new Run(setup, setup.staging()).balancer;
-        LoadBalancer second = new Run(setup, List.of(), 1, Setup.callers(3)).balancer;
-        List<Integer> before = List.of();
+        LoadBalancer firstBalancer = new Simulation(setup, setup.staging()).balancer;
+        LoadBalancer secondBalancer = new Simulation(setup, List.of(), 1, Setup.callers(3)).balancer;
+        List<Integer> previousUsers = List.of();
 
-        for (setup.percent = 20; setup.percent <= 100; setup.percent += 20) {
-            first.setPolicy(setup.policy(0));
-            second.setPolicy(setup.policy(1));
-            List<Integer> users = canaryUsers(first);
-            assertThat(users).containsAll(before).isEqualTo(canaryUsers(second));
-            before = users;
+        for (setup.canaryPercent = 20; setup.canaryPercent <= 100; setup.canaryPercent += 20) {
+            firstBalancer.setPolicy(setup.policy(0));
+            secondBalancer.setPolicy(setup.policy(1));
+            List<Integer> users = canaryUsers(firstBalancer);
+            assertThat(users).containsAll(previousUsers).isEqualTo(canaryUsers(secondBalancer));
+            previousUsers = users;
         }
     }
 
@@ -160,14 +163,14 @@ class RoutingInvariantsTest {
     @ParameterizedTest
     @MethodSource("setups")
     void callsOnlyCandidatesThatExplainLists(Setup setup) {
-        Run run = new Run(setup, Setup.concat(setup.staging(), setup.previews()));
-        run.sendsLaneHeader = true;
-        run.explainsCalls = true;
+        Simulation simulation = new Simulation(setup, Setup.concat(setup.staging(), setup.previews()));
+        simulation.sendsLaneHeader = true;
+        simulation.explainsCalls = true;
 
-        List<Run.Attempt> calls = run.play(10).firstAttempts();
+        List<Simulation.Attempt> calls = simulation.runFor(10).firstAttempts();
 
-        assertThat(run.explanations).isNotEmpty().allSatisfy((call, explanation) -> {
-            String id = calls.get(call).to().id();
+        assertThat(simulation.explanations).isNotEmpty().allSatisfy((call, explanation) -> {
+            String id = calls.get(call).instance().id();
             assertThat(explanation.candidates())
                     .anyMatch(candidate -> candidate.instance().equals(id));
             assertThat(explanation.stages().stream().flatMap(stage -> stage.exclusions().stream()))

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** A random policy, fleet and incident. Every field is drawn, so a test can change one without affecting the others. */
 final class Setup {
-    private static final List<String> HASHING = List.of("maglev", "ring-hash", "rendezvous");
+    private static final List<String> HASH_STRATEGIES = List.of("maglev", "ring-hash", "rendezvous");
     private static final List<String> STRATEGIES = List.of(
             "least-request",
             "least-request",
@@ -49,46 +49,46 @@ final class Setup {
 
     final long seed;
     final String strategy;
-    final int stable;
-    final int canaries;
+    final int stableCount;
+    final int canaryCount;
     final SlowStart slowStart;
     final boolean hasTesterRoute;
     final boolean strict;
-    final boolean orElse;
+    final boolean hasFallback;
     final boolean slowCanary;
     Incident incident;
-    int percent;
+    int canaryPercent;
     boolean hasSplit;
     boolean sticky;
-    boolean subsets;
-    boolean lanes;
-    boolean zones;
-    boolean prefer;
-    boolean weights;
-    boolean hedges;
+    boolean usesSubsets;
+    boolean usesLanes;
+    boolean usesZones;
+    boolean prefersZone;
+    boolean usesWeights;
+    boolean usesHedging;
 
     Setup(long seed) {
         this.seed = seed;
         SplittableRandom random = new SplittableRandom(seed);
         incident = Incident.values()[Math.floorMod(seed, Incident.values().length)];
         strategy = draw(random, STRATEGIES);
-        percent = draw(random, List.of(5, 10, 25, 50));
-        stable = draw(random, List.of(1, 2, 3, 6, 12));
-        canaries = draw(random, List.of(1, 1, 2, 6));
+        canaryPercent = draw(random, List.of(5, 10, 25, 50));
+        stableCount = draw(random, List.of(1, 2, 3, 6, 12));
+        canaryCount = draw(random, List.of(1, 1, 2, 6));
         slowStart = draw(
                 random, List.of(SlowStart.disabled(), SlowStart.over(Duration.ofSeconds(5)), SlowStart.adaptive()));
         hasSplit = random.nextBoolean();
         hasTesterRoute = random.nextBoolean();
         slowCanary = random.nextInt(3) == 0 && hasRoutes();
-        subsets = random.nextInt(3) == 0;
+        usesSubsets = random.nextInt(3) == 0;
         sticky = random.nextBoolean();
         strict = random.nextInt(3) == 0;
-        orElse = random.nextInt(4) == 0;
-        lanes = random.nextBoolean();
-        zones = random.nextInt(3) == 0;
-        prefer = random.nextInt(5) == 0;
-        weights = random.nextBoolean();
-        hedges = random.nextInt(3) == 0;
+        hasFallback = random.nextInt(4) == 0;
+        usesLanes = random.nextBoolean();
+        usesZones = random.nextInt(3) == 0;
+        prefersZone = random.nextInt(5) == 0;
+        usesWeights = random.nextBoolean();
+        usesHedging = random.nextInt(3) == 0;
     }
 
     private static <T> T draw(SplittableRandom random, List<T> values) {
@@ -100,7 +100,7 @@ final class Setup {
     }
 
     boolean hashesKeys() {
-        return HASHING.contains(strategy);
+        return HASH_STRATEGIES.contains(strategy);
     }
 
     static boolean isCanary(ServiceInstance instance) {
@@ -114,14 +114,14 @@ final class Setup {
                 .require(Subset.env("prod"))
                 .routes(routes())
                 .slowStart(slowStart)
-                .laneHeader(lanes ? "x-lane" : null);
-        if (zones) {
+                .laneHeader(usesLanes ? "x-lane" : null);
+        if (usesZones) {
             policy.locality(Locality.auto(ZONES.get(caller % 3)));
         }
-        if (prefer) {
+        if (prefersZone) {
             policy.prefer(Subset.zone("a"));
         }
-        if (subsets) {
+        if (usesSubsets) {
             policy.instancesPerCaller(InstancesPerCaller.of(3, "caller-" + caller));
         }
         return policy.build();
@@ -133,12 +133,12 @@ final class Setup {
             routes.add(Route.when(RequestMatch.attribute("x-canary").is("true")).to(CANARY));
         }
         if (hasSplit) {
-            Route split = Route.split().add(100 - percent, STABLE).add(percent, CANARY);
+            Route split = Route.split().add(100 - canaryPercent, STABLE).add(canaryPercent, CANARY);
             routes.add(sticky ? split.stickyBy("user") : split);
         } else if (hasTesterRoute) {
             routes.add(Route.to(STABLE));
         }
-        routes.replaceAll(route -> orElse ? route.orElse(STABLE) : route);
+        routes.replaceAll(route -> hasFallback ? route.orElse(STABLE) : route);
         routes.replaceAll(route -> strict ? route.strict() : route);
         return routes;
     }
@@ -147,12 +147,12 @@ final class Setup {
     List<ServiceInstance> fleet() {
         SplittableRandom random = new SplittableRandom(~seed);
         List<ServiceInstance> fleet = new ArrayList<>();
-        for (int i = 0; i < stable + canaries; i++) {
+        for (int i = 0; i < stableCount + canaryCount; i++) {
             int weight = draw(random, List.of(50, 100, 200));
-            String version = (i < stable ? "1.4.0" : "2.0.0") + draw(random, List.of("", "-SNAPSHOT", ".RELEASE"));
-            fleet.add(instance(i < stable ? "stable" : "canary", i)
+            String version = (i < stableCount ? "1.4.0" : "2.0.0") + draw(random, List.of("", "-SNAPSHOT", ".RELEASE"));
+            fleet.add(instance(i < stableCount ? "stable" : "canary", i)
                     .version(version)
-                    .weight(weights ? weight : 100)
+                    .weight(usesWeights ? weight : 100)
                     .build());
         }
         fleet.add(instance("parked", 0).weight(0).build());
@@ -167,7 +167,7 @@ final class Setup {
     }
 
     List<ServiceInstance> previews() {
-        return IntStream.range(0, lanes ? 2 : 0)
+        return IntStream.range(0, usesLanes ? 2 : 0)
                 .mapToObj(
                         i -> instance("preview", i).metadata("lane", "pr-" + i).build())
                 .toList();
@@ -189,6 +189,6 @@ final class Setup {
 
     @Override
     public String toString() {
-        return "seed " + seed + ": " + strategy + ", " + stable + " + " + canaries + " instances";
+        return "seed " + seed + ": " + strategy + ", " + stableCount + " + " + canaryCount + " instances";
     }
 }

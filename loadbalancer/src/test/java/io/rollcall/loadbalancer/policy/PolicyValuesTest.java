@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that builders can change a single field of a policy, and that policies are compared by value. */
 class PolicyValuesTest {
 
-    private static ServicePolicy.Builder everything() {
+    private static ServicePolicy.Builder fullPolicy() {
         return ServicePolicy.builder()
                 .strategy(Strategies.peakEwma())
                 .hashKey("user-id")
@@ -41,20 +41,21 @@ class PolicyValuesTest {
 
     @Test
     void changesSingleFieldOfPolicy() {
-        ServicePolicy policy = everything().build();
+        ServicePolicy policy = fullPolicy().build();
 
-        ServicePolicy changed = policy.toBuilder().retry(r -> r.attempts(9)).build();
+        ServicePolicy changedPolicy =
+                policy.toBuilder().retry(r -> r.attempts(9)).build();
 
-        assertThat(changed).isNotEqualTo(policy);
-        assertThat(changed.retry().attempts()).isEqualTo(9);
-        assertThat(changed.retry().budget()).isEqualTo(0.4);
-        assertThat(changed.toBuilder().retry(policy.retry()).build()).isEqualTo(policy);
+        assertThat(changedPolicy).isNotEqualTo(policy);
+        assertThat(changedPolicy.retry().attempts()).isEqualTo(9);
+        assertThat(changedPolicy.retry().budget()).isEqualTo(0.4);
+        assertThat(changedPolicy.toBuilder().retry(policy.retry()).build()).isEqualTo(policy);
     }
 
     /** A much longer duration would overflow in nanoseconds and make every call fail. */
     @Test
     void limitsDurationsToOneYear() {
-        Duration endless = ChronoUnit.FOREVER.getDuration();
+        Duration endlessDuration = ChronoUnit.FOREVER.getDuration();
         List<Consumer<Duration>> setters = List.of(
                 ServicePolicy.builder()::timeout,
                 ServicePolicy.builder()::attemptTimeout,
@@ -66,22 +67,22 @@ class PolicyValuesTest {
 
         assertThat(setters)
                 .allSatisfy(setter -> assertThatIllegalArgumentException()
-                        .isThrownBy(() -> setter.accept(endless))
-                        .withMessageEndingWith(": " + endless + " (expected: at most 365 days)"));
+                        .isThrownBy(() -> setter.accept(endlessDuration))
+                        .withMessageEndingWith(": " + endlessDuration + " (expected: at most 365 days)"));
     }
 
     @Test
     void identicallyBuiltPoliciesAreEqual() {
-        assertThat(everything().build())
-                .isEqualTo(everything().build())
-                .hasSameHashCodeAs(everything().build())
+        assertThat(fullPolicy().build())
+                .isEqualTo(fullPolicy().build())
+                .hasSameHashCodeAs(fullPolicy().build())
                 .isNotEqualTo(ServicePolicy.defaults());
     }
 
     /** Fails if equals ignores a field. */
     @Test
     void equalsComparesEveryField() {
-        assertThat(everything().build().toString())
+        assertThat(fullPolicy().build().toString())
                 .contains(Stream.of(ServicePolicy.class.getDeclaredFields())
                         .filter(field -> !Modifier.isStatic(field.getModifiers()))
                         .map(field -> field.getName() + "=")
@@ -119,14 +120,14 @@ class PolicyValuesTest {
                 .hashKey("user-id")
                 .build();
 
-        ServicePolicy none = policy.toBuilder()
+        ServicePolicy clearedPolicy = policy.toBuilder()
                 .routes(List.of())
                 .requireOnly(List.of())
                 .preferOnly(List.of())
                 .hashKey(null)
                 .build();
 
-        assertThat(none).isEqualTo(ServicePolicy.defaults());
+        assertThat(clearedPolicy).isEqualTo(ServicePolicy.defaults());
     }
 
     @Test
@@ -155,17 +156,17 @@ class PolicyValuesTest {
         Locality locality =
                 Locality.builder().zone("a").minInstances(7).fallback("b").build();
 
-        same(retry, retry.toBuilder().build(), RetryPolicy.defaults());
-        same(outlierDetection, outlierDetection.toBuilder().build(), OutlierDetection.defaults());
-        same(slowStart, slowStart.toBuilder().build(), SlowStart.disabled());
-        same(SlowStart.adaptive(), SlowStart.adaptive().toBuilder().build(), SlowStart.disabled());
-        same(locality, locality.toBuilder().build(), Locality.disabled());
+        assertEqualCopy(retry, retry.toBuilder().build(), RetryPolicy.defaults());
+        assertEqualCopy(outlierDetection, outlierDetection.toBuilder().build(), OutlierDetection.defaults());
+        assertEqualCopy(slowStart, slowStart.toBuilder().build(), SlowStart.disabled());
+        assertEqualCopy(SlowStart.adaptive(), SlowStart.adaptive().toBuilder().build(), SlowStart.disabled());
+        assertEqualCopy(locality, locality.toBuilder().build(), Locality.disabled());
     }
 
-    private static void same(Object value, Object rebuilt, Object other) {
-        assertThat(rebuilt).isEqualTo(value).hasSameHashCodeAs(value).isNotSameAs(value);
-        assertThat(rebuilt).hasToString(value.toString()).isNotEqualTo(other);
-        assertThat(rebuilt).usingRecursiveComparison().isEqualTo(value);
+    private static void assertEqualCopy(Object value, Object copy, Object differentValue) {
+        assertThat(copy).isEqualTo(value).hasSameHashCodeAs(value).isNotSameAs(value);
+        assertThat(copy).hasToString(value.toString()).isNotEqualTo(differentValue);
+        assertThat(copy).usingRecursiveComparison().isEqualTo(value);
     }
 
     @Test
@@ -184,12 +185,12 @@ class PolicyValuesTest {
 
     @Test
     void clearsTimeout() {
-        ServicePolicy bounded = ServicePolicy.builder()
+        ServicePolicy policy = ServicePolicy.builder()
                 .attemptTimeout(Duration.ofSeconds(1))
                 .timeout(Duration.ofSeconds(2))
                 .build();
 
-        assertThat(bounded.toBuilder().attemptTimeout(null).timeout(null).build())
+        assertThat(policy.toBuilder().attemptTimeout(null).timeout(null).build())
                 .isEqualTo(ServicePolicy.defaults());
     }
 

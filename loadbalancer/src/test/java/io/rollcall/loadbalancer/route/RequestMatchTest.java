@@ -44,20 +44,20 @@ class RequestMatchTest {
 
     @Test
     void onlyNotInAndAbsentMatchARequestWithoutTheAttribute() {
-        RequestContext bare = RequestContext.empty();
+        RequestContext emptyRequest = RequestContext.empty();
 
-        assertThat(attribute("a").notIn("x").matches(bare)).isTrue();
-        assertThat(attribute("a").absent().matches(bare)).isTrue();
-        assertThat(attribute("a").is("").matches(bare)).isFalse();
-        assertThat(attribute("a").prefix("").matches(bare)).isFalse();
-        assertThat(attribute("a").regex(".*").matches(bare)).isFalse();
-        assertThat(attribute("a").in("x").matches(bare)).isFalse();
-        assertThat(attribute("a").present().matches(bare)).isFalse();
+        assertThat(attribute("a").notIn("x").matches(emptyRequest)).isTrue();
+        assertThat(attribute("a").absent().matches(emptyRequest)).isTrue();
+        assertThat(attribute("a").is("").matches(emptyRequest)).isFalse();
+        assertThat(attribute("a").prefix("").matches(emptyRequest)).isFalse();
+        assertThat(attribute("a").regex(".*").matches(emptyRequest)).isFalse();
+        assertThat(attribute("a").in("x").matches(emptyRequest)).isFalse();
+        assertThat(attribute("a").present().matches(emptyRequest)).isFalse();
     }
 
     @Test
     @Tag("F50")
-    void anAttributeWithoutAValueIsEmpty() {
+    void treatsAttributeWithoutValueAsEmpty() {
         RequestContext flag = RequestContext.of("?debug", "");
 
         assertThat(query("debug").present().matches(flag)).isTrue();

@@ -25,16 +25,17 @@ class RouteTest {
 
     @Test
     void isImmutable() {
-        Route one = Route.to(version("1.x"));
-        Route other = one.add(1, version("2.x")).orElse(Subset.all()).strict().stickyBy("User-Id");
+        Route original = Route.to(version("1.x"));
+        Route copy =
+                original.add(1, version("2.x")).orElse(Subset.all()).strict().stickyBy("User-Id");
 
-        assertThat(one.destinations()).hasSize(1).isUnmodifiable();
-        assertThat(one.fallbacks()).isEmpty();
-        assertThat(one.isStrict()).isFalse();
-        assertThat(one.stickyBy()).isNull();
-        assertThat(other.destinations()).hasSize(2);
-        assertThat(other.isStrict()).isTrue();
-        assertThat(other.stickyBy()).isEqualTo("user-id");
+        assertThat(original.destinations()).hasSize(1).isUnmodifiable();
+        assertThat(original.fallbacks()).isEmpty();
+        assertThat(original.isStrict()).isFalse();
+        assertThat(original.stickyBy()).isNull();
+        assertThat(copy.destinations()).hasSize(2);
+        assertThat(copy.isStrict()).isTrue();
+        assertThat(copy.stickyBy()).isEqualTo("user-id");
     }
 
     @ParameterizedTest

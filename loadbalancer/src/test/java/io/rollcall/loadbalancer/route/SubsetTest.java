@@ -34,13 +34,13 @@ class SubsetTest {
     }
 
     @Test
-    void anIntersectionReportsWhatFailed() {
-        Subset both = env("prod").and(version("2.x"));
+    void reportsUnmetConditionOfIntersection() {
+        Subset intersection = env("prod").and(version("2.x"));
 
-        assertThat(both.contains(instance)).isFalse();
-        assertThat(both.mismatch(instance)).isEqualTo("version 1.4.0");
+        assertThat(intersection.contains(instance)).isFalse();
+        assertThat(intersection.mismatch(instance)).isEqualTo("version 1.4.0");
         assertThat(env("staging").and(version("1.x")).mismatch(instance)).isEqualTo("env prod");
-        assertThat(both).hasToString("env prod and version 2.x");
+        assertThat(intersection).hasToString("env prod and version 2.x");
     }
 
     @Test

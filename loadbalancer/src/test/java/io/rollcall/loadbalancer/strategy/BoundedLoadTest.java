@@ -17,9 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class BoundedLoadTest {
-    private static final RequestContext HOT = RequestContext.keyed("hot");
+    private static final RequestContext HOT_REQUEST = RequestContext.keyed("hot");
 
-    static Stream<Strategy> bounded() {
+    static Stream<Strategy> boundedStrategies() {
         return Stream.of(
                 Strategies.ringHash(o -> o.boundedLoad(1.25)),
                 Strategies.maglev(o -> o.boundedLoad(1.25)),
@@ -27,13 +27,13 @@ class BoundedLoadTest {
     }
 
     @ParameterizedTest
-    @MethodSource("bounded")
+    @MethodSource("boundedStrategies")
     void hotKeyDoesNotExceedLoadBound(Strategy strategy) {
         int[] weights = {100, 100, 200, 400};
         LoadBalancer balancer = Balancers.of(strategy, Fleet.weights(weights));
         Map<String, Integer> inFlight = new HashMap<>();
         for (int total = 0; total < 800; total++) {
-            String id = balancer.select(HOT).instance().id();
+            String id = balancer.select(HOT_REQUEST).instance().id();
             int bound = (int) Math.ceil(1.25 * weights[id.charAt(1) - '0'] / 800 * (total + 1));
 
             assertThat(inFlight.merge(id, 1, Integer::sum)).isLessThanOrEqualTo(bound);
@@ -41,19 +41,19 @@ class BoundedLoadTest {
     }
 
     @ParameterizedTest
-    @MethodSource("bounded")
+    @MethodSource("boundedStrategies")
     void hotKeyStaysNearLoadBoundWithManyInstances(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(50));
         Map<String, Integer> inFlight = new HashMap<>();
         for (int i = 0; i < 2_000; i++) {
-            inFlight.merge(balancer.select(HOT).instance().id(), 1, Integer::sum);
+            inFlight.merge(balancer.select(HOT_REQUEST).instance().id(), 1, Integer::sum);
         }
 
         assertThat(inFlight.values()).allMatch(calls -> calls <= 51);
     }
 
     @ParameterizedTest
-    @MethodSource("bounded")
+    @MethodSource("boundedStrategies")
     void idleInstancesKeepTheirKeys(Strategy strategy) {
         List<ServiceInstance> fleet = Fleet.of(20);
         List<String> owners = Balancers.owners(Balancers.of(strategy, fleet), 1_000);
@@ -62,25 +62,26 @@ class BoundedLoadTest {
     }
 
     @ParameterizedTest
-    @MethodSource("bounded")
+    @MethodSource("boundedStrategies")
     void returnsKeyToItsInstanceWhenLoadDrops(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(20));
-        String home = balancer.choose(HOT).id();
-        List<Selection> begun = Balancers.begin(balancer, HOT, 100);
-        begun.forEach(Selection::succeeded);
+        String ownerId = balancer.choose(HOT_REQUEST).id();
+        List<Selection> selections = Balancers.startCalls(balancer, HOT_REQUEST, 100);
+        selections.forEach(Selection::succeeded);
 
-        assertThat(IntStream.range(0, 100).mapToObj(i -> balancer.choose(HOT).id()))
-                .containsOnly(home);
+        assertThat(IntStream.range(0, 100)
+                        .mapToObj(i -> balancer.choose(HOT_REQUEST).id()))
+                .containsOnly(ownerId);
     }
 
     @ParameterizedTest
-    @MethodSource("bounded")
+    @MethodSource("boundedStrategies")
     void lowersBoundWhenLoadDrops(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(20));
-        Balancers.begin(balancer, RequestContext.empty(), 2_000).forEach(Selection::succeeded);
-        Balancers.begin(balancer, HOT, 200).forEach(Selection::succeeded);
+        Balancers.startCalls(balancer, RequestContext.empty(), 2_000).forEach(Selection::succeeded);
+        Balancers.startCalls(balancer, HOT_REQUEST, 200).forEach(Selection::succeeded);
         Map<String, Integer> inFlight = new HashMap<>();
-        Balancers.begin(balancer, HOT, 200)
+        Balancers.startCalls(balancer, HOT_REQUEST, 200)
                 .forEach(s -> inFlight.merge(s.instance().id(), 1, Integer::sum));
 
         assertThat(inFlight.values()).allMatch(calls -> calls <= 14);
@@ -88,31 +89,33 @@ class BoundedLoadTest {
 
     /** The instance's load comes from other callers. */
     @ParameterizedTest
-    @MethodSource("bounded")
-    void anInstanceThatReportsMoreThanItsShareGetsNoCalls(Strategy strategy) {
+    @MethodSource("boundedStrategies")
+    void skipsInstanceThatReportsLoadAboveBound(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3));
-        Selection home = balancer.select(HOT);
-        home.reportLoad(50);
-        home.succeeded();
+        Selection ownerCall = balancer.select(HOT_REQUEST);
+        ownerCall.reportLoad(50);
+        ownerCall.succeeded();
 
-        assertThat(IntStream.range(0, 100).mapToObj(i -> balancer.choose(HOT).id()))
-                .doesNotContain(home.instance().id());
+        assertThat(IntStream.range(0, 100)
+                        .mapToObj(i -> balancer.choose(HOT_REQUEST).id()))
+                .doesNotContain(ownerCall.instance().id());
         assertThat(Balancers.owners(balancer, 300))
-                .doesNotContain(home.instance().id())
+                .doesNotContain(ownerCall.instance().id())
                 .hasSize(300);
     }
 
     /** Simulates load that is read from a separate endpoint of the instance. */
     @ParameterizedTest
-    @MethodSource("bounded")
+    @MethodSource("boundedStrategies")
     void countsLoadReportedOutsideCalls(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3));
-        ServiceInstance home = balancer.choose(HOT);
+        ServiceInstance owner = balancer.choose(HOT_REQUEST);
 
-        balancer.reportLoad(home, 50);
+        balancer.reportLoad(owner, 50);
         balancer.reportLoad(ServiceInstance.named("gone").id("gone").port(1).build(), 50);
 
-        assertThat(IntStream.range(0, 100).mapToObj(i -> balancer.choose(HOT).id()))
-                .doesNotContain(home.id());
+        assertThat(IntStream.range(0, 100)
+                        .mapToObj(i -> balancer.choose(HOT_REQUEST).id()))
+                .doesNotContain(owner.id());
     }
 }

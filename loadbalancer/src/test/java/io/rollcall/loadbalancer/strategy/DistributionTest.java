@@ -19,31 +19,31 @@ class DistributionTest {
     private static final int REQUESTS = 40_000;
 
     @Seeds(20)
-    void randomDrawsAllAlike(Seeds.Case it) {
-        List<ServiceInstance> fleet = fleet(it);
+    void randomDrawsUniformly(Seeds.Generator generator) {
+        List<ServiceInstance> fleet = randomFleet(generator);
         long[] counts = Balancers.counts(Balancers.of(Strategies.random(), fleet), fleet, REQUESTS);
 
         Statistics.assertFits(counts, fleet.stream().mapToDouble(i -> 1).toArray());
     }
 
     @Seeds(20)
-    void weightedRandomDrawsByWeight(Seeds.Case it) {
-        assertByWeight(Strategies.weightedRandom(), it);
+    void weightedRandomDrawsByWeight(Seeds.Generator generator) {
+        assertDistributesByWeight(Strategies.weightedRandom(), generator);
     }
 
     @Seeds(20)
-    void leastRequestSharesIdleInstancesByWeight(Seeds.Case it) {
-        assertByWeight(Strategies.leastRequest(), it);
+    void leastRequestSharesIdleInstancesByWeight(Seeds.Generator generator) {
+        assertDistributesByWeight(Strategies.leastRequest(), generator);
     }
 
     @Seeds(20)
-    void leastRequestOfMoreChoicesDoesToo(Seeds.Case it) {
-        assertByWeight(Strategies.leastRequest(it.between(3, 6)), it);
+    void leastRequestWithMoreChoicesSharesIdleInstancesByWeight(Seeds.Generator generator) {
+        assertDistributesByWeight(Strategies.leastRequest(generator.between(3, 6)), generator);
     }
 
     @Seeds(20)
-    void peakEwmaSharesInstancesThatItDoesNotKnowByWeight(Seeds.Case it) {
-        assertByWeight(Strategies.peakEwma(), it);
+    void peakEwmaSharesUnmeasuredInstancesByWeight(Seeds.Generator generator) {
+        assertDistributesByWeight(Strategies.peakEwma(), generator);
     }
 
     @ParameterizedTest
@@ -63,15 +63,15 @@ class DistributionTest {
         assertThat(Arrays.stream(Balancers.counts(balancer, fleet, REQUESTS))).allMatch(count -> count > 100);
     }
 
-    private static void assertByWeight(Strategy strategy, Seeds.Case it) {
-        List<ServiceInstance> fleet = fleet(it);
+    private static void assertDistributesByWeight(Strategy strategy, Seeds.Generator generator) {
+        List<ServiceInstance> fleet = randomFleet(generator);
         long[] counts = Balancers.counts(Balancers.of(strategy, fleet), fleet, REQUESTS);
 
         Statistics.assertFits(
                 counts, fleet.stream().mapToDouble(ServiceInstance::weight).toArray());
     }
 
-    private static List<ServiceInstance> fleet(Seeds.Case it) {
-        return Fleet.weighted(it.between(2, 20), i -> it.between(20, 200));
+    private static List<ServiceInstance> randomFleet(Seeds.Generator generator) {
+        return Fleet.weighted(generator.between(2, 20), i -> generator.between(20, 200));
     }
 }

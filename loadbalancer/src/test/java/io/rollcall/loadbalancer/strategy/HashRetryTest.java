@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests which instances receive the retries of one hash key, and of many keys. */
 class HashRetryTest {
-    private static final List<ServiceInstance> TEN = Fleet.of(10);
+    private static final List<ServiceInstance> FLEET = Fleet.of(10);
 
     static List<Strategy> strategies() {
         return List.of(
@@ -35,7 +35,7 @@ class HashRetryTest {
     }
 
     /** Returns the instance that a key is retried on after its first instance fails. */
-    private static String second(LoadBalancer balancer, String key) {
+    private static String retryTarget(LoadBalancer balancer, String key) {
         Selection first = balancer.select(RequestContext.keyed(key));
         Selection second = first.next().orElseThrow();
         first.complete(Outcome.CANCELLED);
@@ -48,61 +48,61 @@ class HashRetryTest {
     @MethodSource("strategies")
     @Tag("F52")
     void retriesOfOneKeyGoToOneInstance(Strategy strategy) {
-        LoadBalancer balancer = Balancers.of(strategy, TEN);
-        Set<String> seconds = new HashSet<>();
+        LoadBalancer balancer = Balancers.of(strategy, FLEET);
+        Set<String> retryTargets = new HashSet<>();
         for (int i = 0; i < 50; i++) {
-            seconds.add(second(balancer, "k"));
+            retryTargets.add(retryTarget(balancer, "k"));
         }
 
-        assertThat(seconds).hasSize(1);
+        assertThat(retryTargets).hasSize(1);
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
     @Tag("F52")
-    void retriesOfManyKeysSpread(Strategy strategy) {
-        LoadBalancer balancer = Balancers.of(strategy, TEN);
-        Map<String, Long> seconds = IntStream.range(0, 4_000)
+    void spreadsRetriesOfManyKeys(Strategy strategy) {
+        LoadBalancer balancer = Balancers.of(strategy, FLEET);
+        Map<String, Long> retryCounts = IntStream.range(0, 4_000)
                 .mapToObj(i -> "k" + i)
                 .filter(key -> balancer.choose(RequestContext.keyed(key)).id().equals("i3"))
-                .map(key -> second(balancer, key))
+                .map(key -> retryTarget(balancer, key))
                 .collect(Collectors.groupingBy(id -> id, Collectors.counting()));
 
-        assertThat(seconds).hasSize(9).doesNotContainKey("i3");
-        assertThat(seconds.values()).allMatch(count -> count > 10);
+        assertThat(retryCounts).hasSize(9).doesNotContainKey("i3");
+        assertThat(retryCounts.values()).allMatch(count -> count > 10);
     }
 
     @ParameterizedTest
-    @MethodSource("exact")
+    @MethodSource("stableStrategies")
     @Tag("F52")
     void retriesOnNextInstanceForKey(Strategy strategy) {
-        LoadBalancer balancer = Balancers.of(strategy, TEN);
+        LoadBalancer balancer = Balancers.of(strategy, FLEET);
         for (int i = 0; i < 200; i++) {
             RequestContext request = RequestContext.keyed("k" + i);
-            String first = balancer.choose(request).id();
-            LoadBalancer without = Balancers.of(strategy, Fleet.without(TEN, first));
+            String ownerId = balancer.choose(request).id();
+            LoadBalancer reducedBalancer = Balancers.of(strategy, Fleet.without(FLEET, ownerId));
 
-            assertThat(second(balancer, "k" + i))
-                    .isEqualTo(without.choose(request).id());
+            assertThat(retryTarget(balancer, "k" + i))
+                    .isEqualTo(reducedBalancer.choose(request).id());
         }
     }
 
     /** Excludes Maglev, which refills its table when an instance leaves. */
-    static List<Strategy> exact() {
+    static List<Strategy> stableStrategies() {
         return List.of(Strategies.ringHash(), Strategies.rendezvous());
     }
 
     @Test
     @Tag("F52")
     void retryPrefersInstanceWithinLoadBound() {
-        LoadBalancer balancer = Balancers.of(Strategies.ringHash(o -> o.boundedLoad(1.1)), TEN);
-        String busy = second(balancer, "k");
+        LoadBalancer balancer = Balancers.of(Strategies.ringHash(o -> o.boundedLoad(1.1)), FLEET);
+        String busyId = retryTarget(balancer, "k");
         IntStream.range(0, 4_000)
                 .mapToObj(i -> RequestContext.keyed("k" + i))
-                .filter(request -> balancer.choose(request).id().equals(busy))
+                .filter(request -> balancer.choose(request).id().equals(busyId))
                 .limit(3)
                 .forEach(balancer::select);
 
-        assertThat(second(balancer, "k")).isNotEqualTo(busy);
+        assertThat(retryTarget(balancer, "k")).isNotEqualTo(busyId);
     }
 }

@@ -10,10 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HashRingTest {
-    private static HashRing ring(int members, double weight, int least, int most) {
+    private static HashRing ring(int members, double weight, int minPoints, int maxPoints) {
         double[] weights = new double[members];
         Arrays.fill(weights, weight);
-        return HashRing.of(ids(members), weights, least, most, null);
+        return HashRing.of(ids(members), weights, minPoints, maxPoints, null);
     }
 
     private static String[] ids(int members) {
@@ -35,46 +35,47 @@ class HashRingTest {
     }
 
     @Seeds(30)
-    void everyHashHasAnOwner(Seeds.Case it) {
-        int members = it.between(1, 3_000);
-        HashRing ring = ring(members, it.between(1, 10_000), 1, it.between(1, 5_000));
-        SplittableRandom random = new SplittableRandom(it.seed());
+    void everyHashHasAnOwner(Seeds.Generator generator) {
+        int members = generator.between(1, 3_000);
+        HashRing ring = ring(members, generator.between(1, 10_000), 1, generator.between(1, 5_000));
+        SplittableRandom random = new SplittableRandom(generator.seed());
 
-        assertThat(ring.at(0)).isBetween(0, members - 1);
-        assertThat(ring.at(-1)).as("past the last point").isEqualTo(ring.at(0));
+        assertThat(ring.ownerOf(0)).isBetween(0, members - 1);
+        assertThat(ring.ownerOf(-1)).as("past the last point").isEqualTo(ring.ownerOf(0));
         for (int i = 0; i < 1_000; i++) {
-            assertThat(ring.at(random.nextLong())).isBetween(0, members - 1);
+            assertThat(ring.ownerOf(random.nextLong())).isBetween(0, members - 1);
         }
     }
 
     @Seeds(30)
-    void aRingMadeFromAnotherIsAsIfItWereTheFirst(Seeds.Case it) {
-        int least = it.between(1, 2_000);
+    void buildsSameRingIncrementallyAndFromScratch(Seeds.Generator generator) {
+        int minPoints = generator.between(1, 2_000);
         HashRing ring = null;
         for (int change = 0; change < 5; change++) {
             String[] ids = IntStream.range(0, 100)
-                    .filter(i -> it.between(0, 9) > 0)
+                    .filter(i -> generator.between(0, 9) > 0)
                     .mapToObj(i -> "i" + i)
                     .sorted()
                     .toArray(String[]::new);
             double[] weights = Arrays.stream(ids)
-                    .mapToDouble(id -> it.between(0, 9) > 0 ? 100 : 50)
+                    .mapToDouble(id -> generator.between(0, 9) > 0 ? 100 : 50)
                     .toArray();
-            ring = HashRing.of(ids, weights, least, 12_000, ring);
-            HashRing anew = HashRing.of(ids, weights, least, 12_000, null);
+            ring = HashRing.of(ids, weights, minPoints, 12_000, ring);
+            HashRing freshRing = HashRing.of(ids, weights, minPoints, 12_000, null);
 
-            assertThat(ring.size()).isEqualTo(anew.size());
+            assertThat(ring.size()).isEqualTo(freshRing.size());
             for (long i = 0; i < 1 << 12; i++) {
-                assertThat(ring.at(i << 52)).isEqualTo(anew.at(i << 52));
+                assertThat(ring.ownerOf(i << 52)).isEqualTo(freshRing.ownerOf(i << 52));
             }
         }
     }
 
     @Seeds(20)
-    void ownersChangeAtPointsOnly(Seeds.Case it) {
-        HashRing ring = ring(it.between(2, 50), 100, 64, 256);
-        int[] owners =
-                IntStream.range(0, 1 << 16).map(i -> ring.at((long) i << 48)).toArray();
+    void ownersChangeAtPointsOnly(Seeds.Generator generator) {
+        HashRing ring = ring(generator.between(2, 50), 100, 64, 256);
+        int[] owners = IntStream.range(0, 1 << 16)
+                .map(i -> ring.ownerOf((long) i << 48))
+                .toArray();
         long changes = IntStream.range(1, owners.length)
                 .filter(i -> owners[i] != owners[i - 1])
                 .count();

@@ -33,13 +33,13 @@ class HashStrategiesTest {
     @ValueSource(strings = {"ring-hash", "maglev", "rendezvous"})
     void mapsKeyToSameInstanceForAllCallers(String name) {
         List<ServiceInstance> fleet = Fleet.weighted(20, i -> 50 + i % 3 * 50);
-        LoadBalancer one = Balancers.of(Strategies.named(name), fleet);
-        LoadBalancer other = Balancers.of(Strategies.named(name), Fleet.of(3));
-        other.update(Fleet.reversed(fleet));
+        LoadBalancer firstBalancer = Balancers.of(Strategies.named(name), fleet);
+        LoadBalancer secondBalancer = Balancers.of(Strategies.named(name), Fleet.of(3));
+        secondBalancer.update(Fleet.reversed(fleet));
 
-        List<String> owners = Balancers.owners(one, KEYS);
-        assertThat(Balancers.owners(one, KEYS)).isEqualTo(owners);
-        assertThat(Balancers.owners(other, KEYS)).isEqualTo(owners);
+        List<String> owners = Balancers.owners(firstBalancer, KEYS);
+        assertThat(Balancers.owners(firstBalancer, KEYS)).isEqualTo(owners);
+        assertThat(Balancers.owners(secondBalancer, KEYS)).isEqualTo(owners);
     }
 
     @ParameterizedTest
@@ -55,15 +55,15 @@ class HashStrategiesTest {
     })
     void fewKeysMoveWhenOneInstanceLeaves(String name, int size, double factor) {
         List<ServiceInstance> fleet = Fleet.of(size);
-        List<String> before = owners(name, fleet);
-        List<String> after = owners(name, Fleet.without(fleet, "i3"));
-        long had = before.stream().filter("i3"::equals).count();
-        long moved = IntStream.range(0, KEYS)
-                .filter(k -> !before.get(k).equals(after.get(k)))
+        List<String> oldOwners = owners(name, fleet);
+        List<String> newOwners = owners(name, Fleet.without(fleet, "i3"));
+        long ownedKeys = oldOwners.stream().filter("i3"::equals).count();
+        long movedKeys = IntStream.range(0, KEYS)
+                .filter(k -> !oldOwners.get(k).equals(newOwners.get(k)))
                 .count();
 
-        assertThat(moved).isGreaterThanOrEqualTo(had);
-        assertThat((double) moved).isLessThanOrEqualTo(factor == 1.0 ? had : factor * KEYS / size);
+        assertThat(movedKeys).isGreaterThanOrEqualTo(ownedKeys);
+        assertThat((double) movedKeys).isLessThanOrEqualTo(factor == 1.0 ? ownedKeys : factor * KEYS / size);
     }
 
     @ParameterizedTest
@@ -71,12 +71,12 @@ class HashStrategiesTest {
     void returningInstanceRegainsItsKeys(String name) {
         List<ServiceInstance> fleet = Fleet.of(12);
         LoadBalancer balancer = Balancers.of(Strategies.named(name), fleet);
-        List<String> before = Balancers.owners(balancer, KEYS);
+        List<String> oldOwners = Balancers.owners(balancer, KEYS);
         balancer.update(Fleet.without(fleet, "i3"));
         balancer.choose();
         balancer.update(fleet);
 
-        assertThat(Balancers.owners(balancer, KEYS)).isEqualTo(before);
+        assertThat(Balancers.owners(balancer, KEYS)).isEqualTo(oldOwners);
     }
 
     @ParameterizedTest
@@ -85,10 +85,10 @@ class HashStrategiesTest {
         Map<String, Long> counts = owners(name, Fleet.weights(100, 200, 50, 150)).stream()
                 .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
 
-        assertThat(counts.get("i0")).isBetween(off(100, -tolerance), off(100, tolerance));
-        assertThat(counts.get("i1")).isBetween(off(200, -tolerance), off(200, tolerance));
-        assertThat(counts.get("i2")).isBetween(off(50, -tolerance), off(50, tolerance));
-        assertThat(counts.get("i3")).isBetween(off(150, -tolerance), off(150, tolerance));
+        assertThat(counts.get("i0")).isBetween(expectedKeys(100, -tolerance), expectedKeys(100, tolerance));
+        assertThat(counts.get("i1")).isBetween(expectedKeys(200, -tolerance), expectedKeys(200, tolerance));
+        assertThat(counts.get("i2")).isBetween(expectedKeys(50, -tolerance), expectedKeys(50, tolerance));
+        assertThat(counts.get("i3")).isBetween(expectedKeys(150, -tolerance), expectedKeys(150, tolerance));
     }
 
     @Test
@@ -101,8 +101,8 @@ class HashStrategiesTest {
         assertThat(counts.values()).allMatch(count -> count <= 1_500);
     }
 
-    private static long off(int weight, double by) {
-        return Math.round(KEYS * weight / 500.0 * (1 + by));
+    private static long expectedKeys(int weight, double deviation) {
+        return Math.round(KEYS * weight / 500.0 * (1 + deviation));
     }
 
     @ParameterizedTest

@@ -19,10 +19,10 @@ class LeastRequestTest {
     @Test
     void alwaysPicksIdleInstanceOfTwo() {
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(), Fleet.of(2));
-        String busy = balancer.select(RequestContext.empty()).instance().id();
+        String busyId = balancer.select(RequestContext.empty()).instance().id();
 
         for (int i = 0; i < 100; i++) {
-            assertThat(balancer.choose().id()).isNotEqualTo(busy);
+            assertThat(balancer.choose().id()).isNotEqualTo(busyId);
         }
     }
 
@@ -31,9 +31,10 @@ class LeastRequestTest {
     void samplesDistinctInstances(int choices) {
         int size = Math.min(choices, 6);
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(choices), Fleet.of(size));
-        Map<String, Long> perInstance = inFlight(Balancers.begin(balancer, RequestContext.empty(), size * 10));
+        Map<String, Long> callCounts =
+                countByInstance(Balancers.startCalls(balancer, RequestContext.empty(), size * 10));
 
-        assertThat(perInstance.values())
+        assertThat(callCounts.values())
                 .as("as many as there are: always the least busy of all")
                 .containsOnly(10L);
     }
@@ -42,22 +43,23 @@ class LeastRequestTest {
     void distributesLoadByWeightWhenBusy() {
         List<ServiceInstance> fleet = Fleet.weights(10, 20, 40);
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(3), fleet);
-        Map<String, Long> perInstance = inFlight(Balancers.begin(balancer, RequestContext.empty(), 700));
+        Map<String, Long> callCounts = countByInstance(Balancers.startCalls(balancer, RequestContext.empty(), 700));
 
-        assertThat(perInstance.get("i0")).isBetween(95L, 105L);
-        assertThat(perInstance.get("i1")).isBetween(195L, 205L);
-        assertThat(perInstance.get("i2")).isBetween(395L, 405L);
+        assertThat(callCounts.get("i0")).isBetween(95L, 105L);
+        assertThat(callCounts.get("i1")).isBetween(195L, 205L);
+        assertThat(callCounts.get("i2")).isBetween(395L, 405L);
     }
 
     @Test
     void keepsLoadEvenAcrossHundredInstances() {
         LoadBalancer balancer = Balancers.of(Strategies.leastRequest(), Fleet.of(100));
-        Map<String, Long> perInstance = inFlight(Balancers.begin(balancer, RequestContext.empty(), 1_000));
+        Map<String, Long> callCounts = countByInstance(Balancers.startCalls(balancer, RequestContext.empty(), 1_000));
 
-        assertThat(perInstance.values()).allMatch(calls -> calls >= 6 && calls <= 13);
+        assertThat(callCounts.values()).allMatch(calls -> calls >= 6 && calls <= 13);
     }
 
-    private static Map<String, Long> inFlight(List<Selection> begun) {
-        return begun.stream().collect(Collectors.groupingBy(s -> s.instance().id(), Collectors.counting()));
+    private static Map<String, Long> countByInstance(List<Selection> selections) {
+        return selections.stream()
+                .collect(Collectors.groupingBy(s -> s.instance().id(), Collectors.counting()));
     }
 }

@@ -31,20 +31,20 @@ class PeakEwmaTest {
     }
 
     /** Makes sequential calls with each instance's latency, and returns the share of {@code i0}. */
-    private double shareOfI0(LoadBalancer balancer, int calls, ToDoubleFunction<String> millis, Outcome ofI0) {
-        int first = 0;
+    private double shareOfI0(LoadBalancer balancer, int calls, ToDoubleFunction<String> millis, Outcome outcomeOfI0) {
+        int callsToI0 = 0;
         for (int i = 0; i < calls; i++) {
             Selection selection = balancer.select(ANY);
             String id = selection.instance().id();
             time.advance(Duration.ofNanos((long) (millis.applyAsDouble(id) * 1e6)));
-            selection.complete(id.equals("i0") ? ofI0 : Outcome.SUCCESS);
-            first += id.equals("i0") ? 1 : 0;
+            selection.complete(id.equals("i0") ? outcomeOfI0 : Outcome.SUCCESS);
+            callsToI0 += id.equals("i0") ? 1 : 0;
         }
-        return (double) first / calls;
+        return (double) callsToI0 / calls;
     }
 
     @Test
-    void aSlowInstanceIsAvoided() {
+    void avoidsSlowInstance() {
         LoadBalancer balancer = balancer(Fleet.of(5));
 
         assertThat(shareOfI0(balancer, 2_000, id -> id.equals("i0") ? 50 : 5, Outcome.SUCCESS))
@@ -53,30 +53,31 @@ class PeakEwmaTest {
 
     @ParameterizedTest(name = "{0} ms between calls")
     @ValueSource(ints = {50, 1})
-    void anInstanceThatRecoversHasItsShareAgain(int pause) {
+    void restoresShareOfRecoveredInstance(int delayMillis) {
         LoadBalancer balancer = balancer(Fleet.of(10));
-        calls(balancer, pause, Duration.ofMinutes(1), 1_000);
-        calls(balancer, pause, Duration.ofMinutes(1), 25);
+        makeSpacedCalls(balancer, delayMillis, Duration.ofMinutes(1), 1_000);
+        makeSpacedCalls(balancer, delayMillis, Duration.ofMinutes(1), 25);
 
-        assertThat(calls(balancer, pause, Duration.ofMinutes(10), 25)).isBetween(0.08, 0.12);
+        assertThat(makeSpacedCalls(balancer, delayMillis, Duration.ofMinutes(10), 25))
+                .isBetween(0.08, 0.12);
     }
 
     /** Makes spaced calls that take 25 ms, or longer on {@code i0}. Returns the share of {@code i0}. */
-    private double calls(LoadBalancer balancer, int pause, Duration length, int millisOfI0) {
+    private double makeSpacedCalls(LoadBalancer balancer, int delayMillis, Duration length, int millisOfI0) {
         long end = time.nanoTime() + length.toNanos();
         int calls = 0;
-        double ofI0 = 0;
+        double callsToI0 = 0;
         while (end - time.nanoTime() > 0) {
-            ofI0 += shareOfI0(balancer, 1, id -> id.equals("i0") ? millisOfI0 : 25, Outcome.SUCCESS);
-            time.advance(Duration.ofMillis(pause));
+            callsToI0 += shareOfI0(balancer, 1, id -> id.equals("i0") ? millisOfI0 : 25, Outcome.SUCCESS);
+            time.advance(Duration.ofMillis(delayMillis));
             calls++;
             balancer.tick();
         }
-        return ofI0 / calls;
+        return callsToI0 / calls;
     }
 
     @Test
-    void anInstanceThatFailsFastIsAvoided() {
+    void avoidsInstanceThatFailsFast() {
         LoadBalancer balancer = balancer(Fleet.of(5));
 
         assertThat(shareOfI0(balancer, 2_000, id -> id.equals("i0") ? 0.1 : 5, Outcome.SERVER_ERROR))
@@ -95,21 +96,21 @@ class PeakEwmaTest {
         LoadBalancer balancer = balancer(Fleet.of(9));
         shareOfI0(balancer, 2_000, id -> 1, Outcome.SUCCESS);
         balancer.update(Fleet.of(10));
-        int toTheNewcomer = 0;
+        int newInstanceCalls = 0;
         for (int i = 0; i < 10_000; i++) {
-            toTheNewcomer += balancer.choose().id().equals("i9") ? 1 : 0;
+            newInstanceCalls += balancer.choose().id().equals("i9") ? 1 : 0;
         }
 
-        assertThat(toTheNewcomer).isBetween(900, 1_100);
+        assertThat(newInstanceCalls).isBetween(900, 1_100);
     }
 
     @Test
     void avoidsNewInstanceWhileItsFirstCallIsInFlight() {
         LoadBalancer balancer = balancer(Fleet.of(2));
-        String tried = balancer.select(ANY).instance().id();
+        String busyId = balancer.select(ANY).instance().id();
 
         for (int i = 0; i < 50; i++) {
-            assertThat(balancer.choose().id()).isNotEqualTo(tried);
+            assertThat(balancer.choose().id()).isNotEqualTo(busyId);
         }
     }
 
@@ -151,9 +152,10 @@ class PeakEwmaTest {
     void callsInFlightCountAsMuchAsLatency() {
         LoadBalancer balancer = balancer(Fleet.of(2));
         shareOfI0(balancer, 200, id -> 5, Outcome.SUCCESS);
-        List<Selection> begun = Balancers.begin(balancer, ANY, 100);
+        List<Selection> selections = Balancers.startCalls(balancer, ANY, 100);
 
-        assertThat(begun.stream().filter(s -> s.instance().id().equals("i0"))).hasSizeBetween(40, 60);
+        assertThat(selections.stream().filter(s -> s.instance().id().equals("i0")))
+                .hasSizeBetween(40, 60);
     }
 
     @Test

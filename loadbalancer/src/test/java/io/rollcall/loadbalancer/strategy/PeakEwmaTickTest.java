@@ -20,64 +20,64 @@ class PeakEwmaTickTest {
     private static final RequestContext ANY = RequestContext.empty();
 
     private final VirtualTime time = new VirtualTime();
-    private final List<Candidate> two =
-            Fleet.of(2).stream().<Candidate>map(Idle::new).toList();
+    private final List<Candidate> candidates =
+            Fleet.of(2).stream().<Candidate>map(IdleCandidate::new).toList();
     private final Strategy strategy = Strategies.peakEwma();
-    private final Picker picker = strategy.compile(new Two(two, time));
+    private final Picker picker = strategy.compile(new FakeCandidates(candidates, time));
 
-    private int picksOfFirst(int picks) {
-        int first = 0;
+    private int countPicksOfFirst(int picks) {
+        int count = 0;
         for (int i = 0; i < picks; i++) {
-            first += picker.pick(ANY) == two.get(0) ? 1 : 0;
+            count += picker.pick(ANY) == candidates.get(0) ? 1 : 0;
         }
-        return first;
+        return count;
     }
 
-    private void call(int index, long millis) {
-        strategy.finished(new Succeeded(two.get(index), ANY, Outcome.SUCCESS, millis * 1_000_000, time.nanoTime()));
+    private void recordCall(int index, long millis) {
+        strategy.finished(
+                new FakeCall(candidates.get(index), ANY, Outcome.SUCCESS, millis * 1_000_000, time.nanoTime()));
     }
 
-    private record Succeeded(
+    private record FakeCall(
             Candidate candidate, RequestContext request, Outcome outcome, long latencyNanos, long endNanos)
             implements FinishedCall {}
 
     @Test
     void triesSlowInstanceAgainAfterLatencyDecays() {
-        call(0, 2_000);
-        call(1, 5);
-        assertThat(picksOfFirst(100)).isZero();
+        recordCall(0, 2_000);
+        recordCall(1, 5);
+        assertThat(countPicksOfFirst(100)).isZero();
 
         for (int second = 0; second < 70; second++) {
             time.advance(Duration.ofSeconds(1));
-            two.forEach(candidate -> strategy.tick(candidate, time.nanoTime()));
-            call(1, 5);
+            candidates.forEach(candidate -> strategy.tick(candidate, time.nanoTime()));
+            recordCall(1, 5);
         }
-        assertThat(picksOfFirst(100)).isEqualTo(100);
+        assertThat(countPicksOfFirst(100)).isEqualTo(100);
     }
 
     @Test
     void neverTriesSlowInstanceAgainWithoutTicks() {
-        call(0, 2_000);
-        call(1, 5);
+        recordCall(0, 2_000);
+        recordCall(1, 5);
         time.advance(Duration.ofMinutes(10));
 
-        assertThat(picksOfFirst(100)).isZero();
+        assertThat(countPicksOfFirst(100)).isZero();
     }
 
     @Test
     void tickLeavesUnknownLatencyUnknown() {
         time.advance(Duration.ofMinutes(10));
-        two.forEach(candidate -> strategy.tick(candidate, time.nanoTime()));
+        candidates.forEach(candidate -> strategy.tick(candidate, time.nanoTime()));
 
-        assertThat(strategy.describe(two.get(0), ANY)).startsWith("cost unknown");
+        assertThat(strategy.describe(candidates.get(0), ANY)).startsWith("cost unknown");
     }
 
-    /** A candidate without calls in flight. */
-    private static final class Idle implements Candidate {
+    private static final class IdleCandidate implements Candidate {
         private final ServiceInstance instance;
         private @Nullable Object memory;
 
-        Idle(ServiceInstance instance) {
+        IdleCandidate(ServiceInstance instance) {
             this.instance = instance;
         }
 
@@ -97,18 +97,18 @@ class PeakEwmaTickTest {
         }
 
         @Override
-        public <T> T memory(Class<T> type, Supplier<T> initial) {
-            Object known = memory;
-            T kept = type.isInstance(known) ? type.cast(known) : initial.get();
-            memory = kept;
-            return kept;
+        public <T> T memory(Class<T> type, Supplier<T> factory) {
+            Object existingState = memory;
+            T state = type.isInstance(existingState) ? type.cast(existingState) : factory.get();
+            memory = state;
+            return state;
         }
     }
 
-    private record Two(List<Candidate> list, TimeSource time) implements Candidates {
+    private record FakeCandidates(List<Candidate> list, TimeSource time) implements Candidates {
         @Override
-        public <T> T keep(Class<T> type, Supplier<T> initial) {
-            return initial.get();
+        public <T> T keep(Class<T> type, Supplier<T> factory) {
+            return factory.get();
         }
 
         @Override

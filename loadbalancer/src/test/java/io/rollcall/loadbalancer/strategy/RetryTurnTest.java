@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that retries do not advance the rotation of first attempts. */
 class RetryTurnTest {
     static List<Strategy> strategies() {
-        return List.of(Strategies.roundRobin(), Strategies.smoothWeightedRoundRobin(), new OwnTurns());
+        return List.of(Strategies.roundRobin(), Strategies.smoothWeightedRoundRobin(), new CustomRoundRobin());
     }
 
     @ParameterizedTest
@@ -32,7 +32,7 @@ class RetryTurnTest {
     void retryDoesNotAdvanceRotation(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(2));
 
-        assertThat(firsts(balancer, 40)).containsOnly(Map.entry("i0", 20), Map.entry("i1", 20));
+        assertThat(countFirstAttempts(balancer, 40)).containsOnly(Map.entry("i0", 20), Map.entry("i1", 20));
     }
 
     @Test
@@ -44,44 +44,44 @@ class RetryTurnTest {
         LoadBalancer balancer = Balancers.of(
                 ServicePolicy.builder().strategy(Strategies.roundRobin()).route(split), fleet);
 
-        assertThat(firsts(balancer, 40).values()).containsOnly(10).hasSize(4);
+        assertThat(countFirstAttempts(balancer, 40).values()).containsOnly(10).hasSize(4);
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
     void spreadsRetriesOverOtherInstances(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(5));
-        Map<String, Integer> seconds = new HashMap<>();
+        Map<String, Integer> retryCounts = new HashMap<>();
         for (int i = 0; i < 1_000; i++) {
             Selection first = balancer.select(RequestContext.empty());
             Selection second = first.next().orElseThrow();
             if (first.instance().id().equals("i0")) {
-                seconds.merge(second.instance().id(), 1, Integer::sum);
+                retryCounts.merge(second.instance().id(), 1, Integer::sum);
             }
             first.complete(Outcome.CANCELLED);
             second.complete(Outcome.CANCELLED);
         }
 
-        assertThat(seconds).hasSize(4);
-        assertThat(seconds.values()).allMatch(count -> count > 20);
+        assertThat(retryCounts).hasSize(4);
+        assertThat(retryCounts.values()).allMatch(count -> count > 20);
     }
 
     /** Counts the first attempts per instance when every call to {@code i0} is retried on another instance. */
-    private static Map<String, Integer> firsts(LoadBalancer balancer, int calls) {
-        Map<String, Integer> firsts = new HashMap<>();
+    private static Map<String, Integer> countFirstAttempts(LoadBalancer balancer, int calls) {
+        Map<String, Integer> counts = new HashMap<>();
         for (int i = 0; i < calls; i++) {
             Selection first = balancer.select(RequestContext.empty());
-            firsts.merge(first.instance().id(), 1, Integer::sum);
+            counts.merge(first.instance().id(), 1, Integer::sum);
             if (first.instance().id().equals("i0")) {
                 first.next().orElseThrow().complete(Outcome.SUCCESS);
             }
             first.complete(Outcome.CANCELLED);
         }
-        return firsts;
+        return counts;
     }
 
     /** A custom rotating strategy, as an application would write it. */
-    private static final class OwnTurns implements Strategy {
+    private static final class CustomRoundRobin implements Strategy {
         @Override
         public String name() {
             return "own-turns";

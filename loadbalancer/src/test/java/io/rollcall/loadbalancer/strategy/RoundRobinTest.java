@@ -59,17 +59,17 @@ class RoundRobinTest {
     @ValueSource(strings = {"round-robin", "smooth-weighted-round-robin"})
     @Tag("F30")
     void startsAtRandomPosition(String name) {
-        Randomness chance = Randomness.seeded(3);
-        Set<String> first = new HashSet<>();
+        Randomness randomness = Randomness.seeded(3);
+        Set<String> firstChoices = new HashSet<>();
         for (int caller = 0; caller < 100; caller++) {
             LoadBalancer balancer =
-                    LoadBalancer.builder(Fleet.SERVICE).randomness(chance).build();
+                    LoadBalancer.builder(Fleet.SERVICE).randomness(randomness).build();
             balancer.setPolicy(ServicePolicy.builder().strategy(name).build());
             balancer.update(Fleet.of(10));
-            first.add(balancer.choose().id());
+            firstChoices.add(balancer.choose().id());
         }
 
-        assertThat(first).hasSize(10);
+        assertThat(firstChoices).hasSize(10);
     }
 
     @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StrategiesTest {
-    static List<String> builtIn() {
+    static List<String> builtInNames() {
         return List.of(
                 "least-request",
                 "maglev",
@@ -31,16 +31,16 @@ class StrategiesTest {
 
     @Test
     void everyStrategyHasName() {
-        assertThat(Strategies.names()).containsAll(builtIn());
+        assertThat(Strategies.names()).containsAll(builtInNames());
     }
 
     @ParameterizedTest
-    @MethodSource("builtIn")
+    @MethodSource("builtInNames")
     void findsEachStrategyByName(String name) {
-        Strategy found = Strategies.named(name);
+        Strategy strategy = Strategies.named(name);
 
-        assertThat(found.name()).isEqualTo(name);
-        assertThat(Strategies.named(name)).as("one object serves one service").isNotSameAs(found);
+        assertThat(strategy.name()).isEqualTo(name);
+        assertThat(Strategies.named(name)).as("one object serves one service").isNotSameAs(strategy);
     }
 
     @Test
@@ -59,61 +59,62 @@ class StrategiesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("builtIn")
+    @MethodSource("builtInNames")
     void everyStrategyPicksOnlyInstance(String name) {
-        List<ServiceInstance> only = Fleet.weights(7);
-        LoadBalancer balancer = Balancers.of(Strategies.named(name), only);
+        List<ServiceInstance> fleet = Fleet.weights(7);
+        LoadBalancer balancer = Balancers.of(Strategies.named(name), fleet);
 
-        assertThat(Balancers.counts(balancer, only, 10)).containsExactly(10);
+        assertThat(Balancers.counts(balancer, fleet, 10)).containsExactly(10);
     }
 
     @ParameterizedTest
-    @MethodSource("builtIn")
+    @MethodSource("builtInNames")
     void equalInputGivesEqualPicks(String name) {
         List<ServiceInstance> fleet = Fleet.weighted(12, i -> 10 + i);
-        LoadBalancer one = Balancers.of(Strategies.named(name), fleet);
-        LoadBalancer other = Balancers.of(Strategies.named(name), fleet);
+        LoadBalancer firstBalancer = Balancers.of(Strategies.named(name), fleet);
+        LoadBalancer secondBalancer = Balancers.of(Strategies.named(name), fleet);
 
         for (int i = 0; i < 200; i++) {
-            assertThat(one.choose()).isEqualTo(other.choose());
+            assertThat(firstBalancer.choose()).isEqualTo(secondBalancer.choose());
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {Integer.MIN_VALUE, 0, 1})
     void rejectsFewerThanTwoChoices(int choices) {
-        refused("choices: " + choices + " (expected: 2 or more)", () -> Strategies.leastRequest(choices));
-        refused("choices: ", () -> Strategies.peakEwma(o -> o.choices(choices)));
+        assertRejected("choices: " + choices + " (expected: 2 or more)", () -> Strategies.leastRequest(choices));
+        assertRejected("choices: ", () -> Strategies.peakEwma(o -> o.choices(choices)));
     }
 
     @Test
-    void timesMustBeAboveZeroAndAtMostAnHour() {
-        refused("decay: 0ms (expected: above 0", () -> Strategies.peakEwma(o -> o.decay(Duration.ZERO)));
-        refused("initial: 2h", () -> Strategies.peakEwma(o -> o.initial(Duration.ofHours(2))));
+    void rejectsDurationsOutOfRange() {
+        assertRejected("decay: 0ms (expected: above 0", () -> Strategies.peakEwma(o -> o.decay(Duration.ZERO)));
+        assertRejected("initial: 2h", () -> Strategies.peakEwma(o -> o.initial(Duration.ofHours(2))));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {-7, 0, 10, 97, 65_536, 5_000_012, Integer.MAX_VALUE})
     void requiresPrimeTableSize(int size) {
-        refused("tableSize: " + size + " (expected: a prime > 100", () -> Strategies.maglev(o -> o.tableSize(size)));
+        assertRejected(
+                "tableSize: " + size + " (expected: a prime > 100", () -> Strategies.maglev(o -> o.tableSize(size)));
     }
 
     @Test
     void requiresPositiveAndOrderedPointLimits() {
-        refused("points: 0, 10", () -> Strategies.ringHash(o -> o.points(0, 10)));
-        refused("points: 11, 10", () -> Strategies.ringHash(o -> o.points(11, 10)));
-        refused("points: 1, 8388609", () -> Strategies.ringHash(o -> o.points(1, 8_388_609)));
+        assertRejected("points: 0, 10", () -> Strategies.ringHash(o -> o.points(0, 10)));
+        assertRejected("points: 11, 10", () -> Strategies.ringHash(o -> o.points(11, 10)));
+        assertRejected("points: 1, 8388609", () -> Strategies.ringHash(o -> o.points(1, 8_388_609)));
     }
 
     @ParameterizedTest
     @ValueSource(doubles = {Double.NaN, Double.NEGATIVE_INFINITY, 0, 1, 100.1, Double.POSITIVE_INFINITY})
     void requiresLoadBoundAboveOne(double factor) {
-        refused("boundedLoad: ", () -> Strategies.ringHash(o -> o.boundedLoad(factor)));
-        refused("boundedLoad: ", () -> Strategies.maglev(o -> o.boundedLoad(factor)));
-        refused("boundedLoad: ", () -> Strategies.rendezvous(factor));
+        assertRejected("boundedLoad: ", () -> Strategies.ringHash(o -> o.boundedLoad(factor)));
+        assertRejected("boundedLoad: ", () -> Strategies.maglev(o -> o.boundedLoad(factor)));
+        assertRejected("boundedLoad: ", () -> Strategies.rendezvous(factor));
     }
 
-    private static void refused(String message, ThrowingCallable call) {
+    private static void assertRejected(String message, ThrowingCallable call) {
         assertThatIllegalArgumentException().isThrownBy(call).withMessageStartingWith(message);
     }
 }

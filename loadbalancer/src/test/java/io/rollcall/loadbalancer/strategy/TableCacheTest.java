@@ -7,16 +7,16 @@ import org.junit.jupiter.api.Test;
 
 class TableCacheTest {
     private final TableCache tables = new TableCache();
-    private final AtomicInteger built = new AtomicInteger();
+    private final AtomicInteger buildCount = new AtomicInteger();
 
     private Integer table(Object options, String ids, double... weights) {
-        return tables.get(Integer.class, options, ids.split(","), weights, built::incrementAndGet);
+        return tables.get(Integer.class, options, ids.split(","), weights, buildCount::incrementAndGet);
     }
 
     @Test
     void isBuiltOnceForTheSameMembers() {
         assertThat(table("o", "a,b", 1, 1)).isEqualTo(table("o", "a,b", 1, 1));
-        assertThat(built).hasValue(1);
+        assertThat(buildCount).hasValue(1);
     }
 
     @Test
@@ -26,18 +26,18 @@ class TableCacheTest {
         table("o", "a,c", 1, 2);
         table("p", "a,c", 1, 2);
 
-        assertThat(built).hasValue(4);
+        assertThat(buildCount).hasValue(4);
     }
 
     @Test
     void keepsOnlyCurrentAndPreviousTable() {
-        Integer first = table("o", "a,b", 1, 1);
+        Integer firstTable = table("o", "a,b", 1, 1);
         table("o", "a", 1);
-        assertThat(table("o", "a,b", 1, 1)).isEqualTo(first);
-        assertThat(built).hasValue(2);
+        assertThat(table("o", "a,b", 1, 1)).isEqualTo(firstTable);
+        assertThat(buildCount).hasValue(2);
 
         table("o", "b", 1);
         table("o", "a", 1);
-        assertThat(built).hasValue(4);
+        assertThat(buildCount).hasValue(4);
     }
 }

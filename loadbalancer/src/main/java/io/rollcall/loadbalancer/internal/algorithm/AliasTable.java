@@ -20,41 +20,41 @@ public final class AliasTable {
      */
     public static AliasTable of(double[] weights) {
         int n = weights.length;
-        double[] share = new double[n];
+        double[] shares = new double[n];
         double sum = 0;
         for (double weight : weights) {
             sum += weight;
         }
-        int[] work = new int[n];
-        int small = 0;
-        int large = n;
+        int[] worklist = new int[n];
+        int smallCount = 0;
+        int largeStart = n;
         for (int i = 0; i < n; i++) {
-            share[i] = weights[i] * n / sum;
-            if (share[i] < 1) {
-                work[small++] = i;
+            shares[i] = weights[i] * n / sum;
+            if (shares[i] < 1) {
+                worklist[smallCount++] = i;
             } else {
-                work[--large] = i;
+                worklist[--largeStart] = i;
             }
         }
         long[] columns = new long[n];
-        while (small > 0 && large < n) {
-            int poor = work[--small];
-            int rich = work[large];
-            columns[poor] = column(share[poor], rich);
-            share[rich] -= 1 - share[poor];
-            if (share[rich] < 1) {
-                large++;
-                work[small++] = rich;
+        while (smallCount > 0 && largeStart < n) {
+            int smallIndex = worklist[--smallCount];
+            int largeIndex = worklist[largeStart];
+            columns[smallIndex] = packColumn(shares[smallIndex], largeIndex);
+            shares[largeIndex] -= 1 - shares[smallIndex];
+            if (shares[largeIndex] < 1) {
+                largeStart++;
+                worklist[smallCount++] = largeIndex;
             }
         }
-        while (large < n) {
-            int full = work[large++];
-            columns[full] = column(1, full);
+        while (largeStart < n) {
+            int index = worklist[largeStart++];
+            columns[index] = packColumn(1, index);
         }
-        while (small > 0) {
+        while (smallCount > 0) {
             // Only rounding errors can leave entries here. Give each entry its own column, unless its weight is 0.
-            int full = work[--small];
-            columns[full] = weights[full] > 0 ? column(1, full) : column(0, heaviest(weights));
+            int index = worklist[--smallCount];
+            columns[index] = weights[index] > 0 ? packColumn(1, index) : packColumn(0, indexOfMax(weights));
         }
         return new AliasTable(columns);
     }
@@ -64,29 +64,29 @@ public final class AliasTable {
      *
      * @param bits32 a uniform random number from 0 to 2^32 - 1
      */
-    public int at(long bits32) {
+    public int indexFor(long bits32) {
         long column32 = bits32 * columns.length;
-        int own = (int) (column32 >>> 32);
-        long column = columns[own];
+        int index = (int) (column32 >>> 32);
+        long column = columns[index];
         int alias = (int) column;
         long threshold = column >>> 32;
-        return Branchless.selectIfLess(column32 & 0xffff_ffffL, threshold, own, alias);
+        return Branchless.selectIfLess(column32 & 0xffff_ffffL, threshold, index, alias);
     }
 
     /**
      * Packs a threshold and an alias into one long. A threshold of 100% does not fit into 32 bits. A column that should
      * always select its own index must therefore pass that index as the alias.
      */
-    private static long column(double share, int alias) {
+    private static long packColumn(double share, int alias) {
         long threshold = share >= 1 ? 0xffff_ffffL : Math.round(share * 0x1p32);
         return Math.min(threshold, 0xffff_ffffL) << 32 | alias;
     }
 
-    private static int heaviest(double[] weights) {
-        int heaviest = 0;
+    private static int indexOfMax(double[] weights) {
+        int maxIndex = 0;
         for (int i = 1; i < weights.length; i++) {
-            heaviest = weights[i] > weights[heaviest] ? i : heaviest;
+            maxIndex = weights[i] > weights[maxIndex] ? i : maxIndex;
         }
-        return heaviest;
+        return maxIndex;
     }
 }

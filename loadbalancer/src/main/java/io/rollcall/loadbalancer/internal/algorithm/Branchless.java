@@ -12,21 +12,21 @@ public final class Branchless {
         return (a - b) >>> (Integer.SIZE - 1);
     }
 
-    /** Returns {@code a < b ? then : otherwise}. Neither {@code a} nor {@code b} may be negative. */
-    public static int selectIfLess(int a, int b, int then, int otherwise) {
+    /** Returns {@code a < b ? trueValue : falseValue}. Neither {@code a} nor {@code b} may be negative. */
+    public static int selectIfLess(int a, int b, int trueValue, int falseValue) {
         int allOnesIfLess = (a - b) >> (Integer.SIZE - 1);
-        return otherwise ^ ((otherwise ^ then) & allOnesIfLess);
+        return falseValue ^ ((falseValue ^ trueValue) & allOnesIfLess);
     }
 
-    /** Returns {@code a < b ? then : otherwise}. The difference of {@code a} and {@code b} must fit in a long. */
-    public static int selectIfLess(long a, long b, int then, int otherwise) {
+    /** Returns {@code a < b ? trueValue : falseValue}. The difference of {@code a} and {@code b} must fit in a long. */
+    public static int selectIfLess(long a, long b, int trueValue, int falseValue) {
         int allOnesIfLess = (int) ((a - b) >> (Long.SIZE - 1));
-        return otherwise ^ ((otherwise ^ then) & allOnesIfLess);
+        return falseValue ^ ((falseValue ^ trueValue) & allOnesIfLess);
     }
 
-    /** Returns {@code a < b ? then : otherwise}. Neither {@code a} nor {@code b} may be negative, -0.0 or NaN. */
-    public static int selectIfLess(double a, double b, int then, int otherwise) {
+    /** Returns {@code a < b ? trueValue : falseValue}. Neither {@code a} nor {@code b} may be negative, -0.0 or NaN. */
+    public static int selectIfLess(double a, double b, int trueValue, int falseValue) {
         // Such doubles have the same order as their bits.
-        return selectIfLess(Double.doubleToRawLongBits(a), Double.doubleToRawLongBits(b), then, otherwise);
+        return selectIfLess(Double.doubleToRawLongBits(a), Double.doubleToRawLongBits(b), trueValue, falseValue);
     }
 }

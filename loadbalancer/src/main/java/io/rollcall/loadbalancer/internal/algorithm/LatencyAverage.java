@@ -43,24 +43,24 @@ public final class LatencyAverage extends LatencyCell {
     }
 
     public void record(double sample, long now, double decayNanos) {
-        double bounded = Math.max(MIN_NANOS, sample);
+        double boundedSample = Math.max(MIN_NANOS, sample);
         if (nanos() == UNKNOWN) {
             STAMP.setVolatile(this, now);
-            if (NANOS.compareAndSet(this, UNKNOWN, bounded)) {
+            if (NANOS.compareAndSet(this, UNKNOWN, boundedSample)) {
                 return;
             }
         }
-        move(bounded, decayWeight(now, decayNanos));
+        updateAverage(boundedSample, decayWeight(now, decayNanos));
     }
 
     /**
      * Records that a call took at least {@code sample} nanoseconds, for example because the call was cancelled. The
      * sample is used only if it exceeds the current average. If there is no average yet, the sample must exceed
-     * {@code initial} instead.
+     * {@code initialNanos} instead.
      */
-    public void recordAtLeast(double sample, long now, double decayNanos, double initial) {
-        double known = nanos();
-        if (sample > (known == UNKNOWN ? initial : known)) {
+    public void recordAtLeast(double sample, long now, double decayNanos, double initialNanos) {
+        double average = nanos();
+        if (sample > (average == UNKNOWN ? initialNanos : average)) {
             record(sample, now, decayNanos);
         }
     }
@@ -68,17 +68,17 @@ public final class LatencyAverage extends LatencyCell {
     /** Decays the average by the time since the last sample. */
     public void decay(long now, double decayNanos) {
         if (nanos() != UNKNOWN) {
-            move(MIN_NANOS, decayWeight(now, decayNanos));
+            updateAverage(MIN_NANOS, decayWeight(now, decayNanos));
         }
     }
 
-    private void move(double sample, double kept) {
-        double known;
-        double next;
+    private void updateAverage(double sample, double oldWeight) {
+        double average;
+        double newAverage;
         do {
-            known = (double) NANOS.getVolatile(this);
-            next = sample >= known ? sample : sample + (known - sample) * kept;
-        } while (!NANOS.compareAndSet(this, known, next));
+            average = (double) NANOS.getVolatile(this);
+            newAverage = sample >= average ? sample : sample + (average - sample) * oldWeight;
+        } while (!NANOS.compareAndSet(this, average, newAverage));
     }
 
     /**
@@ -91,12 +91,12 @@ public final class LatencyAverage extends LatencyCell {
     }
 
     private long advanceTimestamp(long now) {
-        long last = (long) STAMP.getVolatile(this);
-        while (now - last > 0) {
-            if (STAMP.compareAndSet(this, last, now)) {
-                return now - last;
+        long lastNanos = (long) STAMP.getVolatile(this);
+        while (now - lastNanos > 0) {
+            if (STAMP.compareAndSet(this, lastNanos, now)) {
+                return now - lastNanos;
             }
-            last = (long) STAMP.getVolatile(this);
+            lastNanos = (long) STAMP.getVolatile(this);
         }
         return 0;
     }

@@ -23,9 +23,9 @@ import java.util.Queue;
  */
 public final class Schedule {
     /** The maximum number of turns in one round. */
-    public static final int LONGEST = 65_536;
+    public static final int MAX_TURNS = 65_536;
     /** Fractional weights are scaled up so that an average index appears this many times per round. */
-    private static final int FINE = 256;
+    private static final int TURNS_PER_INDEX = 256;
 
     private Schedule() {}
 
@@ -35,50 +35,50 @@ public final class Schedule {
      * @param weights non-negative weights, of which at least one is positive
      */
     public static int[] of(double[] weights) {
-        int[] turns = turns(weights);
+        int[] turns = countTurns(weights);
         int length = Arrays.stream(turns).sum();
         int[] round = new int[length];
         int[] firstOpening = new int[length];
         int[] nextOpening = new int[turns.length];
         Arrays.fill(firstOpening, -1);
-        int[] taken = new int[turns.length];
-        Queue<Turn> open = new PriorityQueue<>();
+        int[] usedTurns = new int[turns.length];
+        Queue<Turn> openTurns = new PriorityQueue<>();
         for (int i = turns.length - 1; i >= 0; i--) {
             if (turns[i] > 0) {
                 nextOpening[i] = firstOpening[0];
                 firstOpening[0] = i;
             }
         }
-        for (int at = 0; at < length; at++) {
-            for (int i = firstOpening[at]; i >= 0; i = nextOpening[i]) {
-                open.add(new Turn(i, (taken[i] + 1) / (double) turns[i]));
+        for (int position = 0; position < length; position++) {
+            for (int i = firstOpening[position]; i >= 0; i = nextOpening[i]) {
+                openTurns.add(new Turn(i, (usedTurns[i] + 1) / (double) turns[i]));
             }
-            int i = open.remove().index;
-            round[at] = i;
-            if (++taken[i] < turns[i]) {
-                int opens = (int) (((long) taken[i] * length + turns[i] - 1) / turns[i]);
-                opens = Math.max(opens, at + 1);
-                nextOpening[i] = firstOpening[opens];
-                firstOpening[opens] = i;
+            int i = openTurns.remove().index;
+            round[position] = i;
+            if (++usedTurns[i] < turns[i]) {
+                int opening = (int) (((long) usedTurns[i] * length + turns[i] - 1) / turns[i]);
+                opening = Math.max(opening, position + 1);
+                nextOpening[i] = firstOpening[opening];
+                firstOpening[opening] = i;
             }
         }
         return round;
     }
 
     /** Converts the weights to the number of turns that each index gets per round. */
-    private static int[] turns(double[] weights) {
+    private static int[] countTurns(double[] weights) {
         double sum = Arrays.stream(weights).sum();
-        boolean whole = Arrays.stream(weights).allMatch(w -> w == Math.rint(w));
-        if (whole) {
+        boolean areIntegers = Arrays.stream(weights).allMatch(w -> w == Math.rint(w));
+        if (areIntegers) {
             long divisor = Arrays.stream(weights).mapToLong(w -> (long) w).reduce(0, Schedule::gcd);
-            if (sum / divisor <= LONGEST) {
+            if (sum / divisor <= MAX_TURNS) {
                 return Arrays.stream(weights)
                         .mapToInt(w -> (int) ((long) w / divisor))
                         .toArray();
             }
         }
-        double wanted = whole ? LONGEST : Math.min(LONGEST, (double) FINE * weights.length);
-        double scale = Math.max(weights.length, wanted - weights.length) / sum;
+        double targetLength = areIntegers ? MAX_TURNS : Math.min(MAX_TURNS, (double) TURNS_PER_INDEX * weights.length);
+        double scale = Math.max(weights.length, targetLength - weights.length) / sum;
         return Arrays.stream(weights)
                 .mapToInt(w -> w == 0 ? 0 : Math.max(1, (int) Math.round(w * scale)))
                 .toArray();
@@ -89,10 +89,10 @@ public final class Schedule {
     }
 
     /** An available turn. Turns are ordered by deadline, and then by index. */
-    private record Turn(int index, double due) implements Comparable<Turn> {
+    private record Turn(int index, double deadline) implements Comparable<Turn> {
         @Override
         public int compareTo(Turn other) {
-            int order = Double.compare(due, other.due);
+            int order = Double.compare(deadline, other.deadline);
             return order != 0 ? order : Integer.compare(index, other.index);
         }
     }

@@ -12,9 +12,9 @@ public final class Sequence {
      * The counter is reduced when it reaches this value. The value is far below the int limit, because other threads
      * may increment the counter before the reduction happens.
      */
-    private static final int HIGH = 1 << 30;
+    private static final int WRAP_THRESHOLD = 1 << 30;
 
-    private final PaddedCounter next;
+    private final PaddedCounter counter;
 
     /**
      * Creates a counter.
@@ -23,14 +23,14 @@ public final class Sequence {
      *     instance.
      */
     public Sequence(int start) {
-        this.next = new PaddedCounter(start & (HIGH - 1));
+        this.counter = new PaddedCounter(start & (WRAP_THRESHOLD - 1));
     }
 
     /** Advances the counter and returns an index from 0 to {@code size - 1}. */
     public int next(int size) {
-        int turn = (int) next.getAndAdd(1);
-        if (turn == HIGH) {
-            next.getAndAdd(-(HIGH / size * size));
+        int turn = (int) counter.getAndAdd(1);
+        if (turn == WRAP_THRESHOLD) {
+            counter.getAndAdd(-(WRAP_THRESHOLD / size * size));
         }
         return turn % size;
     }
@@ -42,6 +42,6 @@ public final class Sequence {
 
     /** Returns the raw counter, so that tests can check the overflow handling. */
     int position() {
-        return (int) next.get();
+        return (int) counter.get();
     }
 }

@@ -14,9 +14,9 @@ import java.lang.invoke.VarHandle;
  * and the completed calls (upper 32 bits). Each update is therefore a single atomic add.
  */
 public abstract class CallCounts extends LeadingPadding {
-    private static final long ONE_ENDED = (1L << 32) - 1;
-    private static final long ONE_LEFT = -1;
-    private static final long ONE_RESPONDED = 1L << 32;
+    private static final long COMPLETION_DELTA = (1L << 32) - 1;
+    private static final long IN_FLIGHT_DECREMENT = -1;
+    private static final long RESPONSE_DELTA = 1L << 32;
     private static final long NOT_REPORTED = -1;
     private static final long REPORT_VALID_NANOS = 1_000_000_000L;
     private static final VarHandle CALLS;
@@ -47,32 +47,34 @@ public abstract class CallCounts extends LeadingPadding {
      */
     private volatile long report = NOT_REPORTED;
 
-    private volatile long reportedAt;
+    private volatile long reportNanos;
 
     public int inFlight() {
         return (int) (long) CALLS.getOpaque(this);
     }
 
     int load() {
-        long reported = report;
-        int own = inFlight();
-        return reported == NOT_REPORTED ? own : Math.max(own, (int) (reported >>> 32) + own - (int) reported);
+        long lastReport = report;
+        int localInFlight = inFlight();
+        return lastReport == NOT_REPORTED
+                ? localInFlight
+                : Math.max(localInFlight, (int) (lastReport >>> 32) + localInFlight - (int) lastReport);
     }
 
     public void recordStart() {
-        add(1);
+        addToCounts(1);
     }
 
     /** Counts an in-flight call as completed. */
     public final void recordCompletion(Outcome outcome) {
-        add(isAccepted(outcome) ? ONE_ENDED : ONE_LEFT);
+        addToCounts(isAccepted(outcome) ? COMPLETION_DELTA : IN_FLIGHT_DECREMENT);
         countResponse(outcome);
     }
 
     /** Counts a call as completed, but leaves the in-flight count unchanged because the response body is still open. */
     public final void recordResponse(Outcome outcome) {
         if (isAccepted(outcome)) {
-            add(ONE_RESPONDED);
+            addToCounts(RESPONSE_DELTA);
         }
         countResponse(outcome);
     }
@@ -103,8 +105,8 @@ public abstract class CallCounts extends LeadingPadding {
     }
 
     /** Decrements the in-flight count without changing the number of completed calls. */
-    public final void countLeft() {
-        add(ONE_LEFT);
+    public final void decrementInFlight() {
+        addToCounts(IN_FLIGHT_DECREMENT);
     }
 
     /** Returns the number of completed calls that were neither rejected nor cancelled, modulo 2^32. */
@@ -113,18 +115,18 @@ public abstract class CallCounts extends LeadingPadding {
     }
 
     public final void recordReportedInFlight(int requestsInFlight, long now) {
-        reportedAt = now;
+        reportNanos = now;
         report = (long) requestsInFlight << 32 | inFlight();
     }
 
     /** Discards the reported load if the report is more than one second old. */
-    public final void forgetOldReport(long now) {
-        if (report != NOT_REPORTED && now - reportedAt > REPORT_VALID_NANOS) {
+    public final void expireReport(long now) {
+        if (report != NOT_REPORTED && now - reportNanos > REPORT_VALID_NANOS) {
             report = NOT_REPORTED;
         }
     }
 
-    private void add(long delta) {
+    private void addToCounts(long delta) {
         CALLS.getAndAdd(this, delta);
     }
 }

@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class EarnedShare {
     private final AtomicInteger credit = new AtomicInteger();
     private volatile double share = 1;
-    private int total;
+    private int totalCredit;
 
     /** Restarts the slow start, so that the instance's traffic share begins at 0 again. */
     void reset() {
         credit.set(0);
-        total = 0;
+        totalCredit = 0;
         share = 0;
     }
 
@@ -30,25 +30,25 @@ public final class EarnedShare {
      * were slow, the share is halved. If most responses were fast, the share is multiplied by 4. However, the share
      * only doubles while the instance's overall record is {@linkplain #isSlow slow}.
      */
-    public void step(boolean inAnyCase) {
-        int latest = inAnyCase ? 1 : credit.getAndSet(0);
-        total += latest;
-        double before = share;
-        if (latest < 0) {
-            share = before / 2;
-        } else if (latest > 0) {
-            share = before * (isSlow() ? 2 : 4);
+    public void adjustShare(boolean forceIncrease) {
+        int newCredit = forceIncrease ? 1 : credit.getAndSet(0);
+        totalCredit += newCredit;
+        double previousShare = share;
+        if (newCredit < 0) {
+            share = previousShare / 2;
+        } else if (newCredit > 0) {
+            share = previousShare * (isSlow() ? 2 : 4);
         }
     }
 
     /** Returns whether most responses so far were slow, which suggests that the instance is still cold. */
     public boolean isSlow() {
-        return total < 0;
+        return totalCredit < 0;
     }
 
-    /** Keeps the instance's traffic share between {@code least} and 1. */
-    public void bound(double least) {
-        share = Math.min(1, Math.max(share, least));
+    /** Keeps the instance's traffic share between {@code minShare} and 1. */
+    public void clampShare(double minShare) {
+        share = Math.min(1, Math.max(share, minShare));
     }
 
     public boolean isComplete() {

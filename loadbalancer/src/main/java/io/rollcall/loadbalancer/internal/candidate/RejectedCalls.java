@@ -14,24 +14,24 @@ public final class RejectedCalls {
      * The maximum number of recent calls from which the rejection rate is computed. With few calls, the rate reacts
      * quickly to changes.
      */
-    private static final int REMEMBERED = 64;
+    private static final int MAX_WINDOW_CALLS = 64;
 
     private static final Duration MAX_WAIT = Duration.ofMinutes(5);
     /** An instance that has accepted no call for this long counts as overloaded, even if it gets only one key. */
     private static final long ACCEPTED_VALID_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private int counted;
-    private long acceptedBefore;
-    private long askedAt;
-    private long waitNanos;
-    private Window latest = Window.NONE;
+    private int newRejections;
+    private long previousAcceptedCalls;
+    private long retryAfterStartNanos;
+    private long retryAfterNanos;
+    private Window window = Window.NONE;
     private volatile double share = 1;
     private @Nullable String rejectedKey;
     private long acceptedAtRejection;
-    private long seenAcceptingAt;
+    private long lastAcceptanceNanos;
 
     public synchronized void recordRejection() {
-        counted++;
+        newRejections++;
     }
 
     /**
@@ -40,48 +40,48 @@ public final class RejectedCalls {
      * because a quota lets some calls through.
      *
      * @param key the hash key, or null if the request has none
-     * @param accepted the total number of accepted calls, modulo 2^32
+     * @param acceptedCalls the total number of accepted calls, modulo 2^32
      */
-    public synchronized boolean recordRejectedKey(@Nullable String key, long accepted, long now) {
-        if (accepted != acceptedAtRejection) {
-            acceptedAtRejection = accepted;
-            seenAcceptingAt = now;
+    public synchronized boolean recordRejectedKey(@Nullable String key, long acceptedCalls, long now) {
+        if (acceptedCalls != acceptedAtRejection) {
+            acceptedAtRejection = acceptedCalls;
+            lastAcceptanceNanos = now;
         }
         boolean isRepeated = key != null && key.equals(rejectedKey);
         rejectedKey = key;
-        return isRepeated && accepted > 0 && now - seenAcceptingAt < ACCEPTED_VALID_NANOS;
+        return isRepeated && acceptedCalls > 0 && now - lastAcceptanceNanos < ACCEPTED_VALID_NANOS;
     }
 
     /** Records a {@code Retry-After} delay, capped at five minutes. */
-    public synchronized void retryAfter(Duration wait, long now) {
-        askedAt = now;
-        waitNanos = wait.compareTo(MAX_WAIT) < 0 ? wait.toNanos() : MAX_WAIT.toNanos();
+    public synchronized void recordRetryAfter(Duration delay, long now) {
+        retryAfterStartNanos = now;
+        retryAfterNanos = delay.compareTo(MAX_WAIT) < 0 ? delay.toNanos() : MAX_WAIT.toNanos();
     }
 
     /** Returns the remaining {@code Retry-After} delay in nanoseconds, or 0 if there is none. */
     public synchronized long remainingWait(long now) {
-        return waitNanos == 0 ? 0 : Math.max(0, waitNanos - (now - askedAt));
+        return retryAfterNanos == 0 ? 0 : Math.max(0, retryAfterNanos - (now - retryAfterStartNanos));
     }
 
     /**
-     * Adds the calls since the last update to the recent counts, and returns those counts. {@code accepted} is the
+     * Adds the calls since the last update to the recent counts, and returns those counts. {@code acceptedCalls} is the
      * total number of accepted calls, modulo 2^32.
      */
-    public synchronized Window update(long accepted) {
-        long taken = (accepted - acceptedBefore) & 0xffff_ffffL;
-        long rejected = latest.rejected() + counted;
-        latest = new Window(latest.calls() - latest.rejected() + taken + rejected, rejected);
-        acceptedBefore = accepted;
-        counted = 0;
-        while (latest.calls() > REMEMBERED) {
-            latest = latest.halveCounts();
+    public synchronized Window update(long acceptedCalls) {
+        long newAcceptedCalls = (acceptedCalls - previousAcceptedCalls) & 0xffff_ffffL;
+        long rejections = window.rejections() + newRejections;
+        window = new Window(window.calls() - window.rejections() + newAcceptedCalls + rejections, rejections);
+        previousAcceptedCalls = acceptedCalls;
+        newRejections = 0;
+        while (window.calls() > MAX_WINDOW_CALLS) {
+            window = window.halveCounts();
         }
-        return latest;
+        return window;
     }
 
     /** Returns the number of recent calls and rejections. */
-    public synchronized Window latest() {
-        return latest;
+    public synchronized Window window() {
+        return window;
     }
 
     /**
@@ -89,9 +89,9 @@ public final class RejectedCalls {
      * while the instance receives no traffic at all. Returns true if any rejections remain or the instance's weight is
      * still reduced.
      */
-    public synchronized boolean fade() {
-        latest = share == 0 ? latest : latest.halveCounts();
-        return share < 1 || latest.rejected() + counted > 0;
+    public synchronized boolean decayCounts() {
+        window = share == 0 ? window : window.halveCounts();
+        return share < 1 || window.rejections() + newRejections > 0;
     }
 
     /** Returns the factor that scales the instance's weight, from 0 to 1. */
@@ -99,51 +99,54 @@ public final class RejectedCalls {
         return share;
     }
 
-    public void share(double now) {
-        share = now;
+    public void setShare(double share) {
+        this.share = share;
     }
 
     /** Returns the rejection rate as a phrase for explanations. */
     @Override
     public String toString() {
-        Window known = latest();
+        Window currentWindow = window();
         return String.format(
-                Locale.ROOT, "refused %.0f%% of its latest %d calls", 100 * known.rejectedShare(), known.calls());
+                Locale.ROOT,
+                "refused %.0f%% of its latest %d calls",
+                100 * currentWindow.rejectedShare(),
+                currentWindow.calls());
     }
 
     /** The number of recent calls, and how many of them were rejected. */
-    public record Window(long calls, long rejected) {
+    public record Window(long calls, long rejections) {
         public static final Window NONE = new Window(0, 0);
 
-        public Window with(Window other) {
-            return new Window(calls + other.calls, rejected + other.rejected);
+        public Window plus(Window other) {
+            return new Window(calls + other.calls, rejections + other.rejections);
         }
 
-        public Window without(Window part) {
-            return new Window(calls - part.calls, rejected - part.rejected);
+        public Window minus(Window part) {
+            return new Window(calls - part.calls, rejections - part.rejections);
         }
 
         Window halveCounts() {
-            return new Window(calls / 2, rejected / 2);
+            return new Window(calls / 2, rejections / 2);
         }
 
         public double rejectedShare() {
-            return (double) rejected / calls;
+            return (double) rejections / calls;
         }
 
         /**
          * Returns how strongly the counts suggest that this window's rejection rate is higher than the rate in
-         * {@code others}. The result is a log-likelihood ratio.
+         * {@code peers}. The result is a log-likelihood ratio.
          */
-        public double evidenceAgainst(Window others) {
-            boolean worse = rejected > 0 && others.calls > 0 && rejectedShare() > others.rejectedShare();
-            return worse ? likelihood() + others.likelihood() - with(others).likelihood() : 0;
+        public double evidenceAgainst(Window peers) {
+            boolean isWorse = rejections > 0 && peers.calls > 0 && rejectedShare() > peers.rejectedShare();
+            return isWorse ? likelihood() + peers.likelihood() - plus(peers).likelihood() : 0;
         }
 
         private double likelihood() {
-            return rejected == 0 || rejected == calls
+            return rejections == 0 || rejections == calls
                     ? 0
-                    : rejected * Math.log(rejectedShare()) + (calls - rejected) * Math.log(1 - rejectedShare());
+                    : rejections * Math.log(rejectedShare()) + (calls - rejections) * Math.log(1 - rejectedShare());
         }
     }
 }

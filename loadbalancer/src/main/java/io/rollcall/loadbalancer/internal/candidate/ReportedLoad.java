@@ -18,19 +18,19 @@ public final class ReportedLoad {
     private static final double RATE_SECONDS = 4;
     private static final long EXPIRY_NANOS = Duration.ofMinutes(3).toNanos();
 
-    private volatile @Nullable LoadReport latest;
-    private volatile long latestAt;
-    private volatile long firstAt;
+    private volatile @Nullable LoadReport lastReport;
+    private volatile long lastReportNanos;
+    private volatile long firstReportNanos;
     private volatile double share = 1;
-    private long endedBefore;
+    private long previousCompletedCalls;
     private double callsPerSecond;
 
-    public void report(LoadReport report, long now) {
-        if (latest == null || now - latestAt > EXPIRY_NANOS) {
-            firstAt = now;
+    public void recordReport(LoadReport report, long now) {
+        if (lastReport == null || now - lastReportNanos > EXPIRY_NANOS) {
+            firstReportNanos = now;
         }
-        latestAt = now;
-        latest = report;
+        lastReportNanos = now;
+        lastReport = report;
     }
 
     /**
@@ -38,26 +38,26 @@ public final class ReportedLoad {
      * that instances report is also a moving average. If only one of the two values were averaged, the traffic shares
      * would oscillate.
      *
-     * @param ended the total number of completed calls, modulo 2^32
+     * @param completedCalls the total number of completed calls, modulo 2^32
      * @return the number of completed calls per second
      */
-    public double count(long ended, double seconds) {
-        double latestRate = ((ended - endedBefore) & 0xffff_ffffL) / seconds;
+    public double updateCallRate(long completedCalls, double seconds) {
+        double latestRate = ((completedCalls - previousCompletedCalls) & 0xffff_ffffL) / seconds;
         callsPerSecond += (latestRate - callsPerSecond) * Math.min(1, seconds / RATE_SECONDS);
-        endedBefore = ended;
+        previousCompletedCalls = completedCalls;
         return callsPerSecond;
     }
 
     /** Returns the estimated capacity of the instance in calls per second, or 0 if it is unknown. */
     public double capacity(LoadWeights weights, long now) {
-        LoadReport report = latest;
-        if (report == null || now - firstAt < BLACKOUT_NANOS || now - latestAt > EXPIRY_NANOS) {
+        LoadReport report = lastReport;
+        if (report == null || now - firstReportNanos < BLACKOUT_NANOS || now - lastReportNanos > EXPIRY_NANOS) {
             return 0;
         }
         double utilization = weights.utilization(report);
-        double stated = report.get("rps_fractional");
-        double errors = stated > 0 ? report.get("eps") / stated : 0;
-        double capacity = (stated > 0 ? stated : callsPerSecond) / (utilization + errors);
+        double reportedRate = report.get("rps_fractional");
+        double errorRate = reportedRate > 0 ? report.get("eps") / reportedRate : 0;
+        double capacity = (reportedRate > 0 ? reportedRate : callsPerSecond) / (utilization + errorRate);
         return utilization > 0 && capacity > 0 && capacity < Double.POSITIVE_INFINITY ? capacity : 0;
     }
 
@@ -65,7 +65,7 @@ public final class ReportedLoad {
         return share;
     }
 
-    public void share(double now) {
-        share = now;
+    public void setShare(double share) {
+        this.share = share;
     }
 }

@@ -15,16 +15,16 @@ public final class Score {
      * When an instance's score reaches this value, its share of the traffic is halved. One bad call is never enough to
      * reach this value.
      */
-    static final double SUSPECT = 6.5;
+    static final double SUSPECT_BITS = 6.5;
     /** An instance is ejected when its failure score reaches this value. */
-    public static final double EJECTED = 18.5;
+    public static final double EJECTION_BITS = 18.5;
     /** An ejection ends when the instance's score drops below this value. */
-    public static final double RETURNS = 15.5;
+    public static final double RETURN_BITS = 15.5;
 
-    public static final double MAX = 21.5;
+    public static final double MAX_BITS = 21.5;
     /**
      * An instance's traffic share is halved at most this many times. The maximum is reached at a score of
-     * {@link #EJECTED}.
+     * {@link #EJECTION_BITS}.
      */
     public static final int MAX_HALVINGS = 7;
 
@@ -40,12 +40,12 @@ public final class Score {
      */
     private int calls;
 
-    private long addedAt;
+    private long lastCallNanos;
     /**
      * The points that the current run of consecutive bad calls has added to the score. Unlike the score, this value
      * does not decay.
      */
-    private double run;
+    private double runBits;
 
     /**
      * Records a call and adds {@code evidence} to the score. The evidence is positive for a bad call and negative for a
@@ -55,41 +55,42 @@ public final class Score {
      *     call did not overlap with another call.
      */
     public synchronized void add(boolean bad, double evidence, double overlapNanos, long now) {
-        double weight = overlapNanos == 0 || isClean() ? 1 : Math.min(1, Math.max(0, now - addedAt) / overlapNanos);
+        double weight =
+                overlapNanos == 0 || isClean() ? 1 : Math.min(1, Math.max(0, now - lastCallNanos) / overlapNanos);
         calls = isClean() ? 1 : Math.min(Integer.SIZE, calls + 1);
-        addedAt = now;
+        lastCallNanos = now;
         history = history << 1 | (bad ? 1 : 0);
-        if (!bad && run >= EJECTED) {
+        if (!bad && runBits >= EJECTION_BITS) {
             bits /= 2; // The first good call after an outage suggests that the outage is over.
         }
-        run = bad ? run + weight * evidence : 0;
-        bits = Math.max(0, Math.min(MAX, bits + weight * evidence));
+        runBits = bad ? runBits + weight * evidence : 0;
+        bits = Math.max(0, Math.min(MAX_BITS, bits + weight * evidence));
     }
 
     /**
      * Undoes the decay of the score. While calls keep failing, the time between those calls must not lower the score.
      */
     public synchronized void restoreRun() {
-        bits = Math.max(bits, Math.min(MAX, run));
+        bits = Math.max(bits, Math.min(MAX_BITS, runBits));
     }
 
     /**
      * Forgets the old bad calls of an idle instance. Those calls would otherwise raise the service's average, and make
      * failures of other instances look normal.
      */
-    public void forgetIfIdle(long now) {
+    public void clearHistoryIfIdle(long now) {
         if (history != 0 && bits == 0) {
             synchronized (this) {
-                history = now - addedAt < HISTORY_VALID_NANOS ? history : 0;
+                history = now - lastCallNanos < HISTORY_VALID_NANOS ? history : 0;
             }
         }
     }
 
-    /** Subtracts {@code less} from the score, and caps the result at {@code max}. */
-    public void lower(double less, double max) {
+    /** Subtracts {@code amount} from the score, and caps the result at {@code max}. */
+    public void lower(double amount, double max) {
         if (bits > 0) {
             synchronized (this) {
-                bits = Math.max(0, Math.min(max, bits - less));
+                bits = Math.max(0, Math.min(max, bits - amount));
             }
         }
     }
@@ -104,18 +105,18 @@ public final class Score {
 
     /** Returns how many times the instance's traffic share should be halved because of this score. */
     public int halvings() {
-        return bits < SUSPECT ? 0 : Math.min(MAX_HALVINGS, 1 + (int) ((bits - SUSPECT) / BITS_PER_HALVING));
+        return bits < SUSPECT_BITS ? 0 : Math.min(MAX_HALVINGS, 1 + (int) ((bits - SUSPECT_BITS) / BITS_PER_HALVING));
     }
 
     /** Returns how many of the last {@code count} calls were bad, for a count of 1 to 32. */
-    public int badOfLast(int count) {
+    public int countRecentBadCalls(int count) {
         return Integer.bitCount(history << Integer.SIZE - count);
     }
 
     /** Returns whether at least one of the last eight calls was good. */
-    public synchronized boolean isPartial() {
-        int last = Math.min(calls, 8);
-        return last > 0 && badOfLast(last) < last;
+    public synchronized boolean hasRecentGoodCall() {
+        int recentCalls = Math.min(calls, 8);
+        return recentCalls > 0 && countRecentBadCalls(recentCalls) < recentCalls;
     }
 
     /** Returns a phrase such as {@code 18 of its last 20 calls}. */

@@ -9,21 +9,21 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Concurrency:</em> any thread may read the object. The object is created under this holder's monitor.
  */
 final class StateHolder {
-    private volatile @Nullable Object held;
+    private volatile @Nullable Object state;
 
-    /** Returns the held object. If it is missing or has another type, {@code initial} creates a replacement. */
-    public <T> T of(Class<T> type, Supplier<T> initial) {
-        Object known = held;
-        return type.isInstance(known) ? type.cast(known) : getOrCreate(type, initial);
+    /** Returns the held object. If it is missing or has another type, {@code factory} creates a replacement. */
+    public <T> T get(Class<T> type, Supplier<T> factory) {
+        Object currentState = state;
+        return type.isInstance(currentState) ? type.cast(currentState) : getOrCreate(type, factory);
     }
 
-    private synchronized <T> T getOrCreate(Class<T> type, Supplier<T> initial) {
-        Object known = held;
-        if (type.isInstance(known)) {
-            return type.cast(known);
+    private synchronized <T> T getOrCreate(Class<T> type, Supplier<T> factory) {
+        Object currentState = state;
+        if (type.isInstance(currentState)) {
+            return type.cast(currentState);
         }
-        T made = initial.get();
-        held = made;
-        return made;
+        T newState = factory.get();
+        state = newState;
+        return newState;
     }
 }

@@ -15,7 +15,7 @@ public final class UnansweredCalls {
 
     private int responsesAtStart;
     private int count;
-    private long countedAt;
+    private long lastCountNanos;
 
     /**
      * Records a late call that was sent after the instance's last response. Returns true if the call counts as a
@@ -23,15 +23,15 @@ public final class UnansweredCalls {
      *
      * @param responses the instance's current number of responses
      */
-    public synchronized boolean add(int responses, long now) {
+    public synchronized boolean recordLateCall(int responses, long now) {
         if (responses != responsesAtStart) {
             responsesAtStart = responses;
             count = 0;
         }
-        if (count > 0 && now - countedAt < OVERLAP_NANOS) {
+        if (count > 0 && now - lastCountNanos < OVERLAP_NANOS) {
             return false;
         }
-        countedAt = now;
+        lastCountNanos = now;
         return ++count > MAX_BY_CHANCE;
     }
 }

@@ -19,9 +19,9 @@ import java.util.function.Function;
  * <p><em>Concurrency:</em> any thread may call {@link #of}. {@link #partition} runs under the balancer's lock.
  */
 public final class PeerGroups {
-    private final PeerGroup shared;
+    private final PeerGroup sharedGroup;
     private final Map<String, PeerGroup> lanes = new ConcurrentHashMap<>();
-    private final Function<String, PeerGroup> newLane;
+    private final Function<String, PeerGroup> laneFactory;
 
     /** A group and the inputs that have only its instances. */
     public record Members(PeerGroup group, PlanInputs inputs) {}
@@ -29,40 +29,43 @@ public final class PeerGroups {
     /**
      * Creates the groups of one balancer.
      *
-     * @param chosen the flag that the balancer sets in {@code choose}. Such calls count for the shared instances.
+     * @param chooseCalled the flag that the balancer sets in {@code choose}. Such calls count for the shared instances.
      */
-    public PeerGroups(EjectionEvents events, AtomicBoolean chosen, TimeSource clock) {
-        this.shared = PeerGroup.create(events, chosen, clock);
-        this.newLane = lane -> PeerGroup.create(events, new AtomicBoolean(), clock);
+    public PeerGroups(EjectionEvents events, AtomicBoolean chooseCalled, TimeSource clock) {
+        this.sharedGroup = PeerGroup.create(events, chooseCalled, clock);
+        this.laneFactory = lane -> PeerGroup.create(events, new AtomicBoolean(), clock);
     }
 
     /** Returns the group of {@code candidate}. */
     public PeerGroup of(TrackedCandidate candidate, PlanInputs inputs) {
         String lane = inputs.laneOf(candidate);
-        return lane == null ? shared : lanes.computeIfAbsent(lane, newLane);
+        return lane == null ? sharedGroup : lanes.computeIfAbsent(lane, laneFactory);
     }
 
     /** Returns each group with its instances, and evicts the lanes that have no instance left. */
     public List<Members> partition(PlanInputs inputs) {
         if (inputs.policy().laneHeader() == null) {
             lanes.clear();
-            return List.of(new Members(shared, inputs));
+            return List.of(new Members(sharedGroup, inputs));
         }
-        List<TrackedCandidate> withoutLane = new ArrayList<>(inputs.all().size());
-        Map<String, List<TrackedCandidate>> byLane = new HashMap<>();
-        for (TrackedCandidate candidate : inputs.all()) {
+        List<TrackedCandidate> sharedCandidates =
+                new ArrayList<>(inputs.candidates().size());
+        Map<String, List<TrackedCandidate>> candidatesByLane = new HashMap<>();
+        for (TrackedCandidate candidate : inputs.candidates()) {
             String lane = inputs.laneOf(candidate);
             if (lane == null) {
-                withoutLane.add(candidate);
+                sharedCandidates.add(candidate);
             } else {
-                byLane.computeIfAbsent(lane, name -> new ArrayList<>()).add(candidate);
+                candidatesByLane
+                        .computeIfAbsent(lane, name -> new ArrayList<>())
+                        .add(candidate);
             }
         }
-        lanes.keySet().retainAll(byLane.keySet());
+        lanes.keySet().retainAll(candidatesByLane.keySet());
         List<Members> groups = new ArrayList<>();
-        groups.add(new Members(shared, inputs.restrictTo(withoutLane)));
-        byLane.forEach((lane, members) ->
-                groups.add(new Members(lanes.computeIfAbsent(lane, newLane), inputs.restrictTo(members))));
+        groups.add(new Members(sharedGroup, inputs.restrictTo(sharedCandidates)));
+        candidatesByLane.forEach((lane, members) ->
+                groups.add(new Members(lanes.computeIfAbsent(lane, laneFactory), inputs.restrictTo(members))));
         return groups;
     }
 }

@@ -21,42 +21,42 @@ public final class ReportedLoads {
      * A traffic share is updated only if it changes by more than this fraction, because every update recompiles the
      * routing plan.
      */
-    private static final double STEP = 0.05;
+    private static final double MIN_RELATIVE_CHANGE = 0.05;
 
-    private long adjustedAt;
+    private long lastAdjustmentNanos;
     private boolean applied;
 
     public ReportedLoads(long now) {
-        this.adjustedAt = now;
+        this.lastAdjustmentNanos = now;
     }
 
-    public void tick(List<TrackedCandidate> all, LoadWeights weights, long now) {
-        if ((!applied && !weights.isEnabled()) || now - adjustedAt < PERIOD_NANOS) {
+    public void tick(List<TrackedCandidate> candidates, LoadWeights weights, long now) {
+        if ((!applied && !weights.isEnabled()) || now - lastAdjustmentNanos < PERIOD_NANOS) {
             return;
         }
-        adjustedAt = now;
+        lastAdjustmentNanos = now;
         applied = weights.isEnabled();
-        double[] capacities = new double[all.size()];
+        double[] capacities = new double[candidates.size()];
         for (int i = 0; i < capacities.length; i++) {
-            capacities[i] = all.get(i).stats().reportedLoad().capacity(weights, now);
+            capacities[i] = candidates.get(i).stats().reportedLoad().capacity(weights, now);
         }
-        double[] known = Arrays.stream(capacities)
+        double[] reportedCapacities = Arrays.stream(capacities)
                 .filter(capacity -> capacity > 0)
                 .sorted()
                 .toArray();
-        double ordinary = known.length < 2 ? 0 : known[(known.length - 1) / 2];
-        double greatest = ordinary;
+        double median = reportedCapacities.length < 2 ? 0 : reportedCapacities[(reportedCapacities.length - 1) / 2];
+        double maxCapacity = median;
         for (int i = 0; i < capacities.length; i++) {
             capacities[i] = capacities[i] == 0
-                    ? ordinary
-                    : Math.min(ordinary * MAX_RATIO, Math.max(ordinary * MIN_RATIO, capacities[i]));
-            greatest = Math.max(greatest, capacities[i]);
+                    ? median
+                    : Math.min(median * MAX_RATIO, Math.max(median * MIN_RATIO, capacities[i]));
+            maxCapacity = Math.max(maxCapacity, capacities[i]);
         }
         for (int i = 0; i < capacities.length; i++) {
-            ReportedLoad load = all.get(i).stats().reportedLoad();
-            double share = ordinary == 0 ? 1 : capacities[i] / greatest;
-            if (share == 1 || Math.abs(share - load.share()) > STEP * load.share()) {
-                load.share(share);
+            ReportedLoad load = candidates.get(i).stats().reportedLoad();
+            double share = median == 0 ? 1 : capacities[i] / maxCapacity;
+            if (share == 1 || Math.abs(share - load.share()) > MIN_RELATIVE_CHANGE * load.share()) {
+                load.setShare(share);
             }
         }
     }

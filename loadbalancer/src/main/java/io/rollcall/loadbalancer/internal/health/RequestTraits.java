@@ -37,28 +37,28 @@ final class RequestTraits {
         }
         long pattern = method;
         int segment = 0;
-        boolean id = false;
+        boolean isId = false;
         for (int i = 0, position = 0; i <= path.length(); i++) {
             char c = i < path.length() ? path.charAt(i) : '/';
             if (c != '/') {
                 segment = 31 * segment + c;
-                id |= Character.isDigit(c);
+                isId |= Character.isDigit(c);
             } else if (segment != 0) {
-                long exact = Hash.mix(pattern + segment);
-                traits.accept(exact);
+                long prefixHash = Hash.mix(pattern + segment);
+                traits.accept(prefixHash);
                 traits.accept(Hash.mix(~method + segment + ++position));
-                pattern = id ? Hash.mix(pattern) : exact;
+                pattern = isId ? Hash.mix(pattern) : prefixHash;
                 segment = 0;
-                id = false;
+                isId = false;
             }
         }
-        long whole = Hash.mix(pattern);
-        traits.accept(whole);
+        long pathHash = Hash.mix(pattern);
+        traits.accept(pathHash);
         traits.accept(Hash.ofKey(String.valueOf(request.key()), 0));
         request.forEach((name, value) -> {
             long property = Hash.ofKey(String.valueOf(value), name.hashCode());
             traits.accept(property);
-            traits.accept(property + whole);
+            traits.accept(property + pathHash);
         });
     }
 }

@@ -28,13 +28,13 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
     private static final double MAX_LOAD = 1.05;
 
     public static CallerFleet of(List<ServiceInstance> fleet) {
-        List<ServiceInstance> placed =
+        List<ServiceInstance> zonedCallers =
                 fleet.stream().filter(caller -> caller.zone() != null).toList();
-        Map<String, Double> shares = placed.stream()
+        Map<String, Double> shares = zonedCallers.stream()
                 .collect(Collectors.groupingBy(
                         caller -> String.valueOf(caller.zone()),
                         TreeMap::new,
-                        Collectors.summingDouble(caller -> 1.0 / placed.size())));
+                        Collectors.summingDouble(caller -> 1.0 / zonedCallers.size())));
         return new CallerFleet(fleet.stream().map(ServiceInstance::id).sorted().toList(), shares);
     }
 
@@ -54,55 +54,55 @@ public record CallerFleet(List<String> ids, Map<String, Double> zoneShares) {
         if (caller == null || n <= size) {
             return candidates;
         }
-        int callersBefore = (long) ids.size() * n <= MAX_PAIRS ? ids.indexOf(caller) : 0;
-        int most = Math.max(1, (int) Math.ceil(MAX_LOAD * ids.size() * size / n));
+        int precedingCallers = (long) ids.size() * n <= MAX_PAIRS ? ids.indexOf(caller) : 0;
+        int maxLoad = Math.max(1, (int) Math.ceil(MAX_LOAD * ids.size() * size / n));
         int[] load = new int[n];
         long[] hashes =
                 candidates.stream().mapToLong(c -> Hash.of(c.instance().id())).toArray();
-        for (int i = 0; i < callersBefore; i++) {
-            choose(Hash.of(ids.get(i)), hashes, load, most, size);
+        for (int i = 0; i < precedingCallers; i++) {
+            assignInstances(Hash.of(ids.get(i)), hashes, load, maxLoad, size);
         }
-        int[] chosen = choose(Hash.of(caller), hashes, load, most, size);
-        return Arrays.stream(chosen).sorted().mapToObj(candidates::get).toList();
+        int[] indices = assignInstances(Hash.of(caller), hashes, load, maxLoad, size);
+        return Arrays.stream(indices).sorted().mapToObj(candidates::get).toList();
     }
 
     /**
      * Returns the indices of the instances with the highest scores for one caller, and adds the caller to their load.
      */
-    private static int[] choose(long seed, long[] hashes, int[] load, int most, int size) {
-        long[] best = new long[size];
-        int[] chosen = new int[size];
-        int filled = 0;
-        for (int round = 0; filled < size; round++) {
+    private static int[] assignInstances(long seed, long[] hashes, int[] load, int maxLoad, int size) {
+        long[] topScores = new long[size];
+        int[] indices = new int[size];
+        int count = 0;
+        for (int round = 0; count < size; round++) {
             // The first pass skips instances that have enough callers. If that leaves too few, a second pass includes
             // them.
             for (int i = 0; i < hashes.length; i++) {
-                if (load[i] < most || round > 0) {
-                    filled = insert(best, chosen, filled, Hash.mix(seed ^ hashes[i]), i);
+                if (load[i] < maxLoad || round > 0) {
+                    count = insertScore(topScores, indices, count, Hash.mix(seed ^ hashes[i]), i);
                 }
             }
         }
-        for (int i : chosen) {
+        for (int i : indices) {
             load[i]++;
         }
-        return chosen;
+        return indices;
     }
 
-    /** Inserts a hash into {@code best}, which holds the highest hashes in descending order. */
-    private static int insert(long[] best, int[] chosen, int filled, long hash, int index) {
-        int at = filled;
-        while (at > 0 && best[at - 1] < hash) {
-            at--;
+    /** Inserts a hash into {@code topScores}, which holds the highest hashes in descending order. */
+    private static int insertScore(long[] topScores, int[] indices, int count, long hash, int index) {
+        int position = count;
+        while (position > 0 && topScores[position - 1] < hash) {
+            position--;
         }
-        boolean there = at > 0 && chosen[at - 1] == index && best[at - 1] == hash;
-        if (there || at == best.length) {
-            return filled;
+        boolean isPresent = position > 0 && indices[position - 1] == index && topScores[position - 1] == hash;
+        if (isPresent || position == topScores.length) {
+            return count;
         }
-        int last = Math.min(filled, best.length - 1);
-        System.arraycopy(best, at, best, at + 1, last - at);
-        System.arraycopy(chosen, at, chosen, at + 1, last - at);
-        best[at] = hash;
-        chosen[at] = index;
-        return Math.min(filled + 1, best.length);
+        int lastIndex = Math.min(count, topScores.length - 1);
+        System.arraycopy(topScores, position, topScores, position + 1, lastIndex - position);
+        System.arraycopy(indices, position, indices, position + 1, lastIndex - position);
+        topScores[position] = hash;
+        indices[position] = index;
+        return Math.min(count + 1, topScores.length);
     }
 }

@@ -15,15 +15,15 @@ import java.util.function.Supplier;
  * objects are thread-safe.
  */
 public final class CarriedState {
-    private final Map<List<Object>, Object> kept = new HashMap<>();
-    private final Map<List<Object>, Object> before;
+    private final Map<List<Object>, Object> states = new HashMap<>();
+    private final Map<List<Object>, Object> previousStates;
 
     public CarriedState() {
         this(Map.of());
     }
 
-    private CarriedState(Map<List<Object>, Object> before) {
-        this.before = before;
+    private CarriedState(Map<List<Object>, Object> previousStates) {
+        this.previousStates = previousStates;
     }
 
     /**
@@ -31,16 +31,16 @@ public final class CarriedState {
      *
      * @param owner the key of a pool or route, or a list for a nested owner such as one zone of a pool
      */
-    <T> T keep(Object owner, Class<T> type, Supplier<T> initial) {
+    <T> T keep(Object owner, Class<T> type, Supplier<T> factory) {
         List<Object> key = List.of(owner, type);
-        Object known = kept.getOrDefault(key, before.get(key));
-        T state = type.cast(Objects.requireNonNullElseGet(known, initial));
-        kept.put(key, state);
+        Object existingState = states.getOrDefault(key, previousStates.get(key));
+        T state = type.cast(Objects.requireNonNullElseGet(existingState, factory));
+        states.put(key, state);
         return state;
     }
 
     /** Returns the state for the next plan. Entries that the next plan does not use are dropped. */
     public CarriedState successor() {
-        return new CarriedState(kept);
+        return new CarriedState(states);
     }
 }

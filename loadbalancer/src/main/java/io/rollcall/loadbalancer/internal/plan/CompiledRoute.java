@@ -37,14 +37,15 @@ public record CompiledRoute(int number, Route route, RouteTarget target, List<Po
         Stream.concat(destinations.stream(), fallbacks.stream())
                 .filter(pool -> pool.key().equals(destination))
                 .forEach(pools::add);
-        if (!route.isStrict() || !isOfThis(destination)) {
+        if (!route.isStrict() || !ownsPool(destination)) {
             pools.addAll(destinations);
         }
         pools.addAll(fallbacks);
     }
 
-    private boolean isOfThis(PoolKey key) {
-        return route.destinations().stream().anyMatch(to -> key.equals(PoolKey.destination(number, to.subset())))
+    private boolean ownsPool(PoolKey key) {
+        return route.destinations().stream()
+                        .anyMatch(destination -> key.equals(PoolKey.destination(number, destination.subset())))
                 || route.fallbacks().stream().anyMatch(subset -> key.equals(PoolKey.fallback(number, subset)));
     }
 }

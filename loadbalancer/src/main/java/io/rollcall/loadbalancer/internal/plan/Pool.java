@@ -39,7 +39,7 @@ public record Pool(PoolKey key, Scope scope, List<TrackedCandidate> candidates, 
     /** Picks another candidate for a retry, or returns null if the strategy leaves the choice to the balancer. */
     @Nullable
     TrackedCandidate pickOther(RequestContext request, Predicate<Candidate> tried) {
-        Candidate other = picker.pickOther(request, tried);
-        return other == null ? null : tag.requireMember(other);
+        Candidate alternative = picker.pickOther(request, tried);
+        return alternative == null ? null : tag.requireMember(alternative);
     }
 }

@@ -14,7 +14,9 @@ public record RouteScopes(int number, Route route, Pipeline pipeline) {
 
     /** Returns the destinations that have a positive weight. */
     public List<Destination> destinations() {
-        return route.destinations().stream().filter(to -> to.weight() > 0).toList();
+        return route.destinations().stream()
+                .filter(destination -> destination.weight() > 0)
+                .toList();
     }
 
     public Scope of(Destination destination) {
@@ -27,10 +29,10 @@ public record RouteScopes(int number, Route route, Pipeline pipeline) {
 
     private Scope confineScope(List<Subset> destinations) {
         if (!route.isStrict()) {
-            return pipeline.lenient(number);
+            return pipeline.lenientScope(number);
         }
-        List<Subset> allowed = new ArrayList<>(destinations);
-        allowed.addAll(route.fallbacks());
-        return pipeline.scope(allowed);
+        List<Subset> allowedSubsets = new ArrayList<>(destinations);
+        allowedSubsets.addAll(route.fallbacks());
+        return pipeline.scope(allowedSubsets);
     }
 }

@@ -18,14 +18,15 @@ public record Scope(boolean unreachable, boolean draining, boolean anyHealthy) {
     static final Scope HEALTHY = new Scope(false, false, true);
 
     static Scope of(List<TrackedCandidate> members, boolean drainingAsLastResort) {
-        List<TrackedCandidate> reachable = TrackedCandidate.filter(members, c -> !c.isUnreachable());
-        boolean unreachable = reachable.size() < members.size()
-                && reachable.stream().noneMatch(c -> c.takesTraffic() || (drainingAsLastResort && c.isDraining()));
-        List<TrackedCandidate> usable = unreachable ? members : reachable;
+        List<TrackedCandidate> reachableMembers = TrackedCandidate.filter(members, c -> !c.isUnreachable());
+        boolean unreachable = reachableMembers.size() < members.size()
+                && reachableMembers.stream()
+                        .noneMatch(c -> c.takesTraffic() || (drainingAsLastResort && c.isDraining()));
+        List<TrackedCandidate> usableMembers = unreachable ? members : reachableMembers;
         boolean draining = drainingAsLastResort
-                && usable.stream().noneMatch(TrackedCandidate::takesTraffic)
-                && usable.stream().anyMatch(TrackedCandidate::isDraining);
-        boolean anyHealthy = usable.stream().anyMatch(c -> isEligible(c, draining) && !c.isEjected());
+                && usableMembers.stream().noneMatch(TrackedCandidate::takesTraffic)
+                && usableMembers.stream().anyMatch(TrackedCandidate::isDraining);
+        boolean anyHealthy = usableMembers.stream().anyMatch(c -> isEligible(c, draining) && !c.isEjected());
         return new Scope(unreachable, draining, anyHealthy);
     }
 

@@ -30,77 +30,84 @@ public final class ZoneSpill {
      */
     public static Map<String, Double> shares(
             Locality locality, Map<String, Double> capacity, Map<String, Double> callers) {
-        String own = Objects.requireNonNull(locality.zone());
-        double all = capacity.values().stream().mapToDouble(Double::doubleValue).sum();
-        Map<String, Double> demand = callers.isEmpty() ? evenly(own, capacity) : callers;
-        double here = capacity.getOrDefault(own, 0.0) / all;
-        double wanted = demand.getOrDefault(own, 0.0);
-        if (here > 0 && here >= wanted) {
-            return Map.of(own, 1.0);
+        String localZone = Objects.requireNonNull(locality.zone());
+        double totalCapacity =
+                capacity.values().stream().mapToDouble(Double::doubleValue).sum();
+        Map<String, Double> demand = callers.isEmpty() ? assumeEvenDemand(localZone, capacity) : callers;
+        double localCapacity = capacity.getOrDefault(localZone, 0.0) / totalCapacity;
+        double localDemand = demand.getOrDefault(localZone, 0.0);
+        if (localCapacity > 0 && localCapacity >= localDemand) {
+            return Map.of(localZone, 1.0);
         }
         Map<String, Double> shares = new LinkedHashMap<>();
-        double stays = wanted > 0 ? here / wanted : 0;
-        if (stays > 0) {
-            shares.put(own, stays);
+        double localShare = localDemand > 0 ? localCapacity / localDemand : 0;
+        if (localShare > 0) {
+            shares.put(localZone, localShare);
         }
-        Map<String, Double> spare = spare(own, capacity, all, demand);
-        double left = inOrder(1 - stays, wanted, locality.fallback(), spare, shares);
-        inProportion(left, spare.isEmpty() ? others(own, capacity) : spare, shares);
+        Map<String, Double> spareCapacity = computeSpareCapacity(localZone, capacity, totalCapacity, demand);
+        double remainingShare = spillInOrder(1 - localShare, localDemand, locality.fallback(), spareCapacity, shares);
+        spillProportionally(
+                remainingShare, spareCapacity.isEmpty() ? remoteCapacity(localZone, capacity) : spareCapacity, shares);
         return shares;
     }
 
     /**
      * Assigns traffic to the fallback zones in order, each up to its spare capacity. Returns the fraction left over.
      */
-    private static double inOrder(
-            double rest, double wanted, List<String> order, Map<String, Double> spare, Map<String, Double> shares) {
-        double unit = wanted > 0 ? wanted : 1;
-        double left = rest;
-        for (String zone : order) {
-            double takes = Math.min(left, spare.getOrDefault(zone, 0.0) / unit);
-            if (takes > 0) {
-                shares.merge(zone, takes, Double::sum);
-                left -= takes;
+    private static double spillInOrder(
+            double excessShare,
+            double localDemand,
+            List<String> fallbackZones,
+            Map<String, Double> spareCapacity,
+            Map<String, Double> shares) {
+        double unit = localDemand > 0 ? localDemand : 1;
+        double remainingShare = excessShare;
+        for (String zone : fallbackZones) {
+            double share = Math.min(remainingShare, spareCapacity.getOrDefault(zone, 0.0) / unit);
+            if (share > 0) {
+                shares.merge(zone, share, Double::sum);
+                remainingShare -= share;
             }
-            spare.remove(zone);
+            spareCapacity.remove(zone);
         }
-        return left;
+        return remainingShare;
     }
 
-    private static void inProportion(double rest, Map<String, Double> by, Map<String, Double> shares) {
-        double sum = by.values().stream().mapToDouble(Double::doubleValue).sum();
-        if (rest > EPSILON && sum > 0) {
-            by.forEach((zone, part) -> shares.merge(zone, rest * part / sum, Double::sum));
+    private static void spillProportionally(
+            double excessShare, Map<String, Double> weights, Map<String, Double> shares) {
+        double sum = weights.values().stream().mapToDouble(Double::doubleValue).sum();
+        if (excessShare > EPSILON && sum > 0) {
+            weights.forEach((zone, weight) -> shares.merge(zone, excessShare * weight / sum, Double::sum));
         }
     }
 
     /** Returns the capacity that each remote zone has left after serving its local callers. */
-    private static Map<String, Double> spare(
-            String own, Map<String, Double> capacity, double all, Map<String, Double> demand) {
-        Map<String, Double> spare = new TreeMap<>();
+    private static Map<String, Double> computeSpareCapacity(
+            String localZone, Map<String, Double> capacity, double totalCapacity, Map<String, Double> demand) {
+        Map<String, Double> spareCapacity = new TreeMap<>();
         capacity.forEach((zone, weight) -> {
-            double over = weight / all - demand.getOrDefault(zone, 0.0);
-            if (!zone.equals(own) && over > EPSILON) {
-                spare.put(zone, over);
+            double surplus = weight / totalCapacity - demand.getOrDefault(zone, 0.0);
+            if (!zone.equals(localZone) && surplus > EPSILON) {
+                spareCapacity.put(zone, surplus);
             }
         });
-        return spare;
+        return spareCapacity;
     }
 
     /**
      * Returns the capacity of each remote zone. If no zone has spare capacity, excess traffic is split by these values.
      */
-    private static Map<String, Double> others(String own, Map<String, Double> capacity) {
-        Map<String, Double> others = new TreeMap<>(capacity);
-        others.remove(own);
-        return others;
+    private static Map<String, Double> remoteCapacity(String localZone, Map<String, Double> capacity) {
+        Map<String, Double> remoteCapacity = new TreeMap<>(capacity);
+        remoteCapacity.remove(localZone);
+        return remoteCapacity;
     }
 
-    private static Map<String, Double> evenly(String own, Map<String, Double> capacity) {
-        int zones = capacity.containsKey(own) ? capacity.size() : capacity.size() + 1;
-        Map<String, Double> even = new TreeMap<>();
-        capacity.keySet().forEach(zone -> even.put(zone, 1.0 / zones));
-        even.put(own, 1.0 / zones);
-        return even;
+    private static Map<String, Double> assumeEvenDemand(String localZone, Map<String, Double> capacity) {
+        int zones = capacity.containsKey(localZone) ? capacity.size() : capacity.size() + 1;
+        Map<String, Double> demand = new TreeMap<>();
+        capacity.keySet().forEach(zone -> demand.put(zone, 1.0 / zones));
+        demand.put(localZone, 1.0 / zones);
+        return demand;
     }
 }

@@ -25,13 +25,13 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
     private static final int DRAW_BITS = 53;
 
     public static Zones of(Locality locality, List<TrackedCandidate> candidates, CallerFleet callers) {
-        Map<String, List<TrackedCandidate>> byZone = candidates.stream()
+        Map<String, List<TrackedCandidate>> candidatesByZone = candidates.stream()
                 .collect(Collectors.groupingBy(
                         c -> Objects.toString(c.instance().zone(), ""), TreeMap::new, Collectors.toList()));
         Map<String, Double> capacity = new TreeMap<>();
-        byZone.forEach((zone, members) ->
+        candidatesByZone.forEach((zone, members) ->
                 capacity.put(zone, members.stream().mapToDouble(Zones::capacity).sum()));
-        return new Zones(byZone, ZoneSpill.shares(locality, capacity, callers.zoneShares()));
+        return new Zones(candidatesByZone, ZoneSpill.shares(locality, capacity, callers.zoneShares()));
     }
 
     /**
@@ -46,61 +46,66 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
     /**
      * Returns a picker that selects a zone at random, weighted by traffic share, and delegates to that zone's picker.
      */
-    Picker picker(Randomness randomness, BiFunction<String, List<TrackedCandidate>, Picker> compile) {
+    Picker compilePicker(Randomness randomness, BiFunction<String, List<TrackedCandidate>, Picker> compiler) {
         List<String> names = shares.keySet().stream().sorted().toList();
         Picker[] pickers = names.stream()
-                .map(zone -> compile.apply(zone, candidates.getOrDefault(zone, List.of())))
+                .map(zone -> compiler.apply(zone, candidates.getOrDefault(zone, List.of())))
                 .toArray(Picker[]::new);
         if (pickers.length == 1) {
             return pickers[0];
         }
-        double[] drawn = names.stream()
+        double[] zoneShares = names.stream()
                 .mapToDouble(zone -> shares.getOrDefault(zone, 0.0))
                 .toArray();
-        int most = IntStream.range(0, drawn.length)
+        int mainZone = IntStream.range(0, zoneShares.length)
                 .boxed()
-                .max(Comparator.comparingDouble(zone -> drawn[zone]))
+                .max(Comparator.comparingDouble(zone -> zoneShares[zone]))
                 .orElseThrow();
-        return mostly(pickers[most], drawn[most], pickers, AliasTable.of(without(most, drawn)), randomness);
+        return createZonePicker(
+                pickers[mainZone],
+                zoneShares[mainZone],
+                pickers,
+                AliasTable.of(copyWithZeroAt(mainZone, zoneShares)),
+                randomness);
     }
 
     /**
      * Returns a picker that first decides whether to use the zone with the most traffic. That decision usually has the
      * same result, so the CPU predicts the branch well.
      */
-    private static Picker mostly(
-            Picker first, double share, Picker[] pickers, AliasTable others, Randomness randomness) {
+    private static Picker createZonePicker(
+            Picker mainPicker, double share, Picker[] pickers, AliasTable otherZones, Randomness randomness) {
         long bound = (long) (share * (1L << DRAW_BITS));
         return new Picker() {
             @Override
             public Candidate pick(RequestContext request) {
                 return randomness.nextLong() >>> Long.SIZE - DRAW_BITS < bound
-                        ? first.pick(request)
-                        : pickers[others.at(randomness.nextLong() >>> 32)].pick(request);
+                        ? mainPicker.pick(request)
+                        : pickers[otherZones.indexFor(randomness.nextLong() >>> 32)].pick(request);
             }
 
             @Override
             public Candidate peek(RequestContext request) {
                 return randomness.nextLong() >>> Long.SIZE - DRAW_BITS < bound
-                        ? first.peek(request)
-                        : pickers[others.at(randomness.nextLong() >>> 32)].peek(request);
+                        ? mainPicker.peek(request)
+                        : pickers[otherZones.indexFor(randomness.nextLong() >>> 32)].peek(request);
             }
 
             @Override
             public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
-                Candidate other = first.pickOther(request, tried);
-                for (int i = 0; other == null && i < pickers.length; i++) {
-                    other = pickers[i].pickOther(request, tried);
+                Candidate alternative = mainPicker.pickOther(request, tried);
+                for (int i = 0; alternative == null && i < pickers.length; i++) {
+                    alternative = pickers[i].pickOther(request, tried);
                 }
-                return other;
+                return alternative;
             }
         };
     }
 
-    private static double[] without(int left, double[] shares) {
-        double[] others = shares.clone();
-        others[left] = 0;
-        return others;
+    private static double[] copyWithZeroAt(int index, double[] shares) {
+        double[] otherShares = shares.clone();
+        otherShares[index] = 0;
+        return otherShares;
     }
 
     @Override

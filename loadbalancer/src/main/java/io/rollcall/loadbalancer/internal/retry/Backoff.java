@@ -37,8 +37,8 @@ public record Backoff(Duration first, Duration max) {
     public long ceilingNanos(int failures) {
         long base = first.toNanos();
         int doublings = Math.min(Math.max(0, failures - 1), MAX_DOUBLINGS);
-        long grown = base > Long.MAX_VALUE >> doublings ? Long.MAX_VALUE : base << doublings;
-        return Math.min(max.toNanos(), grown);
+        long uncappedNanos = base > Long.MAX_VALUE >> doublings ? Long.MAX_VALUE : base << doublings;
+        return Math.min(max.toNanos(), uncappedNanos);
     }
 
     /** Returns a random delay in nanoseconds between 0 and the upper bound. */

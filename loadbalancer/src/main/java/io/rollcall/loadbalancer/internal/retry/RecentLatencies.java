@@ -22,9 +22,9 @@ public final class RecentLatencies {
 
     /** Records a call that took {@code nanos} nanoseconds. */
     public void record(long nanos) {
-        counts.incrementAndGet(bucket(Math.max(1, nanos)));
+        counts.incrementAndGet(bucketOf(Math.max(1, nanos)));
         if (total.incrementAndGet() >= MAX_SAMPLES) {
-            halve();
+            halveCounts();
         }
     }
 
@@ -34,37 +34,37 @@ public final class RecentLatencies {
      * @param percentile a fraction from 0 to 1, such as 0.95
      */
     public OptionalLong percentile(double percentile) {
-        long all = 0;
+        long sampleCount = 0;
         for (int i = 0; i < BUCKETS; i++) {
-            all += counts.get(i);
+            sampleCount += counts.get(i);
         }
-        if (all < MIN_SAMPLES) {
+        if (sampleCount < MIN_SAMPLES) {
             return OptionalLong.empty();
         }
-        long rank = (long) Math.ceil(percentile * all);
-        long seen = 0;
+        long rank = (long) Math.ceil(percentile * sampleCount);
+        long cumulativeCount = 0;
         for (int i = 0; i < BUCKETS; i++) {
-            seen += counts.get(i);
-            if (seen >= rank) {
+            cumulativeCount += counts.get(i);
+            if (cumulativeCount >= rank) {
                 return OptionalLong.of(upperBound(i));
             }
         }
         return OptionalLong.of(upperBound(BUCKETS - 1));
     }
 
-    private synchronized void halve() {
+    private synchronized void halveCounts() {
         if (total.get() < MAX_SAMPLES) {
             return;
         }
-        int left = 0;
+        int remainingCount = 0;
         for (int i = 0; i < BUCKETS; i++) {
-            left += counts.updateAndGet(i, count -> count / 2);
+            remainingCount += counts.updateAndGet(i, count -> count / 2);
         }
-        total.set(left);
+        total.set(remainingCount);
     }
 
     /** Returns the bucket index, which consists of the value's binary exponent and its next three bits. */
-    private static int bucket(long value) {
+    private static int bucketOf(long value) {
         int power = 63 - Long.numberOfLeadingZeros(value);
         long fraction = power >= FRACTION_BITS ? value >>> (power - FRACTION_BITS) : value << (FRACTION_BITS - power);
         return (power << FRACTION_BITS) | ((int) fraction & ((1 << FRACTION_BITS) - 1));

@@ -24,7 +24,7 @@ public final class DurationParser {
      */
     public static Optional<Duration> parse(String text) {
         if (text.length() <= MAX_LENGTH && SHORT_FORM.matcher(text).matches()) {
-            return Optional.of(sum(PART.matcher(text)));
+            return Optional.of(sumParts(PART.matcher(text)));
         }
         try {
             return Optional.of(Duration.parse(text));
@@ -33,7 +33,7 @@ public final class DurationParser {
         }
     }
 
-    private static Duration sum(Matcher part) {
+    private static Duration sumParts(Matcher part) {
         Duration sum = Duration.ZERO;
         while (part.find()) {
             ChronoUnit unit = UNITS.getOrDefault(part.group(3), ChronoUnit.SECONDS);

@@ -11,33 +11,35 @@ import org.junit.jupiter.api.Test;
 
 class AliasTableTest {
     @Seeds(50)
-    void drawsByWeight(Seeds.Case it) {
-        double[] weights = IntStream.range(0, it.between(2, 40))
-                .mapToDouble(i -> it.between(1, 100))
+    void drawsByWeight(Seeds.Generator generator) {
+        double[] weights = IntStream.range(0, generator.between(2, 40))
+                .mapToDouble(i -> generator.between(1, 100))
                 .toArray();
         AliasTable table = AliasTable.of(weights);
-        SplittableRandom random = new SplittableRandom(it.seed());
+        SplittableRandom random = new SplittableRandom(generator.seed());
         long[] counts = new long[weights.length];
         for (int i = 0; i < 50_000; i++) {
-            counts[table.at(random.nextLong() >>> 32)]++;
+            counts[table.indexFor(random.nextLong() >>> 32)]++;
         }
 
         Statistics.assertFits(counts, weights);
     }
 
     @Seeds(200)
-    void weight0IsNeverDrawn(Seeds.Case it) {
+    void neverDrawsWeightZero(Seeds.Generator generator) {
         double[] weights = IntStream.range(0, 30)
-                .mapToDouble(i -> it.flip() ? 0 : it.between(1, 7) / 7.0)
+                .mapToDouble(i -> generator.nextBoolean() ? 0 : generator.between(1, 7) / 7.0)
                 .toArray();
-        weights[it.between(0, 29)] = 1;
+        weights[generator.between(0, 29)] = 1;
         AliasTable table = AliasTable.of(weights);
 
         for (long column = 0; column < 30; column++) {
-            long first = (column << 32) / 30 + 1;
-            long last = ((column + 1) << 32) / 30 - 1;
-            assertThat(weights[table.at(first)]).as(Arrays.toString(weights)).isPositive();
-            assertThat(weights[table.at(last)]).isPositive();
+            long firstBits = (column << 32) / 30 + 1;
+            long lastBits = ((column + 1) << 32) / 30 - 1;
+            assertThat(weights[table.indexFor(firstBits)])
+                    .as(Arrays.toString(weights))
+                    .isPositive();
+            assertThat(weights[table.indexFor(lastBits)]).isPositive();
         }
     }
 
@@ -45,7 +47,7 @@ class AliasTableTest {
     void alwaysPicksOnlyEntry() {
         AliasTable table = AliasTable.of(new double[] {3});
 
-        assertThat(table.at(0)).isZero();
-        assertThat(table.at(0xffff_ffffL)).isZero();
+        assertThat(table.indexFor(0)).isZero();
+        assertThat(table.indexFor(0xffff_ffffL)).isZero();
     }
 }

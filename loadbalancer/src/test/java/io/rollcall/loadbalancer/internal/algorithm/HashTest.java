@@ -20,13 +20,13 @@ class HashTest {
     }
 
     @Test
-    void namesThatDifferInOneDigitAreSpreadEvenly() {
+    void spreadsSimilarNamesEvenly() {
         assertEven(IntStream.range(0, 97_000).mapToLong(i -> Hash.of("user-" + i)));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"%d", "user-%d", "%d@example.org", "%08x-0000-4000-8000-000000000000", "session/%o"})
-    void keysOfAnyUsualFormAreSpreadEvenly(String form) {
+    void spreadsCommonKeyFormatsEvenly(String form) {
         assertEven(IntStream.range(0, 97_000).mapToLong(i -> Hash.ofKey(form.formatted(i), 1)));
     }
 
@@ -41,9 +41,9 @@ class HashTest {
     private static void assertEven(LongStream hashes) {
         long[] counts = new long[97];
         hashes.forEach(hash -> counts[Hash.below(hash, 97)]++);
-        double[] even = new double[97];
-        Arrays.fill(even, 1);
+        double[] equalWeights = new double[97];
+        Arrays.fill(equalWeights, 1);
 
-        Statistics.assertFits(counts, even);
+        Statistics.assertFits(counts, equalWeights);
     }
 }

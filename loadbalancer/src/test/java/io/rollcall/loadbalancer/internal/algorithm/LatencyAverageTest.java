@@ -34,16 +34,16 @@ class LatencyAverageTest {
 
     @Test
     void decaysAsFastInManyStepsAsInOne() {
-        LatencyAverage other = new LatencyAverage();
+        LatencyAverage steppedAverage = new LatencyAverage();
         average.record(8e6, START, TAU);
-        other.record(8e6, START, TAU);
+        steppedAverage.record(8e6, START, TAU);
         average.decay(START + (long) TAU, TAU);
         for (int i = 1; i <= 100_000; i++) {
-            other.decay(START + (long) (TAU * i / 100_000), TAU);
+            steppedAverage.decay(START + (long) (TAU * i / 100_000), TAU);
         }
 
         assertThat(average.nanos()).isCloseTo(8e6 / Math.E, within(2.0));
-        assertThat(other.nanos()).isCloseTo(average.nanos(), within(100.0));
+        assertThat(steppedAverage.nanos()).isCloseTo(average.nanos(), within(100.0));
     }
 
     @Test
@@ -83,7 +83,7 @@ class LatencyAverageTest {
     }
 
     @Test
-    void noPeakIsLostAmongThreads() {
+    void keepsPeakUnderConcurrentUpdates() {
         IntStream.rangeClosed(1, 20_000).parallel().forEach(i -> average.record(i, START, TAU));
 
         assertThat(average.nanos()).isEqualTo(20_000);

@@ -22,32 +22,32 @@ class ScheduleTest {
         weights[0] = 1_000;
         int[] round = Schedule.of(weights);
 
-        assertThat(IntStream.range(0, round.length).filter(at -> round[at] == 0))
+        assertThat(IntStream.range(0, round.length).filter(position -> round[position] == 0))
                 .hasSize(1_000)
-                .allMatch(at -> at % 2 == 0);
+                .allMatch(position -> position % 2 == 0);
     }
 
     @Seeds(200)
-    void anyRoundIsExactAndCloseToItsSharesAtAnyTurn(Seeds.Case it) {
-        double[] weights = whole(it);
+    void staysCloseToSharesAtEveryTurnAndEndsExactly(Seeds.Generator generator) {
+        double[] weights = randomIntegerWeights(generator);
         double sum = Arrays.stream(weights).sum();
         int[] round = Schedule.of(weights);
-        int[] taken = new int[weights.length];
-        double ahead = 0;
-        double behind = 0;
-        for (int at = 0; at < round.length; at++) {
-            taken[round[at]]++;
-            for (int i = 0; i < taken.length; i++) {
-                double due = (at + 1) * weights[i] / sum;
-                ahead = Math.max(ahead, taken[i] - due);
-                behind = Math.max(behind, due - taken[i]);
+        int[] turns = new int[weights.length];
+        double maxLead = 0;
+        double maxLag = 0;
+        for (int position = 0; position < round.length; position++) {
+            turns[round[position]]++;
+            for (int i = 0; i < turns.length; i++) {
+                double expectedTurns = (position + 1) * weights[i] / sum;
+                maxLead = Math.max(maxLead, turns[i] - expectedTurns);
+                maxLag = Math.max(maxLag, expectedTurns - turns[i]);
             }
         }
 
-        assertThat(ahead).as(Arrays.toString(weights)).isLessThan(1);
-        assertThat(behind).as(Arrays.toString(weights)).isLessThan(2);
-        for (int i = 0; i < taken.length; i++) {
-            assertThat((double) taken[i] / round.length).isEqualTo(weights[i] / sum);
+        assertThat(maxLead).as(Arrays.toString(weights)).isLessThan(1);
+        assertThat(maxLag).as(Arrays.toString(weights)).isLessThan(2);
+        for (int i = 0; i < turns.length; i++) {
+            assertThat((double) turns[i] / round.length).isEqualTo(weights[i] / sum);
         }
     }
 
@@ -58,18 +58,18 @@ class ScheduleTest {
     }
 
     @Seeds(20)
-    void longRoundsAreBoundedAndOffByOneTurnAtMost(Seeds.Case it) {
+    void longRoundsAreBoundedAndOffByOneTurnAtMost(Seeds.Generator generator) {
         double[] weights = IntStream.range(0, 1_000)
-                .mapToDouble(i -> it.between(1, 10_000))
+                .mapToDouble(i -> generator.between(1, 10_000))
                 .toArray();
         double sum = Arrays.stream(weights).sum();
         int[] round = Schedule.of(weights);
-        int[] taken = new int[weights.length];
-        Arrays.stream(round).forEach(i -> taken[i]++);
+        int[] turns = new int[weights.length];
+        Arrays.stream(round).forEach(i -> turns[i]++);
 
-        assertThat(round.length).isBetween(Schedule.LONGEST / 2, Schedule.LONGEST);
-        for (int i = 0; i < taken.length; i++) {
-            assertThat(taken[i]).isBetween(1, (int) Math.ceil(weights[i] / sum * Schedule.LONGEST) + 1);
+        assertThat(round.length).isBetween(Schedule.MAX_TURNS / 2, Schedule.MAX_TURNS);
+        for (int i = 0; i < turns.length; i++) {
+            assertThat(turns[i]).isBetween(1, (int) Math.ceil(weights[i] / sum * Schedule.MAX_TURNS) + 1);
         }
     }
 
@@ -82,10 +82,10 @@ class ScheduleTest {
                 .isBetween(0.16, 0.172);
     }
 
-    private static double[] whole(Seeds.Case it) {
-        int most = it.flip() ? 5 : 300;
-        return IntStream.range(0, it.between(1, 12))
-                .mapToDouble(i -> it.between(1, most))
+    private static double[] randomIntegerWeights(Seeds.Generator generator) {
+        int maxWeight = generator.nextBoolean() ? 5 : 300;
+        return IntStream.range(0, generator.between(1, 12))
+                .mapToDouble(i -> generator.between(1, maxWeight))
                 .toArray();
     }
 }

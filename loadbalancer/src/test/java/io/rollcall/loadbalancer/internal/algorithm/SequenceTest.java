@@ -9,22 +9,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SequenceTest {
-    private static final int ALMOST_HIGH = (1 << 30) - 5;
+    private static final int NEAR_WRAP_THRESHOLD = (1 << 30) - 5;
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, -1, Integer.MIN_VALUE, Integer.MAX_VALUE, ALMOST_HIGH})
+    @ValueSource(ints = {0, 1, -1, Integer.MIN_VALUE, Integer.MAX_VALUE, NEAR_WRAP_THRESHOLD})
     void wrapsAroundFromAnyStart(int start) {
         Sequence sequence = new Sequence(start);
-        int first = sequence.next(7);
+        int firstIndex = sequence.next(7);
 
         for (int i = 1; i < 100; i++) {
-            assertThat(sequence.next(7)).isEqualTo((first + i) % 7);
+            assertThat(sequence.next(7)).isEqualTo((firstIndex + i) % 7);
         }
     }
 
     @Test
     void resetsCounterBeforeOverflow() {
-        Sequence sequence = new Sequence(ALMOST_HIGH);
+        Sequence sequence = new Sequence(NEAR_WRAP_THRESHOLD);
         for (int i = 0; i < 20; i++) {
             sequence.next(7);
         }
@@ -34,7 +34,7 @@ class SequenceTest {
 
     @Test
     void sharesTurnsEvenlyAmongThreadsAcrossCounterReset() {
-        Sequence sequence = new Sequence(ALMOST_HIGH - 10_000);
+        Sequence sequence = new Sequence(NEAR_WRAP_THRESHOLD - 10_000);
         AtomicIntegerArray turns = new AtomicIntegerArray(7);
         IntStream.range(0, 70_000).parallel().forEach(i -> turns.incrementAndGet(sequence.next(7)));
 

@@ -41,7 +41,7 @@ class RecentLatenciesTest {
     }
 
     @Test
-    void extremesAreCounted() {
+    void recordsExtremeValues() {
         RecentLatencies latencies = new RecentLatencies();
         for (int i = 0; i < 50; i++) {
             latencies.record(-5);

@@ -15,9 +15,9 @@ class RetryBudgetTest {
     void limitsRetriesToShareOfCalls() {
         RetryBudget budget = budget(0.2, 0);
 
-        calls(budget, 1_000);
+        recordCalls(budget, 1_000);
 
-        assertThat(granted(budget, 1_000)).isEqualTo(200);
+        assertThat(acquireRetries(budget, 1_000)).isEqualTo(200);
     }
 
     @Test
@@ -25,7 +25,7 @@ class RetryBudgetTest {
         RetryBudget budget = budget(0.2, 3);
 
         for (int second = 0; second < 20; second++) {
-            assertThat(granted(budget, 3)).isEqualTo(3);
+            assertThat(acquireRetries(budget, 3)).isEqualTo(3);
             time.advance(Duration.ofSeconds(1));
         }
     }
@@ -34,39 +34,39 @@ class RetryBudgetTest {
     void allowsThreeSecondsOfMinimumRetriesInOneSecond() {
         RetryBudget budget = budget(0.2, 3);
 
-        assertThat(granted(budget, 1_000)).isEqualTo(9);
+        assertThat(acquireRetries(budget, 1_000)).isEqualTo(9);
     }
 
     @Test
     void doesNotSpendTenSecondsOfBudgetInOneSecond() {
         RetryBudget budget = budget(0.2, 0);
         for (int second = 0; second < 10; second++) {
-            calls(budget, 100);
+            recordCalls(budget, 100);
             time.advance(Duration.ofSeconds(1));
         }
-        calls(budget, 100);
+        recordCalls(budget, 100);
 
-        assertThat(granted(budget, 1_000)).isEqualTo(20);
+        assertThat(acquireRetries(budget, 1_000)).isEqualTo(20);
     }
 
     @Test
     void allowsBurstFromAccumulatedBudget() {
         RetryBudget budget = budget(0.2, 3);
-        calls(budget, 10);
+        recordCalls(budget, 10);
 
         assertThat(IntStream.range(0, 1_000).filter(i -> budget.acquire(true))).hasSize(30);
-        assertThat(granted(budget, 1)).isZero();
+        assertThat(acquireRetries(budget, 1)).isZero();
     }
 
     @Test
     void ignoresOldCalls() {
         RetryBudget budget = budget(0.2, 0);
-        calls(budget, 1_000);
+        recordCalls(budget, 1_000);
 
         time.advance(Duration.ofSeconds(9));
-        assertThat(granted(budget, 1)).isEqualTo(1);
+        assertThat(acquireRetries(budget, 1)).isEqualTo(1);
         time.advance(Duration.ofSeconds(1));
-        assertThat(granted(budget, 1)).isZero();
+        assertThat(acquireRetries(budget, 1)).isZero();
     }
 
     private RetryBudget budget(double share, int minPerSecond) {
@@ -75,17 +75,17 @@ class RetryBudgetTest {
         return new RetryBudget(time, () -> policy);
     }
 
-    private static void calls(RetryBudget budget, int count) {
+    private static void recordCalls(RetryBudget budget, int count) {
         for (int i = 0; i < count; i++) {
             budget.recordCall();
         }
     }
 
-    private static int granted(RetryBudget budget, int requested) {
-        int granted = 0;
-        for (int i = 0; i < requested; i++) {
-            granted += budget.acquire(false) ? 1 : 0;
+    private static int acquireRetries(RetryBudget budget, int requestedRetries) {
+        int grantedRetries = 0;
+        for (int i = 0; i < requestedRetries; i++) {
+            grantedRetries += budget.acquire(false) ? 1 : 0;
         }
-        return granted;
+        return grantedRetries;
     }
 }

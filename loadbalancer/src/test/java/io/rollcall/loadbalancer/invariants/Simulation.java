@@ -25,15 +25,16 @@ import org.jspecify.annotations.Nullable;
  * One caller that makes 200 calls per second of virtual time. The incident starts after five seconds. The random
  * numbers depend only on the number of a call, so two runs can be compared call by call.
  */
-final class Run implements TimeSource, Randomness, LoadBalancerListener {
-    private static final long MILLI = 1_000_000;
+final class Simulation implements TimeSource, Randomness, LoadBalancerListener {
+    private static final long NANOS_PER_MILLI = 1_000_000;
     private static final int CALLS_PER_SECOND = 200;
     private static final int INCIDENT_SECOND = 5;
 
-    /** An attempt at {@code to}. The first attempt of its call went to {@code first}. */
-    record Attempt(int call, RequestContext request, ServiceInstance to, ServiceInstance first, int number) {}
+    /** An attempt at {@code instance}. The first attempt of its call went to {@code firstInstance}. */
+    record Attempt(
+            int call, RequestContext request, ServiceInstance instance, ServiceInstance firstInstance, int number) {}
 
-    private record Pending(long end, int order, Attempt attempt, Selection selection) {}
+    private record PendingAttempt(long endNanos, int order, Attempt attempt, Selection selection) {}
 
     final LoadBalancer balancer;
     final List<Attempt> attempts = new ArrayList<>();
@@ -49,20 +50,20 @@ final class Run implements TimeSource, Randomness, LoadBalancerListener {
     private final Setup setup;
     private final int caller;
     private final List<ServiceInstance> fleet;
-    private final List<ServiceInstance> others;
-    private final PriorityQueue<Pending> pending =
-            new PriorityQueue<>(Comparator.comparingLong(Pending::end).thenComparingInt(Pending::order));
-    private @Nullable SplittableRandom drawsOfPick;
+    private final List<ServiceInstance> extraInstances;
+    private final PriorityQueue<PendingAttempt> pendingAttempts = new PriorityQueue<>(
+            Comparator.comparingLong(PendingAttempt::endNanos).thenComparingInt(PendingAttempt::order));
+    private @Nullable SplittableRandom pickRandom;
     private long now;
 
-    Run(Setup setup, List<ServiceInstance> others) {
-        this(setup, others, 0, Setup.callers(3));
+    Simulation(Setup setup, List<ServiceInstance> extraInstances) {
+        this(setup, extraInstances, 0, Setup.callers(3));
     }
 
-    Run(Setup setup, List<ServiceInstance> others, int caller, List<ServiceInstance> callers) {
+    Simulation(Setup setup, List<ServiceInstance> extraInstances, int caller, List<ServiceInstance> callers) {
         this.setup = setup;
         this.caller = caller;
-        this.others = others;
+        this.extraInstances = extraInstances;
         this.fleet = setup.fleet();
         balancer = LoadBalancer.builder(Fleet.SERVICE)
                 .clock(this)
@@ -71,16 +72,16 @@ final class Run implements TimeSource, Randomness, LoadBalancerListener {
                 .policy(setup.policy(caller))
                 .build();
         balancer.setCallers(callers);
-        balancer.update(Setup.concat(fleet, others));
+        balancer.update(Setup.concat(fleet, extraInstances));
     }
 
-    Run play(int seconds) {
+    Simulation runFor(int seconds) {
         for (int call = 0; call < seconds * CALLS_PER_SECOND; call++) {
-            long start = call * 1000 * MILLI / CALLS_PER_SECOND;
-            while (!pending.isEmpty() && pending.element().end() <= start) {
-                complete(pending.remove());
+            long startNanos = call * 1000 * NANOS_PER_MILLI / CALLS_PER_SECOND;
+            while (!pendingAttempts.isEmpty() && pendingAttempts.element().endNanos() <= startNanos) {
+                complete(pendingAttempts.remove());
             }
-            now = start;
+            now = startNanos;
             if (call % (CALLS_PER_SECOND / 4) == 0) {
                 balancer.tick();
             }
@@ -109,35 +110,42 @@ final class Run implements TimeSource, Randomness, LoadBalancerListener {
         if (explainsCalls && call % 41 == 0) {
             explanations.put(call, balancer.explain(request));
         }
-        drawsOfPick = random(call, 1);
+        pickRandom = random(call, 1);
         Selection selection = balancer.select(request);
-        drawsOfPick = null;
-        Attempt first = new Attempt(call, request, selection.instance(), selection.instance(), 1);
-        startAttempt(first, selection);
-        if (setup.hedges && call % 20 == 0) {
-            startNextAttempt(first, selection);
+        pickRandom = null;
+        Attempt firstAttempt = new Attempt(call, request, selection.instance(), selection.instance(), 1);
+        startAttempt(firstAttempt, selection);
+        if (setup.usesHedging && call % 20 == 0) {
+            startNextAttempt(firstAttempt, selection);
         }
     }
 
     private void startAttempt(Attempt attempt, Selection selection) {
         attempts.add(attempt);
-        trace.add(attempt.to().id());
-        boolean isSlow = attempt.to().id().startsWith("fresh") || (setup.slowCanary && Setup.isCanary(attempt.to()));
-        long latency = random(attempt.call(), 2).nextInt(15, 26) * MILLI * (isSlow ? 4 : 1);
-        pending.add(new Pending(now + latency, attempts.size(), attempt, selection));
+        trace.add(attempt.instance().id());
+        boolean isSlow =
+                attempt.instance().id().startsWith("fresh") || (setup.slowCanary && Setup.isCanary(attempt.instance()));
+        long latency = random(attempt.call(), 2).nextInt(15, 26) * NANOS_PER_MILLI * (isSlow ? 4 : 1);
+        pendingAttempts.add(new PendingAttempt(now + latency, attempts.size(), attempt, selection));
     }
 
-    private void startNextAttempt(Attempt last, Selection selection) {
-        drawsOfPick = random(last.call(), 2 + last.number());
+    private void startNextAttempt(Attempt lastAttempt, Selection selection) {
+        pickRandom = random(lastAttempt.call(), 2 + lastAttempt.number());
         selection
                 .next()
-                .ifPresent(next -> startAttempt(
-                        new Attempt(last.call(), last.request(), next.instance(), last.first(), next.attempt()), next));
-        drawsOfPick = null;
+                .ifPresent(retry -> startAttempt(
+                        new Attempt(
+                                lastAttempt.call(),
+                                lastAttempt.request(),
+                                retry.instance(),
+                                lastAttempt.firstInstance(),
+                                retry.attempt()),
+                        retry));
+        pickRandom = null;
     }
 
-    private void complete(Pending call) {
-        now = call.end();
+    private void complete(PendingAttempt call) {
+        now = call.endNanos();
         Outcome outcome = secondOfIncident() < 0 ? Outcome.SUCCESS : outcomeInIncident(call.attempt());
         call.selection().complete(outcome);
         if (outcome != Outcome.SUCCESS
@@ -148,14 +156,14 @@ final class Run implements TimeSource, Randomness, LoadBalancerListener {
     }
 
     private Outcome outcomeInIncident(Attempt attempt) {
-        boolean isVictim = attempt.to().id().equals("stable-0");
+        boolean isVictim = attempt.instance().id().equals("stable-0");
         return switch (setup.incident) {
             case ONE_FAILS -> isVictim ? Outcome.GATEWAY_ERROR : Outcome.SUCCESS;
             case ONE_OVERLOADED -> isVictim ? Outcome.OVERLOADED : Outcome.SUCCESS;
             case ALL_FAIL -> Outcome.SERVER_ERROR;
             case ALL_FAIL_SOMETIMES ->
                 random(attempt.call(), 9).nextInt(10) < 3 ? Outcome.SERVER_ERROR : Outcome.SUCCESS;
-            case CANARY_FAILS -> Setup.isCanary(attempt.to()) ? Outcome.GATEWAY_ERROR : Outcome.SUCCESS;
+            case CANARY_FAILS -> Setup.isCanary(attempt.instance()) ? Outcome.GATEWAY_ERROR : Outcome.SUCCESS;
             case ALL_REFUSE -> secondOfIncident() < 2 ? Outcome.CONNECTION_REFUSED : Outcome.SUCCESS;
             default -> Outcome.SUCCESS;
         };
@@ -163,16 +171,16 @@ final class Run implements TimeSource, Randomness, LoadBalancerListener {
 
     private void changeFleet() {
         int step = secondOfIncident();
-        if (setup.incident == Setup.Incident.ROLLING_UPDATE && step >= 0 && step < Math.max(1, setup.stable - 1)) {
+        if (setup.incident == Setup.Incident.ROLLING_UPDATE && step >= 0 && step < Math.max(1, setup.stableCount - 1)) {
             fleet.set(
                     step,
                     fleet.get(step).toBuilder().id("fresh-" + step).port(9100).build());
         } else if (setup.incident == Setup.Incident.ALL_DRAIN && step == 0) {
-            fleet.replaceAll(one -> one.status() == InstanceStatus.UP
-                    ? one.toBuilder().status(InstanceStatus.DRAINING).build()
-                    : one);
+            fleet.replaceAll(instance -> instance.status() == InstanceStatus.UP
+                    ? instance.toBuilder().status(InstanceStatus.DRAINING).build()
+                    : instance);
         }
-        balancer.update(Setup.concat(fleet, others));
+        balancer.update(Setup.concat(fleet, extraInstances));
     }
 
     private int secondOfIncident() {
@@ -185,7 +193,7 @@ final class Run implements TimeSource, Randomness, LoadBalancerListener {
 
     @Override
     public long nextLong() {
-        return (drawsOfPick != null ? drawsOfPick : random(0, 10)).nextLong();
+        return (pickRandom != null ? pickRandom : random(0, 10)).nextLong();
     }
 
     @Override
@@ -195,7 +203,7 @@ final class Run implements TimeSource, Randomness, LoadBalancerListener {
 
     @Override
     public long currentTimeMillis() {
-        return now / MILLI;
+        return now / NANOS_PER_MILLI;
     }
 
     @Override

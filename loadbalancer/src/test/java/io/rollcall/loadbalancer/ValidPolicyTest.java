@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that every valid policy compiles with any weights, and that a failing strategy loses no update. */
-class LegalPolicyTest {
-    private static final double[] LEAST_SHARES = {0, 0, Double.MIN_VALUE, 1e-300, 1e-12, 1e-4, 0.05, 0.1, 1};
+class ValidPolicyTest {
+    private static final double[] MIN_SHARES = {0, 0, Double.MIN_VALUE, 1e-300, 1e-12, 1e-4, 0.05, 0.1, 1};
     private static final double[] AGGRESSIONS = {1e-3, 0.5, 1, 2, 1e6, Double.MAX_VALUE};
     private static final String[] ZONES = {"a", "b", "c"};
 
@@ -47,48 +47,50 @@ class LegalPolicyTest {
     @Seeds(400)
     @Tag("F48")
     @Tag("extended")
-    void aLegalPolicyAlwaysCompiles(Seeds.Case it) {
+    void compilesEveryValidPolicy(Seeds.Generator generator) {
         List<String> names = List.copyOf(Strategies.names());
         ServicePolicy.Builder policy = ServicePolicy.builder()
-                .strategy(names.get(it.between(0, names.size() - 1)))
+                .strategy(names.get(generator.between(0, names.size() - 1)))
                 .slowStart(SlowStart.builder()
-                        .window(Duration.ofSeconds(it.between(0, 3) * 10L))
-                        .aggression(AGGRESSIONS[it.between(0, AGGRESSIONS.length - 1)])
-                        .minShare(LEAST_SHARES[it.between(0, LEAST_SHARES.length - 1)])
+                        .window(Duration.ofSeconds(generator.between(0, 3) * 10L))
+                        .aggression(AGGRESSIONS[generator.between(0, AGGRESSIONS.length - 1)])
+                        .minShare(MIN_SHARES[generator.between(0, MIN_SHARES.length - 1)])
                         .build());
-        if (it.flip()) {
+        if (generator.nextBoolean()) {
             policy.locality(Locality.builder()
-                    .zone(ZONES[it.between(0, 2)])
-                    .minInstances(it.between(0, 6))
+                    .zone(ZONES[generator.between(0, 2)])
+                    .minInstances(generator.between(0, 6))
                     .build());
         }
-        if (it.flip()) {
-            policy.instancesPerCaller(InstancesPerCaller.of(it.between(1, 4), "me"));
+        if (generator.nextBoolean()) {
+            policy.instancesPerCaller(InstancesPerCaller.of(generator.between(1, 4), "me"));
         }
         LoadBalancer balancer = balancer(policy.build());
         for (int update = 0; update < 6; update++) {
-            List<ServiceInstance> fleet = fleet(it);
+            List<ServiceInstance> fleet = randomFleet(generator);
             balancer.update(fleet);
-            if (it.flip()) {
-                balancer.setCallers(fleet(it));
+            if (generator.nextBoolean()) {
+                balancer.setCallers(randomFleet(generator));
             }
-            time.advance(Duration.ofMillis(it.between(0, 15_000)));
+            time.advance(Duration.ofMillis(generator.between(0, 15_000)));
             balancer.tick();
-            Set<String> present = fleet.stream().map(ServiceInstance::id).collect(Collectors.toSet());
-            boolean any = fleet.stream().anyMatch(instance -> instance.weight() > 0);
-            for (int i = 0; any && i < 20; i++) {
-                assertThat(balancer.choose(RequestContext.keyed("k" + i)).id()).isIn(present);
+            Set<String> ids = fleet.stream().map(ServiceInstance::id).collect(Collectors.toSet());
+            boolean hasPositiveWeight = fleet.stream().anyMatch(instance -> instance.weight() > 0);
+            for (int i = 0; hasPositiveWeight && i < 20; i++) {
+                assertThat(balancer.choose(RequestContext.keyed("k" + i)).id()).isIn(ids);
             }
             assertThat(balancer.explain(RequestContext.empty()).toString()).doesNotContain("failed to compile");
         }
     }
 
-    private static List<ServiceInstance> fleet(Seeds.Case it) {
-        return IntStream.range(0, it.between(0, 8))
+    private static List<ServiceInstance> randomFleet(Seeds.Generator generator) {
+        return IntStream.range(0, generator.between(0, 8))
                 .mapToObj(i -> {
-                    ServiceInstance.Builder instance = Fleet.instance("i" + it.between(0, 100) + "-" + i)
-                            .weight(it.flip() ? it.between(0, 3) : it.between(1, 10_000));
-                    return it.flip() ? instance.zone(ZONES[it.between(0, 2)]).build() : instance.build();
+                    ServiceInstance.Builder instance = Fleet.instance("i" + generator.between(0, 100) + "-" + i)
+                            .weight(generator.nextBoolean() ? generator.between(0, 3) : generator.between(1, 10_000));
+                    return generator.nextBoolean()
+                            ? instance.zone(ZONES[generator.between(0, 2)]).build()
+                            : instance.build();
                 })
                 .toList();
     }
@@ -97,7 +99,7 @@ class LegalPolicyTest {
     @MethodSource("strategies")
     @Tag("F48")
     void selectsOnlyInstanceDespiteZeroSlowStartShare(String strategy) {
-        LoadBalancer balancer = balancer(fromNothing(strategy));
+        LoadBalancer balancer = balancer(policyWithZeroMinShare(strategy));
         balancer.update(List.of(Fleet.instance("old").build()));
 
         balancer.update(List.of(Fleet.instance("new").build()));
@@ -109,7 +111,7 @@ class LegalPolicyTest {
     @MethodSource("strategies")
     @Tag("F48")
     void startsNewInstanceAtZeroShareIfOthersExist(String strategy) {
-        LoadBalancer balancer = balancer(fromNothing(strategy));
+        LoadBalancer balancer = balancer(policyWithZeroMinShare(strategy));
         balancer.update(List.of(Fleet.instance("old").build()));
 
         balancer.update(
@@ -126,7 +128,7 @@ class LegalPolicyTest {
     @Tag("F48")
     void fallsBackToRandomIfStrategyFails() {
         LoadBalancer balancer =
-                balancer(ServicePolicy.builder().strategy(new Failing()).build());
+                balancer(ServicePolicy.builder().strategy(new FailingStrategy()).build());
         balancer.update(
                 List.of(Fleet.instance("gone").build(), Fleet.instance("old").build()));
 
@@ -139,7 +141,7 @@ class LegalPolicyTest {
                         + " picked at random instead");
     }
 
-    private static ServicePolicy fromNothing(String strategy) {
+    private static ServicePolicy policyWithZeroMinShare(String strategy) {
         return ServicePolicy.builder()
                 .strategy(strategy)
                 .slowStart(s -> s.window(Duration.ofSeconds(30)).minShare(0))
@@ -163,7 +165,7 @@ class LegalPolicyTest {
     }
 
     /** A strategy that fails to compile. */
-    private static final class Failing implements Strategy {
+    private static final class FailingStrategy implements Strategy {
         @Override
         public String name() {
             return "failing";
