@@ -30,7 +30,7 @@ final class CandidateTable {
 
     private final Candidate[] candidates;
     private final LatencyAverage[] latencies;
-    private final byte[] fixed;
+    private final byte[] fixedColumns;
 
     /**
      * Creates the table.
@@ -48,28 +48,28 @@ final class CandidateTable {
             Candidate candidate = row < size() ? this.candidates[row] : null;
             ServiceInstance instance = candidate == null ? caller : candidate.instance();
             int column = 0;
-            set(cells, column++, row, doubleToRawLongBits(candidate == null ? 0 : candidate.weight()));
-            set(cells, column++, row, doubleToRawLongBits(candidate != null && candidate.isOverloaded() ? 1 : 0));
+            setCell(cells, column++, row, doubleToRawLongBits(candidate == null ? 0 : candidate.weight()));
+            setCell(cells, column++, row, doubleToRawLongBits(candidate != null && candidate.isOverloaded() ? 1 : 0));
             for (int part = 1; part <= 3; part++) {
-                set(cells, column++, row, doubleToRawLongBits(version(instance.version(), part)));
+                setCell(cells, column++, row, doubleToRawLongBits(parseVersionPart(instance.version(), part)));
             }
-            set(cells, column++, row, hash(instance.zone()));
-            set(cells, column++, row, hash(instance.id()));
+            setCell(cells, column++, row, hash(instance.zone()));
+            setCell(cells, column++, row, hash(instance.id()));
             for (String field : fields) {
-                String value = metadata(instance, field);
-                set(cells, column++, row, hash(value));
-                set(cells, column++, row, doubleToRawLongBits(number(value)));
+                String value = findMetadata(instance, field);
+                setCell(cells, column++, row, hash(value));
+                setCell(cells, column++, row, doubleToRawLongBits(parseNumber(value)));
             }
         }
-        this.fixed = cells.array();
+        this.fixedColumns = cells.array();
     }
 
-    private void set(ByteBuffer cells, int column, int row, long bits) {
+    private void setCell(ByteBuffer cells, int column, int row, long bits) {
         cells.putLong(8 * (column * rows() + row), bits);
     }
 
     /** Returns one part of a version such as 1.4.0. A missing part is 0, and a missing version gives −1. */
-    private static double version(@Nullable String version, int part) {
+    private static double parseVersionPart(@Nullable String version, int part) {
         Matcher parts = VERSION.matcher(version == null ? "" : version);
         if (!parts.matches()) {
             return -1;
@@ -82,10 +82,10 @@ final class CandidateTable {
      * Looks up a metadata value. An underscore in {@code field} also matches a hyphen or a dot in the key. The field
      * comes from the name of an exported function, and most languages forbid hyphens and dots in function names.
      */
-    private static @Nullable String metadata(ServiceInstance instance, String field) {
-        String exact = instance.metadata(field);
-        if (exact != null) {
-            return exact;
+    private static @Nullable String findMetadata(ServiceInstance instance, String field) {
+        String exactMatch = instance.metadata(field);
+        if (exactMatch != null) {
+            return exactMatch;
         }
         return instance.metadata().entrySet().stream()
                 .filter(entry ->
@@ -95,7 +95,7 @@ final class CandidateTable {
                 .orElse(null);
     }
 
-    private static double number(@Nullable String value) {
+    private static double parseNumber(@Nullable String value) {
         try {
             return value == null ? Double.NaN : Double.parseDouble(value);
         } catch (NumberFormatException e) {
@@ -129,12 +129,12 @@ final class CandidateTable {
     }
 
     /** Returns the precomputed columns. */
-    byte[] fixed() {
-        return fixed;
+    byte[] fixedColumns() {
+        return fixedColumns;
     }
 
     /** Returns the current value of a cell in the load or latency column. */
-    double live(int cell) {
+    double readLiveCell(int cell) {
         int row = cell < rows() ? cell : cell - rows();
         if (row == size()) {
             return 0;

@@ -22,35 +22,35 @@ final class Code {
     final GuestMemory memory;
     private final Machine machine;
     private final GlobalInstance budget;
-    private final GlobalInstance picked;
-    private final int pick;
+    private final GlobalInstance pickedRow;
+    private final int pickFunction;
     private final long[] pickArguments = new long[2];
-    private int allowed;
+    private int instructionLimit;
 
-    private Code(Instance instance, InstructionMetering.Additions added) {
+    private Code(Instance instance, InstructionMetering.Additions additions) {
         this.memory = (GuestMemory) instance.memory();
         this.machine = instance.getMachine();
-        this.budget = instance.global(added.budget());
-        this.picked = instance.global(added.picked());
-        this.pick = added.pick();
+        this.budget = instance.global(additions.budgetGlobal());
+        this.pickedRow = instance.global(additions.resultGlobal());
+        this.pickFunction = additions.pickFunction();
     }
 
     /** Creates an instance that runs on {@code engine}, and runs the module's start function. */
-    static Code of(ParsedModule parsed, Function<Instance, Machine> engine) throws ModuleException {
+    static Code of(ParsedModule parsedModule, Function<Instance, Machine> engine) throws ModuleException {
         boolean interrupted = Thread.interrupted();
         try {
-            Instance instance = Instance.builder(parsed.module())
+            Instance instance = Instance.builder(parsedModule.module())
                     .withMachineFactory(engine)
                     .withMemoryFactory(GuestMemory::new)
                     .withStart(false)
                     .build();
-            return new Code(instance, parsed.added());
+            return new Code(instance, parsedModule.additions());
         } catch (ChicoryInterruptedException e) {
             interrupted = true;
             throw new CancellationException("interrupted");
         } catch (RuntimeException e) {
             throw new ModuleException(
-                    "module: does not start: " + unlessOverflow(e).getMessage());
+                    "module: does not start: " + rethrowIfStackOverflow(e).getMessage());
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -62,11 +62,11 @@ final class Code {
     int pick(long random, long key) {
         pickArguments[0] = random;
         pickArguments[1] = key;
-        run(pick, pickArguments);
-        return (int) picked.getValue();
+        runFunction(pickFunction, pickArguments);
+        return (int) pickedRow.getValue();
     }
 
-    private long[] run(int function, long[] arguments) {
+    private long[] runFunction(int function, long[] arguments) {
         boolean interrupted = Thread.interrupted();
         try {
             return machine.call(function, arguments);
@@ -74,7 +74,7 @@ final class Code {
             interrupted = true;
             throw new CancellationException("interrupted");
         } catch (RuntimeException e) {
-            throw unlessOverflow(e);
+            throw rethrowIfStackOverflow(e);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -83,20 +83,20 @@ final class Code {
     }
 
     /** Sets the total instruction budget for the following calls. */
-    void allow(int instructions) {
-        allowed = instructions;
+    void setBudget(int instructions) {
+        instructionLimit = instructions;
         budget.setValue(instructions);
     }
 
     /** Calls an exported function and returns its result, or 0 if the function returns nothing. */
     int call(String name, int function, long... arguments) throws ModuleException {
         try {
-            long[] results = run(function, arguments);
+            long[] results = runFunction(function, arguments);
             return results == null || results.length == 0 ? 0 : (int) results[0];
         } catch (CancellationException e) {
             throw e;
         } catch (RuntimeException e) {
-            throw new ModuleException(name + ": " + fault(e));
+            throw new ModuleException(name + ": " + describeFault(e));
         }
     }
 
@@ -105,7 +105,7 @@ final class Code {
      * because it would exceed its instruction budget first. A stack overflow therefore means that the calling thread
      * had almost no stack left.
      */
-    private static RuntimeException unlessOverflow(RuntimeException e) {
+    private static RuntimeException rethrowIfStackOverflow(RuntimeException e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
             if (cause instanceof StackOverflowError overflow) {
                 throw overflow;
@@ -115,9 +115,9 @@ final class Code {
     }
 
     /** Returns an error message for the exception from the last call. */
-    String fault(RuntimeException thrown) {
+    String describeFault(RuntimeException exception) {
         return (int) budget.getValue() < 0
-                ? "too many instructions (expected: at most " + allowed + "). Next: look for an endless loop"
-                : "trap: " + thrown.getMessage() + ". Next: ./rollcall wasm check FILE";
+                ? "too many instructions (expected: at most " + instructionLimit + "). Next: look for an endless loop"
+                : "trap: " + exception.getMessage() + ". Next: ./rollcall wasm check FILE";
     }
 }

@@ -27,36 +27,36 @@ final class Guest {
         return module;
     }
 
-    /** Returns whether {@code wanted} is the guest's current table. */
-    boolean has(CandidateTable wanted) {
-        return table == wanted;
+    /** Returns whether {@code expectedTable} is the guest's current table. */
+    boolean hasTable(CandidateTable expectedTable) {
+        return table == expectedTable;
     }
 
-    void show(CandidateTable newer) throws ModuleException {
+    void loadTable(CandidateTable newTable) throws ModuleException {
         table = null;
-        code.allow((int) Math.min(MAX_BUDGET, Code.TABLE_BUDGET + (long) BUDGET_PER_CANDIDATE * newer.size()));
-        int address = code.call("rc_update", module.exports().update(), newer.size());
-        code.memory.show(newer, address);
+        code.setBudget((int) Math.min(MAX_BUDGET, Code.TABLE_BUDGET + (long) BUDGET_PER_CANDIDATE * newTable.size()));
+        int address = code.call("rc_update", module.exports().update(), newTable.size());
+        code.memory.loadTable(newTable, address);
         if (module.exports().ready() != ModuleExports.NONE) {
             code.call("rc_ready", module.exports().ready());
         }
-        table = newer;
+        table = newTable;
     }
 
     /** Returns whether the module's filter accepts the candidate in {@code row} of the current table. */
-    boolean keeps(int row) throws ModuleException {
+    boolean passesFilter(int row) throws ModuleException {
         return code.call("rc_filter", module.exports().filter(), row) != 0;
     }
 
     /** Returns the row that the module picks, or −1. Any exception other than an interruption is a module fault. */
     int pick(long random, long key) {
-        code.memory.nextPick();
-        code.allow(PICK_BUDGET);
+        code.memory.preparePick();
+        code.setBudget(PICK_BUDGET);
         return code.pick(random, key);
     }
 
     /** Returns an error message for the exception from the last pick. */
-    String fault(RuntimeException thrown) {
-        return code.fault(thrown);
+    String describeFault(RuntimeException exception) {
+        return code.describeFault(exception);
     }
 }

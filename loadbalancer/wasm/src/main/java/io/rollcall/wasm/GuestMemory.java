@@ -26,12 +26,12 @@ final class GuestMemory implements Memory {
             MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final byte[] DROPPED = {};
+    private static final byte[] DROPPED_SEGMENT = {};
     /** A NaN bit pattern that marks a load or latency cell as not yet filled. */
-    private static final long UNREAD = 0x7ff8_726f_6c6c_6361L;
+    private static final long UNREAD_CELL = 0x7ff8_726f_6c6c_6361L;
 
     /** A pick that reads more load or latency cells than this probably loops over the whole table. */
-    private static final int MANY = 8;
+    private static final int FULL_SCAN_THRESHOLD = 8;
 
     private final int initialPages;
     private final int maximumPages;
@@ -42,12 +42,12 @@ final class GuestMemory implements Memory {
 
     private byte[][] segments = {};
     private @Nullable CandidateTable table;
-    private int live;
+    private int liveAddress;
     private int liveBytes;
     /** The addresses of the load and latency cells that the module has read during the current pick. */
-    private int[] read = {};
+    private int[] readAddresses = {};
 
-    private int reads;
+    private int readCount;
 
     GuestMemory(MemoryLimits limits) {
         this.initialPages = limits.initialPages();
@@ -55,28 +55,28 @@ final class GuestMemory implements Memory {
         this.size = initialPages * PAGE_SIZE;
     }
 
-    void show(CandidateTable newer, int address) throws ModuleException {
-        int rows = newer.rows();
-        long end = (long) address + 8L * CandidateTable.LIVE_COLUMNS * rows + newer.fixed().length;
+    void loadTable(CandidateTable newTable, int address) throws ModuleException {
+        int rows = newTable.rows();
+        long end = (long) address + 8L * CandidateTable.LIVE_COLUMNS * rows + newTable.fixedColumns().length;
         if (address <= 0 || address % 8 != 0 || end > size) {
             throw new ModuleException("rc_update: " + address + " (expected: the address of " + (end - address)
                     + " bytes in the memory of " + size + ", a multiple of 8). Next: reserve "
                     + "8 * (n + 1) bytes for each column, and grow the memory for them");
         }
-        reach(address, (int) end - address);
-        table = newer;
-        live = address;
+        ensureCapacity(address, (int) end - address);
+        table = newTable;
+        liveAddress = address;
         liveBytes = 8 * CandidateTable.LIVE_COLUMNS * rows;
-        System.arraycopy(newer.fixed(), 0, bytes, live + liveBytes, newer.fixed().length);
+        System.arraycopy(newTable.fixedColumns(), 0, bytes, liveAddress + liveBytes, newTable.fixedColumns().length);
         for (int cell = 0; cell < liveBytes; cell += 8) {
-            LONGS.set(bytes, live + cell, UNREAD);
+            LONGS.set(bytes, liveAddress + cell, UNREAD_CELL);
         }
-        read = new int[liveBytes / 8];
-        reads = 0;
+        readAddresses = new int[liveBytes / 8];
+        readCount = 0;
     }
 
     /** Grows the backing array to cover the given range. If the range is out of bounds, the later access throws. */
-    private void reach(int address, int length) {
+    private void ensureCapacity(int address, int length) {
         if (address > bytes.length - length && address <= size - length) {
             bytes = Arrays.copyOf(bytes, Math.min(size, Math.max(address + length, 2 * bytes.length)));
         }
@@ -86,58 +86,58 @@ final class GuestMemory implements Memory {
      * Invalidates the load and latency cells before a pick. If the previous pick read many cells, those cells are
      * refilled now, because the next pick will probably read them too.
      */
-    void nextPick() {
-        if (reads > MANY) {
-            for (int i = 0; i < reads; i++) {
-                LONGS.set(bytes, read[i], liveBits(read[i]));
+    void preparePick() {
+        if (readCount > FULL_SCAN_THRESHOLD) {
+            for (int i = 0; i < readCount; i++) {
+                LONGS.set(bytes, readAddresses[i], liveBits(readAddresses[i]));
             }
         } else {
-            while (reads > 0) {
-                LONGS.set(bytes, read[--reads], UNREAD);
+            while (readCount > 0) {
+                LONGS.set(bytes, readAddresses[--readCount], UNREAD_CELL);
             }
         }
     }
 
     private long liveBits(int address) {
-        return Double.doubleToRawLongBits(Objects.requireNonNull(table).live(address - live >>> 3));
+        return Double.doubleToRawLongBits(Objects.requireNonNull(table).readLiveCell(address - liveAddress >>> 3));
     }
 
     /**
      * Writes the current load or latency into the cell at {@code address}, and returns the value. If the address is not
-     * a load or latency cell, returns {@link #UNREAD}.
+     * a load or latency cell, returns {@link #UNREAD_CELL}.
      */
     private long fillLiveCell(int address) {
-        int offset = address - live;
+        int offset = address - liveAddress;
         if (offset < 0 || offset >= liveBytes) {
-            return UNREAD;
+            return UNREAD_CELL;
         }
         long bits = liveBits(address);
         LONGS.set(bytes, address, bits);
-        read[reads++] = address;
+        readAddresses[readCount++] = address;
         return bits;
     }
 
     /** Fills any empty load and latency cells that overlap the {@code size} bytes starting at {@code address}. */
-    private void fill(int address, int size) {
-        if (address < live + liveBytes && address > live - size) {
-            int end = Math.min(address + size, live + liveBytes);
-            for (int at = Math.max(address, live) & -8; at < end; at += 8) {
-                readLong(at);
+    private void fillLiveCells(int address, int size) {
+        if (address < liveAddress + liveBytes && address > liveAddress - size) {
+            int end = Math.min(address + size, liveAddress + liveBytes);
+            for (int cellAddress = Math.max(address, liveAddress) & -8; cellAddress < end; cellAddress += 8) {
+                readLong(cellAddress);
             }
         }
     }
 
     @Override
     public byte read(int address) {
-        reach(address, 1);
-        fill(address, 1);
+        ensureCapacity(address, 1);
+        fillLiveCells(address, 1);
         return bytes[address];
     }
 
     @Override
     public short readShort(int address) {
-        reach(address, 2);
-        fill(address, 2);
+        ensureCapacity(address, 2);
+        fillLiveCells(address, 2);
         return (short) SHORTS.get(bytes, address);
     }
 
@@ -148,8 +148,8 @@ final class GuestMemory implements Memory {
 
     @Override
     public int readInt(int address) {
-        reach(address, 4);
-        fill(address, 4);
+        ensureCapacity(address, 4);
+        fillLiveCells(address, 4);
         return (int) INTS.get(bytes, address);
     }
 
@@ -163,10 +163,10 @@ final class GuestMemory implements Memory {
         try {
             bits = (long) LONGS.get(bytes, address);
         } catch (IndexOutOfBoundsException e) {
-            reach(address, 8);
+            ensureCapacity(address, 8);
             bits = (long) LONGS.get(bytes, address);
         }
-        return bits == UNREAD ? fillLiveCell(address) : bits;
+        return bits == UNREAD_CELL ? fillLiveCell(address) : bits;
     }
 
     @Override
@@ -192,43 +192,43 @@ final class GuestMemory implements Memory {
     @Override
     public byte[] readBytes(int address, int length) {
         Objects.checkFromIndexSize(address, length, size); // check before allocating
-        reach(address, length);
-        fill(address, length);
-        byte[] read = new byte[length];
-        System.arraycopy(bytes, address, read, 0, length);
-        return read;
+        ensureCapacity(address, length);
+        fillLiveCells(address, length);
+        byte[] result = new byte[length];
+        System.arraycopy(bytes, address, result, 0, length);
+        return result;
     }
 
     @Override
     public void copy(int to, int from, int length) {
         Objects.checkFromIndexSize(from, length, size);
         Objects.checkFromIndexSize(to, length, size);
-        reach(Math.max(from, to), length);
-        fill(from, length);
+        ensureCapacity(Math.max(from, to), length);
+        fillLiveCells(from, length);
         System.arraycopy(bytes, from, bytes, to, length);
     }
 
     @Override
     public void writeByte(int address, byte value) {
-        reach(address, 1);
+        ensureCapacity(address, 1);
         bytes[address] = value;
     }
 
     @Override
     public void writeShort(int address, short value) {
-        reach(address, 2);
+        ensureCapacity(address, 2);
         SHORTS.set(bytes, address, value);
     }
 
     @Override
     public void writeI32(int address, int value) {
-        reach(address, 4);
+        ensureCapacity(address, 4);
         INTS.set(bytes, address, value);
     }
 
     @Override
     public void writeLong(int address, long value) {
-        reach(address, 8);
+        ensureCapacity(address, 8);
         LONGS.set(bytes, address, value);
     }
 
@@ -245,14 +245,14 @@ final class GuestMemory implements Memory {
     @Override
     public void write(int address, byte[] data, int offset, int length) {
         Objects.checkFromIndexSize(address, length, size);
-        reach(address, length);
+        ensureCapacity(address, length);
         System.arraycopy(data, offset, bytes, address, length);
     }
 
     @Override
     public void fill(byte value, int from, int to) {
         Objects.checkFromToIndex(from, to, size);
-        reach(from, to - from);
+        ensureCapacity(from, to - from);
         Arrays.fill(bytes, from, to, value);
     }
 
@@ -267,13 +267,13 @@ final class GuestMemory implements Memory {
     }
 
     @Override
-    public int grow(int more) {
-        int before = pages();
-        if (more < 0 || more > maximumPages - before) {
+    public int grow(int extraPages) {
+        int previousPages = pages();
+        if (extraPages < 0 || extraPages > maximumPages - previousPages) {
             return -1;
         }
-        size += more * PAGE_SIZE;
-        return before;
+        size += extraPages * PAGE_SIZE;
+        return previousPages;
     }
 
     @Override
@@ -287,14 +287,15 @@ final class GuestMemory implements Memory {
     }
 
     @Override
-    public void initialize(Instance instance, DataSegment[] all) {
-        segments = new byte[all.length][];
-        for (int i = 0; i < all.length; i++) {
-            segments[i] = all[i].data();
-            if (all[i] instanceof ActiveDataSegment active) {
-                int address = (int) ConstantEvaluators.computeConstantValue(instance, active.offsetInstructions())[0];
-                write(address, active.data());
-                segments[i] = DROPPED;
+    public void initialize(Instance instance, DataSegment[] dataSegments) {
+        segments = new byte[dataSegments.length][];
+        for (int i = 0; i < dataSegments.length; i++) {
+            segments[i] = dataSegments[i].data();
+            if (dataSegments[i] instanceof ActiveDataSegment activeSegment) {
+                int address =
+                        (int) ConstantEvaluators.computeConstantValue(instance, activeSegment.offsetInstructions())[0];
+                write(address, activeSegment.data());
+                segments[i] = DROPPED_SEGMENT;
             }
         }
     }
@@ -306,7 +307,7 @@ final class GuestMemory implements Memory {
 
     @Override
     public void drop(int segment) {
-        segments[segment] = DROPPED;
+        segments[segment] = DROPPED_SEGMENT;
     }
 
     /** Returns false. Modules that use threads are rejected on load, so the following methods are never called. */

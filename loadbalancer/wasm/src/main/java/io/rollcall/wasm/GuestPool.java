@@ -14,13 +14,12 @@ import org.jspecify.annotations.Nullable;
  * processors, rounded up to a power of two. Guests are reused when the candidates change.
  *
  * <p><em>Concurrency:</em> a thread borrows a guest with a compare-and-set. If all guests are in use, the pick returns
- * {@link #ABSTAINS} without waiting, and the fallback strategy picks instead.
+ * {@link #NO_PICK} without waiting, and the fallback strategy picks instead.
  */
 final class GuestPool {
-    /** This result means that the module picked no candidate. */
-    static final int ABSTAINS = -1;
+    static final int NO_PICK = -1;
 
-    private final GuestSlot[] places;
+    private final GuestSlot[] slots;
 
     /** A module and the candidate table from which it picks. */
     record Task(StrategyModule module, CandidateTable table) {}
@@ -30,9 +29,9 @@ final class GuestPool {
     }
 
     GuestPool(int processors) {
-        places = new GuestSlot[Integer.highestOneBit(2 * processors - 1)];
-        for (int i = 0; i < places.length; i++) {
-            places[i] = new GuestSlot();
+        slots = new GuestSlot[Integer.highestOneBit(2 * processors - 1)];
+        for (int i = 0; i < slots.length; i++) {
+            slots[i] = new GuestSlot();
         }
     }
 
@@ -43,105 +42,105 @@ final class GuestPool {
      * @throws ModuleException if a call to the module fails
      */
     List<Candidate> filterCandidates(Task task) throws ModuleException {
-        GuestSlot place = borrow();
+        GuestSlot slot = acquireSlot();
         try {
-            return (place == null ? new GuestSlot() : place).filterCandidates(task);
+            return (slot == null ? new GuestSlot() : slot).filterCandidates(task);
         } catch (StackOverflowError e) {
             throw new ModuleException("rc_update: its calls nest too deeply");
         } finally {
-            if (place != null) {
-                place.release();
+            if (slot != null) {
+                slot.release();
             }
         }
     }
 
-    /** Returns the row that the module picks, or {@link #ABSTAINS}. */
+    /** Returns the row that the module picks, or {@link #NO_PICK}. */
     int pick(Task task, long random, long key) {
-        GuestSlot place = borrow();
-        if (place == null) {
-            return ABSTAINS;
+        GuestSlot slot = acquireSlot();
+        if (slot == null) {
+            return NO_PICK;
         }
         try {
-            return place.pick(task, random, key);
+            return slot.pick(task, random, key);
         } finally {
             try {
-                place.release();
+                slot.release();
             } catch (StackOverflowError e) {
                 // Release the slot by writing the field, because another method call would overflow the stack again.
-                place.lent = 0;
+                slot.acquired = 0;
             }
         }
     }
 
-    private @Nullable GuestSlot borrow() {
-        int first = (int) Thread.currentThread().getId();
-        for (int i = 0; i < places.length; i++) {
-            GuestSlot place = places[first + i & places.length - 1];
-            if (place.tryAcquire()) {
-                return place;
+    private @Nullable GuestSlot acquireSlot() {
+        int firstIndex = (int) Thread.currentThread().getId();
+        for (int i = 0; i < slots.length; i++) {
+            GuestSlot slot = slots[firstIndex + i & slots.length - 1];
+            if (slot.tryAcquire()) {
+                return slot;
             }
         }
         return null;
     }
 
-    int count() {
+    int countGuests() {
         int count = 0;
-        for (GuestSlot place : places) {
-            count += place.guest == null ? 0 : 1;
+        for (GuestSlot slot : slots) {
+            count += slot.guest == null ? 0 : 1;
         }
         return count;
     }
 
     /** Holds one module instance. The slot is padded to prevent false sharing. */
     private static final class GuestSlot extends LeadingPadding {
-        private static final VarHandle LENT;
+        private static final VarHandle ACQUIRED;
 
         static {
             try {
-                LENT = MethodHandles.lookup().findVarHandle(GuestSlot.class, "lent", int.class);
+                ACQUIRED = MethodHandles.lookup().findVarHandle(GuestSlot.class, "acquired", int.class);
             } catch (ReflectiveOperationException e) {
                 throw new ExceptionInInitializerError(e);
             }
         }
 
-        @SuppressWarnings("unused") // accessed through the LENT handle
-        private volatile int lent;
+        @SuppressWarnings("unused") // accessed through the ACQUIRED handle
+        private volatile int acquired;
 
         /** Only the thread that has acquired this slot may use the guest. */
         private @Nullable Guest guest;
 
         /** Acquires this slot, or returns false if another thread holds it. */
         boolean tryAcquire() {
-            return (int) LENT.getOpaque(this) == 0 && LENT.compareAndSet(this, 0, 1);
+            return (int) ACQUIRED.getOpaque(this) == 0 && ACQUIRED.compareAndSet(this, 0, 1);
         }
 
         void release() {
-            LENT.setRelease(this, 0);
+            ACQUIRED.setRelease(this, 0);
         }
 
         List<Candidate> filterCandidates(Task task) throws ModuleException {
-            Guest ready = prepareGuest(task);
+            Guest preparedGuest = prepareGuest(task);
             CandidateTable table = task.table();
-            boolean filters = task.module().exports().filters();
-            List<Candidate> kept = new ArrayList<>();
+            boolean hasFilter = task.module().exports().hasFilter();
+            List<Candidate> matches = new ArrayList<>();
             for (int row = 0; row < table.size(); row++) {
-                if (!filters || ready.keeps(row)) {
-                    kept.add(table.candidate(row));
+                if (!hasFilter || preparedGuest.passesFilter(row)) {
+                    matches.add(table.candidate(row));
                 }
             }
-            return kept.isEmpty() ? table.candidates() : kept;
+            return matches.isEmpty() ? table.candidates() : matches;
         }
 
         int pick(Task task, long random, long key) {
             StrategyModule module = task.module();
             CandidateTable table = task.table();
-            Guest ready = guest;
+            Guest preparedGuest = guest;
             try {
-                if (ready == null || !ready.has(table)) {
-                    ready = prepareGuest(task);
+                if (preparedGuest == null || !preparedGuest.hasTable(table)) {
+                    preparedGuest = prepareGuest(task);
                 }
-                int row = ready.pick(random, key);
-                if (row >= ABSTAINS && row < table.size()) {
+                int row = preparedGuest.pick(random, key);
+                if (row >= NO_PICK && row < table.size()) {
                     return row;
                 }
                 module.disable("rc_pick: " + row + " (expected: a row from 0 to " + (table.size() - 1)
@@ -152,20 +151,20 @@ final class GuestPool {
                 // The module is not at fault if the calling thread was interrupted or ran out of stack.
                 guest = null;
             } catch (RuntimeException e) {
-                module.disable("rc_pick: " + (ready == null ? e.getMessage() : ready.fault(e)));
+                module.disable("rc_pick: " + (preparedGuest == null ? e.getMessage() : preparedGuest.describeFault(e)));
             }
-            return ABSTAINS;
+            return NO_PICK;
         }
 
         private Guest prepareGuest(Task task) throws ModuleException {
-            Guest ready = guest;
-            if (ready == null || ready.module() != task.module()) {
+            Guest preparedGuest = guest;
+            if (preparedGuest == null || preparedGuest.module() != task.module()) {
                 guest = null;
-                ready = new Guest(task.module());
+                preparedGuest = new Guest(task.module());
             }
-            ready.show(task.table());
-            guest = ready;
-            return ready;
+            preparedGuest.loadTable(task.table());
+            guest = preparedGuest;
+            return preparedGuest;
         }
     }
 }

@@ -26,7 +26,7 @@ final class ModuleAbi {
     private static final String FILTER = "rc_filter";
     private static final String PICK = "rc_pick";
     private static final String METADATA = "rc_metadata_";
-    private static final List<ValType> NOTHING = List.of();
+    private static final List<ValType> NO_TYPES = List.of();
     private static final List<ValType> INT = List.of(ValType.I32);
 
     private final WasmModule module;
@@ -36,32 +36,32 @@ final class ModuleAbi {
 
     private ModuleAbi(WasmModule module) {
         this.module = module;
-        boolean memory = false;
+        boolean exportsMemory = false;
         for (int i = 0; i < module.exportSection().exportCount(); i++) {
             Export export = module.exportSection().getExport(i);
             if (export.exportType() == ExternalType.FUNCTION) {
                 functions.put(export.name(), export);
             }
-            memory |= export.exportType() == ExternalType.MEMORY;
+            exportsMemory |= export.exportType() == ExternalType.MEMORY;
         }
-        int version = requireFunction(VERSION_NAME, NOTHING, INT);
+        int version = requireFunction(VERSION_NAME, NO_TYPES, INT);
         int update = requireFunction(UPDATE, INT, INT);
-        int ready = function(READY, NOTHING, NOTHING);
-        int filter = function(FILTER, INT, INT);
-        int pick = function(PICK, List.of(ValType.I64, ValType.I64), INT);
+        int ready = findFunction(READY, NO_TYPES, NO_TYPES);
+        int filter = findFunction(FILTER, INT, INT);
+        int pick = findFunction(PICK, List.of(ValType.I64, ValType.I64), INT);
         if (!functions.containsKey(PICK) && !functions.containsKey(FILTER)) {
             problems.add("exports: neither " + PICK + " nor " + FILTER + " (expected: one or both). Next: export "
                     + PICK + "(random: i64, key: i64) -> i32");
         }
-        if (!memory) {
+        if (!exportsMemory) {
             problems.add(
                     "exports: the module does not export its memory, which holds the table of candidates. Next: export it");
         }
         Map<String, Integer> metadata = new LinkedHashMap<>();
         for (String name : functions.keySet()) {
-            int taker = name.startsWith(METADATA) ? function(name, INT, NOTHING) : ModuleExports.NONE;
-            if (taker != ModuleExports.NONE) {
-                metadata.put(name.substring(METADATA.length()), taker);
+            int setter = name.startsWith(METADATA) ? findFunction(name, INT, NO_TYPES) : ModuleExports.NONE;
+            if (setter != ModuleExports.NONE) {
+                metadata.put(name.substring(METADATA.length()), setter);
             }
         }
         this.exports = new ModuleExports(version, update, ready, filter, pick, metadata);
@@ -73,7 +73,7 @@ final class ModuleAbi {
      *
      * @throws ModuleException if the module violates the ABI
      */
-    static ModuleExports exports(WasmModule module) throws ModuleException {
+    static ModuleExports validateExports(WasmModule module) throws ModuleException {
         ModuleAbi abi = new ModuleAbi(module);
         if (!abi.problems.isEmpty()) {
             throw new ModuleException(abi.problems);
@@ -83,33 +83,33 @@ final class ModuleAbi {
 
     private int requireFunction(String name, List<ValType> parameters, List<ValType> results) {
         if (!functions.containsKey(name)) {
-            problems.add(
-                    "exports: no " + name + " (expected: " + signature(parameters, results) + "). Next: export it");
+            problems.add("exports: no " + name + " (expected: " + formatSignature(parameters, results)
+                    + "). Next: export it");
         }
-        return function(name, parameters, results);
+        return findFunction(name, parameters, results);
     }
 
     /**
      * Checks the signature of an exported function. Returns its index, or {@link ModuleExports#NONE} if it is missing.
      */
-    private int function(String name, List<ValType> parameters, List<ValType> results) {
+    private int findFunction(String name, List<ValType> parameters, List<ValType> results) {
         Export export = functions.get(name);
         if (export == null) {
             return ModuleExports.NONE;
         }
         FunctionType type = module.functionSection().getFunctionType(export.index(), module.typeSection());
         if (!type.params().equals(parameters) || !type.returns().equals(results)) {
-            problems.add(name + ": " + signature(type.params(), type.returns()) + " (expected: "
-                    + signature(parameters, results) + "). Next: change its parameters and result");
+            problems.add(name + ": " + formatSignature(type.params(), type.returns()) + " (expected: "
+                    + formatSignature(parameters, results) + "). Next: change its parameters and result");
         }
         return export.index();
     }
 
-    private static String signature(List<ValType> parameters, List<ValType> results) {
-        return "(" + text(parameters) + ") -> " + (results.isEmpty() ? "nothing" : text(results));
+    private static String formatSignature(List<ValType> parameters, List<ValType> results) {
+        return "(" + formatTypes(parameters) + ") -> " + (results.isEmpty() ? "nothing" : formatTypes(results));
     }
 
-    private static String text(List<ValType> types) {
+    private static String formatTypes(List<ValType> types) {
         return String.join(
                 ", ",
                 types.stream().map(type -> type.name().toLowerCase(Locale.ROOT)).toList());

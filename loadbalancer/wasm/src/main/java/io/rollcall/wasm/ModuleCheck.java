@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
  * @since 0.1
  */
 public record ModuleCheck(Path file, List<String> problems, double pickNanos, double leastRequestNanos) {
-    private static final List<Integer> FLEETS = List.of(1, 2, 10, 1_000);
-    private static final int TYPICAL = 10;
+    private static final List<Integer> FLEET_SIZES = List.of(1, 2, 10, 1_000);
+    private static final int TYPICAL_FLEET_SIZE = 10;
     private static final int PICKS = 10_000;
     private static final int ROUNDS = 200;
     private static final int KEYS = 100;
@@ -50,28 +50,28 @@ public record ModuleCheck(Path file, List<String> problems, double pickNanos, do
         ModuleFile module = new ModuleFile(source, Runnable::run);
         Strategy strategy = new WasmStrategy(
                 new ModuleName(source, ServiceInstance.named("caller").port(1).build()), module);
-        for (int instances : FLEETS) {
-            pick(balancer(strategy, instances));
-            StrategyModule used = module.module();
-            String failure = used == null ? module.failure() : used.failure();
+        for (int instances : FLEET_SIZES) {
+            measurePicks(createBalancer(strategy, instances));
+            StrategyModule activeModule = module.module();
+            String failure = activeModule == null ? module.failure() : activeModule.failure();
             if (failure != null) {
                 return new ModuleCheck(file, List.of(failure + " (among " + instances + " instances)"), 0, 0);
             }
         }
-        LoadBalancer own = balancer(strategy, TYPICAL);
-        LoadBalancer leastRequest = balancer(Strategies.leastRequest(), TYPICAL);
-        double ownNanos = Double.MAX_VALUE;
-        double otherNanos = Double.MAX_VALUE;
+        LoadBalancer wasmBalancer = createBalancer(strategy, TYPICAL_FLEET_SIZE);
+        LoadBalancer leastRequest = createBalancer(Strategies.leastRequest(), TYPICAL_FLEET_SIZE);
+        double wasmNanos = Double.MAX_VALUE;
+        double leastRequestNanos = Double.MAX_VALUE;
         for (int round = 0; round < ROUNDS; round++) { // Alternate the two, so that machine noise affects both equally.
-            ownNanos = Math.min(ownNanos, pick(own));
-            otherNanos = Math.min(otherNanos, pick(leastRequest));
+            wasmNanos = Math.min(wasmNanos, measurePicks(wasmBalancer));
+            leastRequestNanos = Math.min(leastRequestNanos, measurePicks(leastRequest));
         }
-        return new ModuleCheck(file, List.of(), ownNanos, otherNanos);
+        return new ModuleCheck(file, List.of(), wasmNanos, leastRequestNanos);
     }
 
     private static List<String> findLoadProblems(Path file) {
         try {
-            StrategyModule.loadInterpreted(ModuleFile.content(file));
+            StrategyModule.loadInterpreted(ModuleFile.readContent(file));
             return List.of();
         } catch (ModuleException e) {
             return e.problems();
@@ -80,7 +80,7 @@ public record ModuleCheck(Path file, List<String> problems, double pickNanos, do
         }
     }
 
-    private static LoadBalancer balancer(Strategy strategy, int instances) {
+    private static LoadBalancer createBalancer(Strategy strategy, int instances) {
         LoadBalancer balancer = LoadBalancer.builder("checked")
                 .policy(ServicePolicy.builder().strategy(strategy).build())
                 .build();
@@ -97,15 +97,15 @@ public record ModuleCheck(Path file, List<String> problems, double pickNanos, do
     }
 
     /** Runs a batch of picks and returns the average duration in nanoseconds. */
-    private static double pick(LoadBalancer balancer) {
+    private static double measurePicks(LoadBalancer balancer) {
         RequestContext[] requests = IntStream.range(0, KEYS)
                 .mapToObj(i -> RequestContext.keyed("key-" + i))
                 .toArray(RequestContext[]::new);
         TimeSource time = TimeSource.system();
-        long start = time.nanoTime();
+        long startNanos = time.nanoTime();
         for (int i = 0; i < PICKS; i++) {
             ServiceInstance unused = balancer.choose(requests[i % KEYS]);
         }
-        return (double) (time.nanoTime() - start) / PICKS;
+        return (double) (time.nanoTime() - startNanos) / PICKS;
     }
 }

@@ -15,11 +15,11 @@ import java.util.Map;
 record ModuleExports(int version, int update, int ready, int filter, int pick, Map<String, Integer> metadata) {
     static final int NONE = -1;
 
-    boolean filters() {
+    boolean hasFilter() {
         return filter != NONE;
     }
 
-    boolean picks() {
+    boolean hasPick() {
         return pick != NONE;
     }
 }

@@ -32,16 +32,16 @@ final class ModuleFile {
 
     private final Source source;
     private final Path path;
-    private final Set<ChangeListener> followers = Collections.newSetFromMap(new WeakHashMap<>());
+    private final Set<ChangeListener> listeners = Collections.newSetFromMap(new WeakHashMap<>());
     private volatile @Nullable StrategyModule module;
     /** The reason why the file's current content was rejected, or null if it was accepted. */
     private volatile @Nullable String rejection;
 
-    private final Executor background;
+    private final Executor executor;
     private final AtomicLong readNanos = new AtomicLong();
-    private Stamp seen = Stamp.NONE;
-    private Stamp settled = Stamp.NONE;
-    private String logged = "";
+    private Stamp lastStamp = Stamp.NONE;
+    private Stamp loadedStamp = Stamp.NONE;
+    private String loggedFailure = "";
 
     /** Receives a notification when the active module changes. */
     interface ChangeListener {
@@ -49,21 +49,22 @@ final class ModuleFile {
     }
 
     /** The file attributes that are used to detect a change. */
-    private record Stamp(long size, long modified, @Nullable Object key) {
+    private record Stamp(
+            long size, long modifiedMillis, @Nullable Object key) {
         static final Stamp NONE = new Stamp(-1, 0, null);
     }
 
     /**
      * Loads the module.
      *
-     * @param background runs the periodic reloads that {@link #tick} triggers
+     * @param executor runs the periodic reloads that {@link #tick} triggers
      */
-    ModuleFile(Source source, Executor background) {
-        this.background = background;
+    ModuleFile(Source source, Executor executor) {
+        this.executor = executor;
         this.source = source;
         this.path = source.file();
-        seen = stamp();
-        load();
+        lastStamp = readStamp();
+        loadModule();
     }
 
     /** Returns the last valid module, which may be disabled, or null if no valid module was ever loaded. */
@@ -75,29 +76,29 @@ final class ModuleFile {
     /** Returns why the file's module is not in use, or null if it is in use. */
     @Nullable
     String failure() {
-        StrategyModule now = module;
-        String aside = now == null ? null : now.failure();
-        if (aside != null) {
-            return "is disabled: " + aside + "; least-request picks instead";
+        StrategyModule activeModule = module;
+        String moduleFailure = activeModule == null ? null : activeModule.failure();
+        if (moduleFailure != null) {
+            return "is disabled: " + moduleFailure + "; least-request picks instead";
         }
         String reason = rejection;
-        String substitute = now == null ? "least-request" : "the previous module";
+        String substitute = activeModule == null ? "least-request" : "the previous module";
         return reason == null ? null : "is refused: " + reason + "; " + substitute + " picks instead";
     }
 
-    /** Registers {@code follower} for changes, and notifies it once immediately. */
-    void follow(ChangeListener follower) {
-        synchronized (followers) {
-            followers.add(follower);
+    /** Registers {@code listener} for changes, and notifies it once immediately. */
+    void addListener(ChangeListener listener) {
+        synchronized (listeners) {
+            listeners.add(listener);
         }
-        follower.refresh();
+        listener.refresh();
     }
 
     /** Checks the file in the background, at most once per second. */
     void tick(long nowNanos) {
-        long last = readNanos.get();
-        if (Math.abs(nowNanos - last) >= INTERVAL_NANOS && readNanos.compareAndSet(last, nowNanos)) {
-            background.execute(this::read);
+        long lastReadNanos = readNanos.get();
+        if (Math.abs(nowNanos - lastReadNanos) >= INTERVAL_NANOS && readNanos.compareAndSet(lastReadNanos, nowNanos)) {
+            executor.execute(this::reloadIfChanged);
         }
     }
 
@@ -105,48 +106,48 @@ final class ModuleFile {
      * Reloads the file if it has changed. The reload waits until two consecutive checks find the same size and
      * modification time, so that a half-written file is not loaded.
      */
-    synchronized void read() {
-        Stamp now = stamp();
-        boolean rests = now.equals(seen);
-        seen = now;
-        if (rests && !now.equals(settled)) {
-            load();
+    synchronized void reloadIfChanged() {
+        Stamp stamp = readStamp();
+        boolean isStable = stamp.equals(lastStamp);
+        lastStamp = stamp;
+        if (isStable && !stamp.equals(loadedStamp)) {
+            loadModule();
         }
-        report();
+        logFailure();
     }
 
-    private void load() {
-        settled = seen;
+    private void loadModule() {
+        loadedStamp = lastStamp;
         try {
-            byte[] content = content();
+            byte[] content = readVerifiedContent();
             module = Uninterrupted.run(() -> source.interpreted()
                     ? StrategyModule.loadInterpreted(content)
                     : StrategyModule.loadCompiled(content));
             rejection = null;
-            followers().forEach(ChangeListener::refresh);
+            copyListeners().forEach(ChangeListener::refresh);
         } catch (ModuleException e) {
             rejection = e.getMessage();
         }
-        report();
+        logFailure();
     }
 
-    private List<ChangeListener> followers() {
-        synchronized (followers) {
-            return List.copyOf(followers);
+    private List<ChangeListener> copyListeners() {
+        synchronized (listeners) {
+            return List.copyOf(listeners);
         }
     }
 
-    private Stamp stamp() {
+    private Stamp readStamp() {
         try {
-            BasicFileAttributes now = Files.readAttributes(path, BasicFileAttributes.class);
-            return new Stamp(now.size(), now.lastModifiedTime().toMillis(), now.fileKey());
+            BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+            return new Stamp(attributes.size(), attributes.lastModifiedTime().toMillis(), attributes.fileKey());
         } catch (IOException e) {
             return Stamp.NONE;
         }
     }
 
     /** Reads {@code file}, but stops one byte after the size limit. */
-    static byte[] content(Path file) throws IOException, ModuleException {
+    static byte[] readContent(Path file) throws IOException, ModuleException {
         if (!Files.isRegularFile(file)) {
             throw new ModuleException("file: " + file + " is not there (expected: a WebAssembly module)");
         }
@@ -155,13 +156,14 @@ final class ModuleFile {
         }
     }
 
-    private byte[] content() throws ModuleException {
+    private byte[] readVerifiedContent() throws ModuleException {
         try {
-            byte[] content = content(path);
-            String pinned = source.sha256();
-            String found = sha256(content);
-            if (pinned != null && !pinned.equals(found)) {
-                throw new ModuleException("sha256: " + found + " (expected: " + pinned + ", which the strategy pins)");
+            byte[] content = readContent(path);
+            String pinnedHash = source.sha256();
+            String actualHash = sha256(content);
+            if (pinnedHash != null && !pinnedHash.equals(actualHash)) {
+                throw new ModuleException(
+                        "sha256: " + actualHash + " (expected: " + pinnedHash + ", which the strategy pins)");
             }
             return content;
         } catch (IOException e) {
@@ -179,15 +181,15 @@ final class ModuleFile {
     }
 
     /** Logs each failure once. A failure during a pick is logged at the next check of the file. */
-    private void report() {
-        String now = failure();
-        if (now != null && !now.equals(logged)) {
-            LOG.log(Level.WARNING, "Strategy wasm:" + path + " " + now + ".");
-            followers().forEach(ChangeListener::refresh); // Make the pickers stop using a disabled module's filter.
-        } else if (now == null && !logged.isEmpty()) {
+    private void logFailure() {
+        String failure = failure();
+        if (failure != null && !failure.equals(loggedFailure)) {
+            LOG.log(Level.WARNING, "Strategy wasm:" + path + " " + failure + ".");
+            copyListeners().forEach(ChangeListener::refresh); // Make the pickers stop using a disabled module's filter.
+        } else if (failure == null && !loggedFailure.isEmpty()) {
             LOG.log(Level.INFO, "Strategy wasm:" + path + " picks again.");
         }
-        logged = now == null ? "" : now;
+        loggedFailure = failure == null ? "" : failure;
     }
 
     @Override

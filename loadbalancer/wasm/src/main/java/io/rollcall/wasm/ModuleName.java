@@ -34,30 +34,31 @@ record ModuleName(Source source, ServiceInstance caller) {
     }
 
     static ModuleName parse(String name) {
-        String rest = name.substring(SCHEME.length() + 1);
-        int question = rest.indexOf('?');
-        String file = question < 0 ? rest : rest.substring(0, question);
+        String location = name.substring(SCHEME.length() + 1);
+        int queryIndex = location.indexOf('?');
+        String file = queryIndex < 0 ? location : location.substring(0, queryIndex);
         if (file.isBlank()) {
             throw new IllegalArgumentException("strategy: \"" + name + "\" (expected: wasm:FILE)");
         }
         String sha256 = null;
         boolean interpreted = false;
         ServiceInstance.Builder caller = ServiceInstance.named("caller").id("caller");
-        for (String option :
-                question < 0 ? new String[0] : rest.substring(question + 1).split("&", -1)) {
-            int equals = option.indexOf('=');
-            if (equals < 1) {
+        for (String option : queryIndex < 0
+                ? new String[0]
+                : location.substring(queryIndex + 1).split("&", -1)) {
+            int equalsIndex = option.indexOf('=');
+            if (equalsIndex < 1) {
                 throw new IllegalArgumentException("strategy: \"" + name + "\" (expected: NAME=VALUE after ? and &)");
             }
-            String value = option.substring(equals + 1);
-            switch (option.substring(0, equals)) {
-                case "sha256" -> sha256 = hash(value);
+            String value = option.substring(equalsIndex + 1);
+            switch (option.substring(0, equalsIndex)) {
+                case "sha256" -> sha256 = parseHash(value);
                 case "engine" -> interpreted = isInterpreter(value);
-                default -> caller.metadata(option.substring(0, equals), value);
+                default -> caller.metadata(option.substring(0, equalsIndex), value);
             }
         }
         return new ModuleName(
-                new Source(path(file), sha256, interpreted), caller.port(1).build());
+                new Source(parsePath(file), sha256, interpreted), caller.port(1).build());
     }
 
     private static boolean isInterpreter(String engine) {
@@ -67,7 +68,7 @@ record ModuleName(Source source, ServiceInstance caller) {
         return engine.equals("interpreter");
     }
 
-    private static Path path(String file) {
+    private static Path parsePath(String file) {
         try {
             return Path.of(file).toAbsolutePath().normalize();
         } catch (InvalidPathException e) {
@@ -75,7 +76,7 @@ record ModuleName(Source source, ServiceInstance caller) {
         }
     }
 
-    private static String hash(String value) {
+    private static String parseHash(String value) {
         String digits = value.toLowerCase(Locale.ROOT);
         if (!HASH.matcher(digits).matches()) {
             throw new IllegalArgumentException(

@@ -14,9 +14,9 @@ import java.util.TreeMap;
  * can use. Imports are rejected, and custom sections such as debug information are dropped.
  */
 final class ModuleSections {
-    private static final byte[] BEGIN = {0, 'a', 's', 'm', 1, 0, 0, 0};
+    private static final byte[] HEADER = {0, 'a', 's', 'm', 1, 0, 0, 0};
     /** The maximum total number of types, functions, variables, segments and table entries in a module. */
-    private static final int MAX_DECLARED = 100_000;
+    private static final int MAX_DECLARATIONS = 100_000;
 
     private static final int MAX_LOCALS = 10_000;
     /**
@@ -36,49 +36,49 @@ final class ModuleSections {
     /** The sections, keyed by their position in the file. */
     private final TreeMap<Integer, Section> sections = new TreeMap<>();
 
-    private int declared;
+    private int declarations;
 
     private record Section(int id, byte[] contents) {}
 
     private ModuleSections() {}
 
     static ModuleSections of(byte[] file) throws ModuleException {
-        if (file.length < BEGIN.length || !Arrays.equals(BEGIN, 0, BEGIN.length, file, 0, BEGIN.length)) {
-            throw new ModuleException("module: begins with " + begin(file)
+        if (file.length < HEADER.length || !Arrays.equals(HEADER, 0, HEADER.length, file, 0, HEADER.length)) {
+            throw new ModuleException("module: begins with " + formatHeader(file)
                     + " (expected: 00 61 73 6d 01 00 00 00, a WebAssembly module in binary form). Next: compile the "
                     + "source, such as by wat2wasm or asc");
         }
-        ModuleSections found = new ModuleSections();
+        ModuleSections result = new ModuleSections();
         ByteReader reader = new ByteReader(file);
-        reader.part(BEGIN.length);
+        reader.readSlice(HEADER.length);
         while (reader.hasMore()) {
-            int id = reader.next();
-            byte[] contents = reader.part(reader.length()).rest();
+            int id = reader.readByte();
+            byte[] contents = reader.readSlice(reader.readLength()).readRemaining();
             if (id != SectionId.CUSTOM) {
-                found.check(id, new ByteReader(contents));
-                if (found.sections.putIfAbsent(place(id), new Section(id, contents)) != null) {
+                result.checkSection(id, new ByteReader(contents));
+                if (result.sections.putIfAbsent(positionOf(id), new Section(id, contents)) != null) {
                     throw new ModuleException("module: section " + id + " is there twice (expected: once)");
                 }
             }
         }
-        return found;
+        return result;
     }
 
-    private static String begin(byte[] file) {
+    private static String formatHeader(byte[] file) {
         return file.length == 0 ? "nothing" : HexFormat.ofDelimiter(" ").formatHex(file, 0, Math.min(8, file.length));
     }
 
-    private static int place(int id) {
+    private static int positionOf(int id) {
         return id == SectionId.DATA_COUNT ? 2 * DATA_COUNT_PLACE + 1 : 2 * id;
     }
 
     byte[] contents(int id) {
-        Section section = sections.get(place(id));
+        Section section = sections.get(positionOf(id));
         return section == null ? new byte[] {0} : section.contents();
     }
 
     void replace(int id, byte[] contents) {
-        sections.put(place(id), new Section(id, contents));
+        sections.put(positionOf(id), new Section(id, contents));
     }
 
     byte[] toBytes() {
@@ -87,11 +87,11 @@ final class ModuleSections {
         return writer.bytes();
     }
 
-    private void check(int id, ByteReader section) throws ModuleException {
+    private void checkSection(int id, ByteReader section) throws ModuleException {
         switch (id) {
             case SectionId.TYPE -> checkTypes(section);
             case SectionId.IMPORT -> checkImports(section);
-            case SectionId.FUNCTION, SectionId.GLOBAL -> declare(section.length());
+            case SectionId.FUNCTION, SectionId.GLOBAL -> countDeclarations(section.readLength());
             case SectionId.TABLE -> checkTables(section);
             case SectionId.MEMORY -> checkMemories(section);
             case SectionId.EXPORT -> checkExports(section);
@@ -105,37 +105,38 @@ final class ModuleSections {
         }
     }
 
-    private int declare(long count) throws ModuleException {
-        declared = atMost(MAX_DECLARED, declared + count, "types, functions, variables, segments and table entries");
+    private int countDeclarations(long count) throws ModuleException {
+        declarations = requireAtMost(
+                MAX_DECLARATIONS, declarations + count, "types, functions, variables, segments and table entries");
         return (int) count;
     }
 
-    private static int atMost(int most, long count, String what) throws ModuleException {
-        if (count > most) {
-            throw new ModuleException(what + ": " + count + " (expected: at most " + most + ")");
+    private static int requireAtMost(int max, long count, String description) throws ModuleException {
+        if (count > max) {
+            throw new ModuleException(description + ": " + count + " (expected: at most " + max + ")");
         }
         return (int) count;
     }
 
     private void checkTypes(ByteReader section) throws ModuleException {
-        for (int types = declare(section.length()); types > 0; types--) {
-            if (section.next() != 0x60) {
+        for (int types = countDeclarations(section.readLength()); types > 0; types--) {
+            if (section.readByte() != 0x60) {
                 throw new ModuleException(
                         "module: a type that is not a function type (expected: WebAssembly 2.0). Next: build "
                                 + "without --enable gc");
             }
-            section.part(atMost(MAX_PARAMETERS, section.length(), "parameters of a function"));
-            section.part(atMost(MAX_PARAMETERS, section.length(), "results of a function"));
+            section.readSlice(requireAtMost(MAX_PARAMETERS, section.readLength(), "parameters of a function"));
+            section.readSlice(requireAtMost(MAX_PARAMETERS, section.readLength(), "results of a function"));
         }
     }
 
     private static void checkImports(ByteReader section) throws ModuleException {
         List<String> problems = new ArrayList<>();
-        for (int imports = section.length(); imports > 0 && problems.size() < MAX_PROBLEMS; imports--) {
-            String name = section.text() + "." + section.text();
+        for (int imports = section.readLength(); imports > 0 && problems.size() < MAX_PROBLEMS; imports--) {
+            String name = section.readString() + "." + section.readString();
             problems.add("import: " + name + " (expected: no imports, because strategies are sandboxed). Next: "
-                    + instead(name));
-            int kind = section.next();
+                    + adviceForImport(name));
+            int kind = section.readByte();
             if (kind == 0) {
                 section.skipNumber();
             } else {
@@ -147,7 +148,7 @@ final class ModuleSections {
         }
     }
 
-    private static String instead(String name) {
+    private static String adviceForImport(String name) {
         if (name.equals("env.abort")) {
             return "build with asc's option --use abort=";
         }
@@ -164,42 +165,42 @@ final class ModuleSections {
     }
 
     private void checkTables(ByteReader section) throws ModuleException {
-        for (int tables = declare(section.length()); tables > 0; tables--) {
-            int type = section.next();
+        for (int tables = countDeclarations(section.readLength()); tables > 0; tables--) {
+            int type = section.readByte();
             if (type != 0x70 && type != 0x6f) {
                 throw new ModuleException("module: a table of type " + type + " (expected: WebAssembly 2.0)");
             }
-            declare(leastSize(section));
+            countDeclarations(readInitialSize(section));
         }
     }
 
     private static void checkMemories(ByteReader section) throws ModuleException {
-        if (atMost(1, section.length(), "memories") == 1) {
-            atMost(ModuleAbi.MAX_PAGES, leastSize(section), "initial memory pages of 64 KiB");
+        if (requireAtMost(1, section.readLength(), "memories") == 1) {
+            requireAtMost(ModuleAbi.MAX_PAGES, readInitialSize(section), "initial memory pages of 64 KiB");
         }
     }
 
     /** Reads the initial size of a table or memory, and skips its maximum size. */
-    private static long leastSize(ByteReader section) throws ModuleException {
-        int kind = atMost(1, section.next(), "kind of a table's or memory's size");
-        long least = section.number();
+    private static long readInitialSize(ByteReader section) throws ModuleException {
+        int kind = requireAtMost(1, section.readByte(), "kind of a table's or memory's size");
+        long initialSize = section.readNumber();
         if (kind == 1) {
             section.skipNumber();
         }
-        return least;
+        return initialSize;
     }
 
     private static void checkExports(ByteReader section) throws ModuleException {
-        for (int exports = atMost(MAX_EXPORTS, section.length(), "exports"); exports > 0; exports--) {
+        for (int exports = requireAtMost(MAX_EXPORTS, section.readLength(), "exports"); exports > 0; exports--) {
             section.skipBytes();
-            section.next();
+            section.readByte();
             section.skipNumber();
         }
     }
 
     private void checkElements(ByteReader section) throws ModuleException {
-        for (int segments = declare(section.length()); segments > 0; segments--) {
-            int kind = section.next();
+        for (int segments = countDeclarations(section.readLength()); segments > 0; segments--) {
+            int kind = section.readByte();
             boolean active = (kind & 1) == 0;
             if (active && (kind & 2) != 0) {
                 section.skipNumber();
@@ -208,9 +209,9 @@ final class ModuleSections {
                 skipExpression(section);
             }
             if ((kind & 3) != 0) {
-                section.next();
+                section.readByte();
             }
-            for (int entries = declare(section.length()); entries > 0; entries--) {
+            for (int entries = countDeclarations(section.readLength()); entries > 0; entries--) {
                 if ((kind & 4) != 0) {
                     skipExpression(section);
                 } else {
@@ -221,8 +222,8 @@ final class ModuleSections {
     }
 
     private void checkData(ByteReader section) throws ModuleException {
-        for (int segments = declare(section.length()); segments > 0; segments--) {
-            int kind = section.next();
+        for (int segments = countDeclarations(section.readLength()); segments > 0; segments--) {
+            int kind = section.readByte();
             if (kind == 2) {
                 section.skipNumber();
             }
@@ -234,24 +235,24 @@ final class ModuleSections {
     }
 
     private void checkLocals(ByteReader section) throws ModuleException {
-        for (int functions = section.length(); functions > 0; functions--) {
-            ByteReader body = section.part(section.length());
+        for (int functions = section.readLength(); functions > 0; functions--) {
+            ByteReader body = section.readSlice(section.readLength());
             long locals = 0;
-            for (int groups = body.length(); groups > 0; groups--) {
-                locals += body.number();
-                body.next();
+            for (int groups = body.readLength(); groups > 0; groups--) {
+                locals += body.readNumber();
+                body.readByte();
             }
-            declare(atMost(MAX_LOCALS, locals, "variables of a function"));
+            countDeclarations(requireAtMost(MAX_LOCALS, locals, "variables of a function"));
         }
     }
 
     /** Skips a constant expression. */
     private static void skipExpression(ByteReader section) throws ModuleException {
-        for (int opcode = section.next(); opcode != 0x0b; opcode = section.next()) {
+        for (int opcode = section.readByte(); opcode != 0x0b; opcode = section.readByte()) {
             switch (opcode) {
                 case 0x23, 0x41, 0x42, 0xd0, 0xd2 -> section.skipNumber();
-                case 0x43 -> section.part(4);
-                case 0x44 -> section.part(8);
+                case 0x43 -> section.readSlice(4);
+                case 0x44 -> section.readSlice(8);
                 case 0x6a, 0x6b, 0x6c, 0x7c, 0x7d, 0x7e -> {}
                 default ->
                     throw new ModuleException("module: instruction " + Integer.toHexString(opcode)

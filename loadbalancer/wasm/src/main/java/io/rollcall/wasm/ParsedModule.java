@@ -10,18 +10,18 @@ import java.util.function.Function;
  * A parsed module that has passed ABI validation and has instruction metering added.
  *
  * @param exports the functions that the host calls
- * @param added the globals and the function that metering has added
+ * @param additions the globals and the function that metering has added
  * @param module the metered module
  */
-record ParsedModule(ModuleExports exports, InstructionMetering.Additions added, WasmModule module) {
+record ParsedModule(ModuleExports exports, InstructionMetering.Additions additions, WasmModule module) {
 
     static ParsedModule of(byte[] file) throws ModuleException {
         ModuleSections sections = ModuleSections.of(file);
         try {
-            WasmModule parsed = Parser.parse(sections.toBytes());
-            ModuleExports exports = ModuleAbi.exports(parsed);
-            InstructionMetering.Additions added = InstructionMetering.add(sections, parsed, exports);
-            return new ParsedModule(exports, added, Parser.parse(sections.toBytes()));
+            WasmModule module = Parser.parse(sections.toBytes());
+            ModuleExports exports = ModuleAbi.validateExports(module);
+            InstructionMetering.Additions additions = InstructionMetering.add(sections, module, exports);
+            return new ParsedModule(exports, additions, Parser.parse(sections.toBytes()));
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
             throw new ModuleException("module: " + e.getMessage() + " (expected: valid WebAssembly)");
         }
@@ -30,7 +30,7 @@ record ParsedModule(ModuleExports exports, InstructionMetering.Additions added, 
     /** Starts a new instance, verifies its ABI version, and assigns its metadata columns. */
     Code start(Function<Instance, Machine> engine) throws ModuleException {
         Code code = Code.of(this, engine);
-        code.allow(Code.TABLE_BUDGET);
+        code.setBudget(Code.TABLE_BUDGET);
         int version = code.call("rc_abi_version", exports.version());
         if (version != ModuleAbi.VERSION) {
             throw new ModuleException("rc_abi_version: " + version + " (expected: " + ModuleAbi.VERSION

@@ -18,16 +18,16 @@ final class StrategyModule {
     /** The maximum size of a module file. */
     static final int MAX_BYTES = 1 << 20;
 
-    private final ParsedModule parsed;
+    private final ParsedModule parsedModule;
     private final Function<Instance, Machine> engine;
     private volatile @Nullable String failure;
 
     /** Starts a first instance to validate the module. During loading, a stack overflow is the module's fault. */
-    private StrategyModule(ParsedModule parsed, Function<Instance, Machine> engine) throws ModuleException {
-        this.parsed = parsed;
+    private StrategyModule(ParsedModule parsedModule, Function<Instance, Machine> engine) throws ModuleException {
+        this.parsedModule = parsedModule;
         this.engine = engine;
         try {
-            parsed.start(engine);
+            parsedModule.start(engine);
         } catch (StackOverflowError e) {
             throw new ModuleException("module: its calls nest too deeply while it starts");
         }
@@ -36,11 +36,11 @@ final class StrategyModule {
     /** Loads a module and compiles it to Java bytecode. */
     static StrategyModule loadCompiled(byte[] file) throws ModuleException {
         checkSize(file);
-        ParsedModule parsed = ParsedModule.of(file);
+        ParsedModule parsedModule = ParsedModule.of(file);
         try {
             return new StrategyModule(
-                    parsed,
-                    MachineFactoryCompiler.builder(parsed.module())
+                    parsedModule,
+                    MachineFactoryCompiler.builder(parsedModule.module())
                             .withInterpreterFallback(InterpreterFallback.FAIL)
                             .compile());
         } catch (CancellationException e) {
@@ -66,11 +66,11 @@ final class StrategyModule {
 
     /** Starts a new instance with a separate memory. */
     Code start() throws ModuleException {
-        return parsed.start(engine);
+        return parsedModule.start(engine);
     }
 
     ModuleExports exports() {
-        return parsed.exports();
+        return parsedModule.exports();
     }
 
     /** Returns whether the module is disabled because a call failed. */

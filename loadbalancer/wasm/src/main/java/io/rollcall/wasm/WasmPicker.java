@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * object's lock, so an older module never overwrites a newer module.
  */
 final class WasmPicker implements Picker, ModuleFile.ChangeListener {
-    private static final Strategy OTHERWISE = Strategies.leastRequest();
+    private static final Strategy FALLBACK_STRATEGY = Strategies.leastRequest();
 
     private final Candidates candidates;
     private final ModuleFile file;
@@ -36,9 +36,9 @@ final class WasmPicker implements Picker, ModuleFile.ChangeListener {
      * The module and the fallback picker that are currently in use.
      *
      * @param task the module and its candidate table, or null if only the fallback picks
-     * @param otherwise the fallback picker
+     * @param fallback the fallback picker
      */
-    private record Choice(GuestPool.@Nullable Task task, Picker otherwise) {}
+    private record Choice(GuestPool.@Nullable Task task, Picker fallback) {}
 
     WasmPicker(Candidates candidates, ModuleFile file, ServiceInstance caller) {
         this.candidates = candidates;
@@ -46,21 +46,21 @@ final class WasmPicker implements Picker, ModuleFile.ChangeListener {
         this.caller = caller;
         this.guests = candidates.keep(GuestPool.class, GuestPool::new);
         this.random = candidates.randomness();
-        this.choice = new Choice(null, OTHERWISE.compile(candidates));
+        this.choice = new Choice(null, FALLBACK_STRATEGY.compile(candidates));
     }
 
     @Override
     public Candidate pick(RequestContext request) {
-        Choice now = choice;
-        GuestPool.Task task = now.task();
+        Choice currentChoice = choice;
+        GuestPool.Task task = currentChoice.task();
         if (task != null && !task.module().isDisabled()) {
             String key = candidates.key(request);
             int row = guests.pick(task, random.nextLong(), CandidateTable.hash(key));
-            if (row != GuestPool.ABSTAINS) {
+            if (row != GuestPool.NO_PICK) {
                 return task.table().candidate(row);
             }
         }
-        return now.otherwise().pick(request);
+        return currentChoice.fallback().pick(request);
     }
 
     /**
@@ -69,7 +69,7 @@ final class WasmPicker implements Picker, ModuleFile.ChangeListener {
      */
     @Override
     public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
-        return choice.otherwise().pickOther(request, tried);
+        return choice.fallback().pickOther(request, tried);
     }
 
     /** Switches to the file's current module. */
@@ -77,53 +77,54 @@ final class WasmPicker implements Picker, ModuleFile.ChangeListener {
     public synchronized void refresh() {
         StrategyModule module = file.module();
         if (module == null || module.isDisabled()) {
-            choice = new Choice(null, OTHERWISE.compile(candidates));
+            choice = new Choice(null, FALLBACK_STRATEGY.compile(candidates));
             return;
         }
         try {
-            choice = Uninterrupted.run(() -> choice(module));
+            choice = Uninterrupted.run(() -> createChoice(module));
         } catch (ModuleException e) {
             module.disable(String.valueOf(e.getMessage()));
-            choice = new Choice(null, OTHERWISE.compile(candidates));
+            choice = new Choice(null, FALLBACK_STRATEGY.compile(candidates));
         }
     }
 
-    private Choice choice(StrategyModule module) throws ModuleException {
-        GuestPool.Task all = task(module, candidates.list());
-        List<Candidate> kept = guests.filterCandidates(all);
-        boolean picks = module.exports().picks() && kept.size() > 1;
-        if (kept.size() == all.table().size()) {
-            return new Choice(picks ? all : null, OTHERWISE.compile(candidates));
+    private Choice createChoice(StrategyModule module) throws ModuleException {
+        GuestPool.Task unfilteredTask = createTask(module, candidates.list());
+        List<Candidate> matches = guests.filterCandidates(unfilteredTask);
+        boolean modulePicks = module.exports().hasPick() && matches.size() > 1;
+        if (matches.size() == unfilteredTask.table().size()) {
+            return new Choice(modulePicks ? unfilteredTask : null, FALLBACK_STRATEGY.compile(candidates));
         }
-        return new Choice(picks ? task(module, kept) : null, OTHERWISE.compile(new Kept(kept, candidates)));
+        return new Choice(
+                modulePicks ? createTask(module, matches) : null,
+                FALLBACK_STRATEGY.compile(new FilteredCandidates(matches, candidates)));
     }
 
-    private GuestPool.Task task(StrategyModule module, List<Candidate> among) {
+    private GuestPool.Task createTask(StrategyModule module, List<Candidate> members) {
         return new GuestPool.Task(
-                module, new CandidateTable(module.exports().metadata().keySet(), among, caller));
+                module, new CandidateTable(module.exports().metadata().keySet(), members, caller));
     }
 
-    /** The candidates that passed the module's filter. */
-    private record Kept(List<Candidate> list, Candidates of) implements Candidates {
+    private record FilteredCandidates(List<Candidate> list, Candidates delegate) implements Candidates {
 
         @Override
         public @Nullable String key(RequestContext request) {
-            return of.key(request);
+            return delegate.key(request);
         }
 
         @Override
-        public <T> T keep(Class<T> type, Supplier<T> initial) {
-            return of.keep(type, initial);
+        public <T> T keep(Class<T> type, Supplier<T> factory) {
+            return delegate.keep(type, factory);
         }
 
         @Override
         public Randomness randomness() {
-            return of.randomness();
+            return delegate.randomness();
         }
 
         @Override
         public TimeSource time() {
-            return of.time();
+            return delegate.time();
         }
     }
 }

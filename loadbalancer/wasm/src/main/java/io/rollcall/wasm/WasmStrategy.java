@@ -37,7 +37,7 @@ record WasmStrategy(ModuleName module, ModuleFile file) implements Strategy {
     @Override
     public Picker compile(Candidates candidates) {
         WasmPicker picker = new WasmPicker(candidates, file, module.caller());
-        file.follow(picker);
+        file.addListener(picker);
         return picker;
     }
 

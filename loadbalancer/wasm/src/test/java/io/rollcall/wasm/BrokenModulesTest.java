@@ -42,12 +42,12 @@ class BrokenModulesTest {
         Strategy strategy = Modules.strategy(module);
         LoadBalancer balancer = Fleets.balancer(strategy, Fleets.of(5));
 
-        Set<String> picked = new HashSet<>();
+        Set<String> pickedIds = new HashSet<>();
         for (int i = 0; i < 100; i++) {
-            picked.add(balancer.choose().id());
+            pickedIds.add(balancer.choose().id());
         }
 
-        assertThat(picked).hasSize(5);
+        assertThat(pickedIds).hasSize(5);
         assertThat(strategy.failure()).contains(reason).endsWith("least-request picks instead");
         assertThat(balancer.explain(RequestContext.empty()).toString())
                 .contains(strategy.name() + " " + strategy.failure());
@@ -55,17 +55,17 @@ class BrokenModulesTest {
 
     @Test
     void rejectsPartiallyWrittenModule() throws Exception {
-        byte[] whole = Modules.bytes("second");
-        for (int length = 0; length < whole.length; length++) {
-            byte[] half = Arrays.copyOf(whole, length);
+        byte[] content = Modules.bytes("second");
+        for (int length = 0; length < content.length; length++) {
+            byte[] prefix = Arrays.copyOf(content, length);
             assertThatExceptionOfType(ModuleException.class)
                     .as("%d bytes", length)
-                    .isThrownBy(() -> StrategyModule.loadCompiled(half));
+                    .isThrownBy(() -> StrategyModule.loadCompiled(prefix));
         }
     }
 
     @Test
-    void aModuleMayAbstain() {
+    void usesFallbackIfModuleAbstains() {
         Strategy strategy = Modules.strategy("abstains");
         LoadBalancer balancer = Fleets.balancer(strategy, Fleets.of(2));
 

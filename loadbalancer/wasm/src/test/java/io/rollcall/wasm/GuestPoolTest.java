@@ -30,10 +30,10 @@ class GuestPoolTest {
     void threadsShareOneGuestPerCpu() throws Exception {
         GuestPool guests = new GuestPool(4);
         GuestPool.Task task = task();
-        CountDownLatch begin = new CountDownLatch(1);
+        CountDownLatch startSignal = new CountDownLatch(1);
         List<Thread> threads = IntStream.range(0, 1_000)
                 .mapToObj(i -> new Thread(() -> {
-                    await(begin);
+                    await(startSignal);
                     for (int pick = 0; pick < 10; pick++) {
                         assertThat(guests.pick(task, random.nextLong(), 0)).isBetween(-1, 9);
                     }
@@ -41,12 +41,12 @@ class GuestPoolTest {
                 .toList();
 
         threads.forEach(Thread::start);
-        begin.countDown();
+        startSignal.countDown();
         for (Thread thread : threads) {
             thread.join();
         }
 
-        assertThat(guests.count()).isBetween(1, 4);
+        assertThat(guests.countGuests()).isBetween(1, 4);
         assertThat(task.module().failure()).isNull();
     }
 
@@ -57,7 +57,7 @@ class GuestPoolTest {
             GuestPool guests = new GuestPool(1);
             GuestPool.Task task = task();
 
-            deeper(guests, task);
+            pickRecursively(guests, task);
 
             assertThat(guests.pick(task, random.nextLong(), 0)).isBetween(0, 9);
             assertThat(task.module().failure()).isNull();
@@ -66,10 +66,10 @@ class GuestPoolTest {
 
     /** Recurses, and picks at every stack depth. */
     @SuppressWarnings("InfiniteRecursion") // Recurses until the stack overflows.
-    private void deeper(GuestPool guests, GuestPool.Task task) {
+    private void pickRecursively(GuestPool guests, GuestPool.Task task) {
         try {
             guests.pick(task, random.nextLong(), 0);
-            deeper(guests, task);
+            pickRecursively(guests, task);
         } catch (StackOverflowError e) {
             // The caller would get this error in any case.
         }
@@ -78,28 +78,28 @@ class GuestPoolTest {
     @Test
     void retryDoesNotAdvanceCountingModule() {
         LoadBalancer balancer = Fleets.balancer(Modules.strategy("turns"), Fleets.of(2));
-        List<String> firsts = new ArrayList<>();
+        List<String> firstAttempts = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             Selection first = balancer.select(RequestContext.empty());
-            firsts.add(first.instance().id());
+            firstAttempts.add(first.instance().id());
             first.next().orElseThrow().succeeded();
             first.succeeded();
         }
 
-        assertThat(firsts).filteredOn("u-0"::equals).hasSize(20);
+        assertThat(firstAttempts).filteredOn("u-0"::equals).hasSize(20);
     }
 
     @Test
-    void aPickAllocatesNothing() {
+    void picksWithoutAllocating() {
         LoadBalancer balancer = Fleets.balancer(Modules.strategy("../../../samples/p2c"), Fleets.of(10));
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         choose(balancer);
 
-        long before = threads.getCurrentThreadAllocatedBytes();
+        long initialBytes = threads.getCurrentThreadAllocatedBytes();
         choose(balancer);
-        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        long allocatedBytes = threads.getCurrentThreadAllocatedBytes() - initialBytes;
 
-        assertThat(allocated).as("bytes of %d picks", PICKS).isLessThan(PICKS);
+        assertThat(allocatedBytes).as("bytes of %d picks", PICKS).isLessThan(PICKS);
     }
 
     private static void choose(LoadBalancer balancer) {
@@ -111,7 +111,7 @@ class GuestPoolTest {
     private static GuestPool.Task task() throws Exception {
         StrategyModule module = StrategyModule.loadCompiled(Files.readAllBytes(Path.of("samples/p2c.wasm")));
         List<Candidate> candidates =
-                Fleets.of(10).stream().<Candidate>map(Idle::new).toList();
+                Fleets.of(10).stream().<Candidate>map(IdleCandidate::new).toList();
         ServiceInstance caller = ServiceInstance.named("caller").port(1).build();
         return new GuestPool.Task(module, new CandidateTable(Set.of(), candidates, caller));
     }
@@ -124,8 +124,7 @@ class GuestPoolTest {
         }
     }
 
-    /** A candidate without calls. */
-    private record Idle(ServiceInstance instance) implements Candidate {
+    private record IdleCandidate(ServiceInstance instance) implements Candidate {
 
         @Override
         public double weight() {
@@ -138,8 +137,8 @@ class GuestPoolTest {
         }
 
         @Override
-        public <T> T memory(Class<T> type, Supplier<T> initial) {
-            return initial.get();
+        public <T> T memory(Class<T> type, Supplier<T> factory) {
+            return factory.get();
         }
     }
 }

@@ -24,7 +24,7 @@ class ModuleFileTest {
     private Path path;
 
     @BeforeEach
-    void first() throws Exception {
+    void writeFirstModule() throws Exception {
         path = folder.resolve("strategy.wasm");
         Modules.replace(path, "first");
     }
@@ -36,9 +36,9 @@ class ModuleFileTest {
         assertThat(balancer.choose().id()).isEqualTo("u-0");
 
         Modules.replace(path, "second");
-        file.read();
+        file.reloadIfChanged();
         assertThat(balancer.choose().id()).as("it may be half written").isEqualTo("u-0");
-        file.read();
+        file.reloadIfChanged();
 
         assertThat(balancer.choose().id()).isEqualTo("u-1");
     }
@@ -63,7 +63,7 @@ class ModuleFileTest {
         ModuleFile file = new ModuleFile(Source.of(path), Runnable::run);
         LoadBalancer balancer = balancer(file);
 
-        swap(file, "short");
+        replaceModule(file, "short");
 
         assertThat(balancer.choose().id()).isEqualTo("u-0");
         assertThat(file.failure()).startsWith("is refused: rc_pick").endsWith("the previous module picks instead");
@@ -74,7 +74,7 @@ class ModuleFileTest {
         ModuleFile file = new ModuleFile(Source.of(path), Runnable::run);
         LoadBalancer balancer = balancer(file);
 
-        swap(file, "deep");
+        replaceModule(file, "deep");
 
         assertThat(balancer.choose().id()).isEqualTo("u-0");
         assertThat(balancer.explain(RequestContext.empty()).toString()).contains("is refused: ");
@@ -84,25 +84,25 @@ class ModuleFileTest {
     void replacesDisabledModule() throws Exception {
         ModuleFile file = new ModuleFile(Source.of(path), Runnable::run);
         LoadBalancer balancer = balancer(file);
-        swap(file, "trap");
+        replaceModule(file, "trap");
         balancer.choose();
         assertThat(file.failure()).startsWith("is disabled");
 
-        swap(file, "second");
+        replaceModule(file, "second");
 
         assertThat(file.failure()).isNull();
         assertThat(balancer.choose().id()).isEqualTo("u-1");
     }
 
     @Test
-    void aPinnedHashAllowsNoOtherContent() throws Exception {
+    void rejectsContentThatDiffersFromPinnedHash() throws Exception {
         String hash =
                 HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(Modules.bytes("first")));
         ModuleFile file = new ModuleFile(new Source(path, hash, false), Runnable::run);
         LoadBalancer balancer = balancer(file);
         assertThat(file.failure()).isNull();
 
-        swap(file, "second");
+        replaceModule(file, "second");
 
         assertThat(balancer.choose().id()).isEqualTo("u-0");
         assertThat(file.failure()).contains("(expected: " + hash + ", which the strategy pins)");
@@ -118,11 +118,11 @@ class ModuleFileTest {
         assertThatIllegalArgumentException().isThrownBy(() -> Strategies.named("wasm:x.wasm?zone"));
     }
 
-    private static void swap(ModuleFile file, String module) throws Exception {
-        file.read();
+    private static void replaceModule(ModuleFile file, String module) throws Exception {
+        file.reloadIfChanged();
         Modules.replace(Path.of(file.toString()), module);
-        file.read();
-        file.read();
+        file.reloadIfChanged();
+        file.reloadIfChanged();
     }
 
     private static LoadBalancer balancer(ModuleFile file) {

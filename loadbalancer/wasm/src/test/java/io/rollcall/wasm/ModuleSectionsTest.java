@@ -53,11 +53,11 @@ class ModuleSectionsTest {
     /** Uses eleven tables, or eleven functions, with 9,200 entries each. */
     @ParameterizedTest
     @CsvSource({"04, 70 00 f0 47", "0a, 05 01 f0 47 7f 0b"})
-    void appliesLimitsToTotals(String id, String one) {
-        String size = String.format("%02x", 1 + 11 * one.replace(" ", "").length() / 2);
+    void appliesLimitsToTotals(String id, String entry) {
+        String size = String.format("%02x", 1 + 11 * entry.replace(" ", "").length() / 2);
 
         assertThatExceptionOfType(ModuleException.class)
-                .isThrownBy(() -> ModuleSections.of(file(id + size + "0b" + one.repeat(11))))
+                .isThrownBy(() -> ModuleSections.of(file(id + size + "0b" + entry.repeat(11))))
                 .withMessageStartingWith("types, functions, variables, segments and table entries: 10")
                 .withMessageEndingWith("(expected: at most 100000)");
     }
@@ -68,7 +68,7 @@ class ModuleSectionsTest {
 
         assertThatExceptionOfType(ModuleException.class)
                 .isThrownBy(() -> ModuleSections.of(file("02 79 14" + imports)))
-                .satisfies(refused -> assertThat(refused.problems()).hasSize(10));
+                .satisfies(exception -> assertThat(exception.problems()).hasSize(10));
         assertThatExceptionOfType(ModuleException.class)
                 .isThrownBy(() -> ModuleSections.of(file("07 87 08 81 02" + "01 61 00 00".repeat(257) + "00")))
                 .withMessage("exports: 257 (expected: at most 256)");

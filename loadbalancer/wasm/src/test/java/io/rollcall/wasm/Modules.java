@@ -27,7 +27,7 @@ final class Modules {
 
     /** Replaces {@code file} atomically, as a deployment does. */
     static void replace(Path file, String name) throws IOException {
-        Path next = Files.copy(file(name), file.resolveSibling("next"), StandardCopyOption.REPLACE_EXISTING);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        Path temporaryFile = Files.copy(file(name), file.resolveSibling("next"), StandardCopyOption.REPLACE_EXISTING);
+        Files.move(temporaryFile, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

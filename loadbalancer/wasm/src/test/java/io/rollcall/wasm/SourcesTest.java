@@ -22,37 +22,37 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("process")
 class SourcesTest {
     private static final Path SAMPLES = Path.of("samples");
-    private static final Path MODULES_OF_TESTS = Path.of("src/test/modules");
+    private static final Path TEST_MODULES = Path.of("src/test/modules");
 
     @TempDir
     private static Path folder;
 
     @BeforeAll
-    static void compile() throws Exception {
+    static void compileSources() throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "node",
                 "--liftoff-only", // The compiler is WebAssembly, and optimizing it takes longer than running it.
-                MODULES_OF_TESTS.resolve("compile.mjs").toString(),
+                TEST_MODULES.resolve("compile.mjs").toString(),
                 compiler().toString(),
                 folder.toString()));
         samples().map(module -> module.toString().replace(".wasm", ".ts")).forEach(command::add);
-        files(MODULES_OF_TESTS, ".ts").map(Path::toString).forEach(command::add);
-        files(MODULES_OF_TESTS, ".wat").map(Path::toString).forEach(command::add);
+        listFiles(TEST_MODULES, ".ts").map(Path::toString).forEach(command::add);
+        listFiles(TEST_MODULES, ".wat").map(Path::toString).forEach(command::add);
         Process process = new ProcessBuilder(command).inheritIO().start();
         assertThat(process.waitFor()).isZero();
     }
 
     static Stream<Path> samples() throws IOException {
-        return files(SAMPLES, ".wasm");
+        return listFiles(SAMPLES, ".wasm");
     }
 
-    static Stream<Path> modulesOfTests() throws IOException {
-        return files(MODULES_OF_TESTS, ".wasm");
+    static Stream<Path> testModules() throws IOException {
+        return listFiles(TEST_MODULES, ".wasm");
     }
 
-    private static Stream<Path> files(Path folder, String ending) throws IOException {
+    private static Stream<Path> listFiles(Path folder, String extension) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> file.toString().endsWith(ending)).toList().stream();
+            return files.filter(file -> file.toString().endsWith(extension)).toList().stream();
         }
     }
 
@@ -63,7 +63,7 @@ class SourcesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("modulesOfTests")
+    @MethodSource("testModules")
     void testModuleMatchesItsSource(Path module) {
         assertThat(folder.resolve(module.getFileName())).hasSameBinaryContentAs(module);
     }
