@@ -24,16 +24,16 @@ final class AttributeName {
             case "path" -> RequestContext.PATH;
             default ->
                 name.startsWith(QUERY)
-                        ? RequestContext.QUERY_PREFIX + rest(name, QUERY)
-                        : RequestContext.canonical(header(name));
+                        ? RequestContext.QUERY_PREFIX + stripPrefix(name, QUERY)
+                        : RequestContext.canonical(stripHeaderPrefix(name));
         };
     }
 
-    private static String header(String name) {
-        return name.startsWith(HEADER) ? rest(name, HEADER) : name;
+    private static String stripHeaderPrefix(String name) {
+        return name.startsWith(HEADER) ? stripPrefix(name, HEADER) : name;
     }
 
-    private static String rest(String name, String prefix) {
+    private static String stripPrefix(String name, String prefix) {
         if (name.length() == prefix.length() || name.isEmpty()) {
             throw new IllegalArgumentException(name + " (expected: " + prefix + "NAME)");
         }

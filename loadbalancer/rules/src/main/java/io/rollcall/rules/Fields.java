@@ -13,26 +13,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the entries of a mapping by key, and reports duplicate and unknown keys. This class is not thread-safe. */
 final class Fields {
-    private static final Pattern SIMPLE = Pattern.compile("[A-Za-z0-9_/-]+");
+    private static final Pattern SIMPLE_KEY = Pattern.compile("[A-Za-z0-9_/-]+");
 
     private final Value owner;
     private final Map<String, Value> values = new LinkedHashMap<>();
     private final Map<String, Place> places = new LinkedHashMap<>();
-    private final TreeSet<String> known = new TreeSet<>();
+    private final TreeSet<String> knownKeys = new TreeSet<>();
     private final TreeSet<String> rejectedKeys = new TreeSet<>();
 
     Fields(Value owner, Mapping mapping) {
         this.owner = owner;
         for (Entry entry : mapping.entries()) {
             String key = entry.key().text();
-            Place before = places.putIfAbsent(key, entry.key().place());
-            if (before == null) {
+            Place firstPlace = places.putIfAbsent(key, entry.key().place());
+            if (firstPlace == null) {
                 values.put(key, new Value(entry.value(), pathOf(key), owner.problems()));
             } else {
-                problem(
+                reportProblem(
                         entry.key().place(),
                         key,
-                        "exists twice (expected: once; the first is in line " + before.line() + ")");
+                        "exists twice (expected: once; the first is in line " + firstPlace.line() + ")");
             }
         }
     }
@@ -42,13 +42,13 @@ final class Fields {
     }
 
     boolean has(String key) {
-        known.add(key);
+        knownKeys.add(key);
         return values.containsKey(key);
     }
 
     @Nullable
     Value get(String key) {
-        known.add(key);
+        knownKeys.add(key);
         return values.get(key);
     }
 
@@ -61,59 +61,65 @@ final class Fields {
         return this;
     }
 
+    /** Reads {@code key} as a mapping with fixed keys, if {@code key} exists. */
+    Fields readMapping(String key, Consumer<Fields> reader) {
+        return read(key, value -> value.fields(reader));
+    }
+
     /** Reads {@code key}, and reports a problem if it is missing. */
-    Fields need(String key, Consumer<Value> reader) {
+    Fields require(String key, Consumer<Value> reader) {
         if (!has(key)) {
-            owner.problem("the key " + key + " is required");
+            owner.reportProblem("the key " + key + " is required");
         }
         return read(key, reader);
     }
 
     /** Reports a problem unless exactly one of the two keys exists. */
-    Fields needEither(String one, String other) {
-        if (has(one) == has(other)) {
-            owner.problem("exactly one of the keys " + one + " and " + other + " is required");
+    Fields requireOneOf(String firstKey, String secondKey) {
+        if (has(firstKey) == has(secondKey)) {
+            owner.reportProblem("exactly one of the keys " + firstKey + " and " + secondKey + " is required");
         }
         return this;
     }
 
-    /** Reports {@code key} as unsupported if it exists, with {@code why} as the reason. */
-    Fields rejectKey(String key, String why) {
+    /** Reports {@code key} as unsupported if it exists, with {@code reason} as the reason. */
+    Fields rejectKey(String key, String reason) {
         Place place = places.get(key);
         rejectedKeys.add(key);
         if (place != null) {
-            problem(place, key, "not supported: " + why);
+            reportProblem(place, key, "not supported: " + reason);
         }
         return this;
     }
 
-    void each(Value.FieldReader reader) {
-        known.addAll(values.keySet());
+    void readAll(Value.FieldReader reader) {
+        knownKeys.addAll(values.keySet());
         values.forEach(reader::read);
     }
 
-    /** Reports a problem at the position of {@code key}. */
-    void problemAt(String key, String message) {
-        problem(places.getOrDefault(key, owner.place()), key, message);
+    void reportProblemAt(String key, String message) {
+        reportProblem(places.getOrDefault(key, owner.place()), key, message);
     }
 
     void rejectUnknownKeys() {
         for (String key : values.keySet()) {
-            if (!known.contains(key) && !rejectedKeys.contains(key)) {
-                problem(
+            if (!knownKeys.contains(key) && !rejectedKeys.contains(key)) {
+                reportProblem(
                         places.getOrDefault(key, Place.NONE),
                         key,
-                        "unknown key (expected: one of " + known + Suggestion.of(key, known) + ")");
+                        "unknown key (expected: one of " + knownKeys + Suggestion.of(key, knownKeys) + ")");
             }
         }
     }
 
-    private void problem(Place place, String key, String message) {
+    private void reportProblem(Place place, String key, String message) {
         owner.problems().add(place, pathOf(key), message);
     }
 
     private String pathOf(String key) {
-        String step = SIMPLE.matcher(key).matches() ? key : "[" + Problems.quote(key) + "]";
-        return owner.path().isEmpty() || step.startsWith("[") ? owner.path() + step : owner.path() + "." + step;
+        String segment = SIMPLE_KEY.matcher(key).matches() ? key : "[" + Problems.quote(key) + "]";
+        return owner.path().isEmpty() || segment.startsWith("[")
+                ? owner.path() + segment
+                : owner.path() + "." + segment;
     }
 }

@@ -9,7 +9,7 @@ import io.rollcall.loadbalancer.policy.SlowStart;
 final class HealthReader {
     private HealthReader() {}
 
-    static void outlierDetection(Value value, ServicePolicy.Builder policy) {
+    static void readOutlierDetection(Value value, ServicePolicy.Builder policy) {
         if (value.isText("off")) {
             policy.outlierDetection(OutlierDetection.disabled());
             return;
@@ -21,26 +21,26 @@ final class HealthReader {
         policy.outlierDetection(detection.enabled(true).build());
     }
 
-    static void slowStart(Value value, ServicePolicy.Builder policy) {
+    static void readSlowStart(Value value, ServicePolicy.Builder policy) {
         if (value.isText("off")) {
             policy.slowStart(SlowStart.disabled());
         } else if (value.isText()) {
             value.duration(window -> policy.slowStart(SlowStart.over(window)));
         } else {
-            ramp(value, policy);
+            readRamp(value, policy);
         }
     }
 
-    static void loadWeights(Value value, ServicePolicy.Builder policy) {
+    static void readLoadWeights(Value value, ServicePolicy.Builder policy) {
         value.text(
                 "off, or a metric such as application_utilization",
                 metric -> policy.loadWeights(metric.equals("off") ? LoadWeights.disabled() : LoadWeights.by(metric)));
     }
 
-    private static void ramp(Value value, ServicePolicy.Builder policy) {
+    private static void readRamp(Value value, ServicePolicy.Builder policy) {
         SlowStart.Builder slowStart = SlowStart.builder();
-        value.unlessProblem(
-                () -> value.fields(fields -> fields.need("window", v -> v.duration(slowStart::window))
+        value.runIfValid(
+                () -> value.fields(fields -> fields.require("window", v -> v.duration(slowStart::window))
                         .read("aggression", v -> v.number(slowStart::aggression))
                         .read("minShare", v -> v.share(slowStart::minShare))),
                 () -> policy.slowStart(slowStart.build()));

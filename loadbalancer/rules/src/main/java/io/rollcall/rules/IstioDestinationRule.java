@@ -10,35 +10,35 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
 
     void read(Fields spec) {
         spec.rejectKey("workloadSelector", "rules apply to every caller that loads them; remove it");
-        spec.read("exportTo", IstioDestinationRule::everywhere);
-        boolean[] known = {false};
-        spec.need(
+        spec.read("exportTo", IstioDestinationRule::requireAllNamespaces);
+        boolean[] hasValidHost = {false};
+        spec.require(
                 "host",
-                host -> hosts.service(host, name -> {
-                    known[0] = true;
-                    read(spec, host, services.apply(name, host));
+                host -> hosts.readServiceName(host, name -> {
+                    hasValidHost[0] = true;
+                    readForService(spec, host, services.apply(name, host));
                 }));
-        if (!known[0]) {
+        if (!hasValidHost[0]) {
             spec.get("trafficPolicy");
             spec.get("subsets");
         }
     }
 
-    private void read(Fields spec, Value host, IstioService service) {
+    private void readForService(Fields spec, Value host, IstioService service) {
         if (!service.kinds().add("DestinationRule")) {
-            host.problem("a second DestinationRule for " + service.name() + " (expected: one; merge them)");
+            host.reportProblem("a second DestinationRule for " + service.name() + " (expected: one; merge them)");
         }
-        spec.read("trafficPolicy", value -> value.fields(policy -> traffic.read(policy, service.policy())));
+        spec.readMapping("trafficPolicy", policy -> traffic.read(policy, service.policy()));
         spec.read("subsets", value -> {
             if (!value.isEmptyList()) {
-                value.items(MAX_SUBSETS, subset -> subset.fields(fields -> subset(fields, service)));
+                value.items(MAX_SUBSETS, subset -> subset.fields(fields -> readSubset(fields, service)));
             }
         });
     }
 
-    private static void subset(Fields fields, IstioService service) {
+    private static void readSubset(Fields fields, IstioService service) {
         fields.rejectKey("trafficPolicy", "a service has one policy; move it to spec.trafficPolicy");
-        fields.need(
+        fields.require(
                 "name",
                 name -> name.text(text -> {
                     Value labels = fields.get("labels");
@@ -51,7 +51,7 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
     }
 
     /** Accepts only {@code "*"} for {@code exportTo}, because rules apply to every caller that loads them. */
-    static void everywhere(Value exportTo) {
+    static void requireAllNamespaces(Value exportTo) {
         exportTo.items(100, namespace -> {
             if (!namespace.isText("*")) {
                 namespace.reportExpected("*; rules apply to every caller that loads them");
@@ -61,13 +61,13 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
 
     /** Converts labels to a subset of the instances whose metadata matches all labels. */
     private static Subset subsetWithLabels(Value labels) {
-        Subset[] all = {Subset.all()};
+        Subset[] subset = {Subset.all()};
         if (!labels.isEmptyMapping()) {
             labels.entries(
                     MAX_LABELS,
-                    (key, value) -> value.text(
-                            text -> all[0] = all[0].and(Subset.metadata(key).is(text))));
+                    (key, value) -> value.text(text ->
+                            subset[0] = subset[0].and(Subset.metadata(key).is(text))));
         }
-        return all[0];
+        return subset[0];
     }
 }

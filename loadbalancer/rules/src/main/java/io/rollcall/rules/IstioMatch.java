@@ -11,26 +11,28 @@ import org.jspecify.annotations.Nullable;
 /** Reads the {@code match} list of an Istio HTTP route. A request must satisfy all conditions of at least one entry. */
 final class IstioMatch {
     private static final int MAX_CONDITIONS = 50;
-    private static final List<String> UNSUPPORTED =
+    private static final List<String> UNSUPPORTED_KEYS =
             List.of("scheme", "authority", "port", "sourceLabels", "sourceNamespace", "gateways", "statPrefix");
 
     private IstioMatch() {}
 
     /** Returns the route's condition, or null if all requests match. */
     static @Nullable RequestMatch read(Value match) {
-        List<RequestMatch> any = new ArrayList<>();
-        boolean[] everything = {false};
-        match.items(MAX_CONDITIONS, each -> {
-            List<RequestMatch> all = new ArrayList<>();
-            each.fields(fields -> all(fields, all::add));
-            everything[0] |= all.isEmpty();
-            all.stream().reduce(RequestMatch::and).ifPresent(any::add);
+        List<RequestMatch> alternatives = new ArrayList<>();
+        boolean[] matchesAll = {false};
+        match.items(MAX_CONDITIONS, item -> {
+            List<RequestMatch> conditions = new ArrayList<>();
+            item.fields(fields -> readConditions(fields, conditions::add));
+            matchesAll[0] |= conditions.isEmpty();
+            conditions.stream().reduce(RequestMatch::and).ifPresent(alternatives::add);
         });
-        return everything[0] ? null : any.stream().reduce(RequestMatch::or).orElse(null);
+        return matchesAll[0]
+                ? null
+                : alternatives.stream().reduce(RequestMatch::or).orElse(null);
     }
 
-    private static void all(Fields match, Consumer<RequestMatch> consumer) {
-        UNSUPPORTED.forEach(
+    private static void readConditions(Fields match, Consumer<RequestMatch> consumer) {
+        UNSUPPORTED_KEYS.forEach(
                 key -> match.rejectKey(key, "only the request's method, uri, headers and query can be matched"));
         match.read("name", v -> v.text(name -> {}))
                 .read(
@@ -40,61 +42,66 @@ final class IstioMatch {
                                 v.reportExpected("false; paths are case-sensitive, so use a regex with (?i) instead");
                             }
                         }))
-                .read("uri", v -> text(RequestMatch.path(), v, consumer))
-                .read("method", v -> text(RequestMatch.method(), v, consumer))
-                .read("headers", v -> each(v, RequestMatch::attribute, consumer))
-                .read("queryParams", v -> each(v, RequestMatch::query, consumer))
+                .read("uri", v -> readStringMatch(RequestMatch.path(), v, consumer))
+                .read("method", v -> readStringMatch(RequestMatch.method(), v, consumer))
+                .read("headers", v -> readNamedMatches(v, RequestMatch::attribute, consumer))
+                .read("queryParams", v -> readNamedMatches(v, RequestMatch::query, consumer))
                 .read(
                         "withoutHeaders",
                         v -> v.entries(
-                                MAX_CONDITIONS, (name, test) -> without(RequestMatch.attribute(name), test, consumer)));
+                                MAX_CONDITIONS,
+                                (name, test) -> readNegatedMatch(RequestMatch.attribute(name), test, consumer)));
     }
 
-    private static void each(Value tests, Function<String, Attribute> attribute, Consumer<RequestMatch> consumer) {
+    private static void readNamedMatches(
+            Value tests, Function<String, Attribute> attribute, Consumer<RequestMatch> consumer) {
         tests.entries(MAX_CONDITIONS, (name, test) -> {
             if (test.isEmptyMapping()) {
                 consumer.accept(attribute.apply(name).present());
             } else {
-                text(attribute.apply(name), test, consumer);
+                readStringMatch(attribute.apply(name), test, consumer);
             }
         });
     }
 
-    private static void text(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
-        oneOf(
+    private static void readStringMatch(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
+        readSingleOperator(
                 test,
                 fields -> fields.read("exact", v -> v.textOrEmpty(text -> consumer.accept(attribute.is(text))))
                         .read("prefix", v -> v.text(text -> consumer.accept(attribute.prefix(text))))
-                        .read("regex", v -> MatchReader.regex(v, regex -> consumer.accept(regex.matches(attribute)))));
+                        .read(
+                                "regex",
+                                v -> MatchReader.readRegex(v, regex -> consumer.accept(regex.matches(attribute)))));
     }
 
     /** Reads a {@code withoutHeaders} condition. A request without the header always satisfies this condition. */
-    private static void without(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
+    private static void readNegatedMatch(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
         if (test.isEmptyMapping()) {
             consumer.accept(attribute.absent());
             return;
         }
-        oneOf(
+        readSingleOperator(
                 test,
                 fields -> fields.read("exact", v -> v.textOrEmpty(text -> consumer.accept(attribute.notIn(text))))
-                        .read("prefix", v -> v.text(text -> consumer.accept(doesNotBegin(attribute, text))))
+                        .read("prefix", v -> v.text(text -> consumer.accept(doesNotStartWith(attribute, text))))
                         .read(
                                 "regex",
-                                v -> MatchReader.regex(v, regex -> consumer.accept(regex.doesNotMatch(attribute)))));
+                                v -> MatchReader.readRegex(
+                                        v, regex -> consumer.accept(regex.doesNotMatch(attribute)))));
     }
 
-    private static RequestMatch doesNotBegin(Attribute attribute, String prefix) {
+    private static RequestMatch doesNotStartWith(Attribute attribute, String prefix) {
         return attribute
                 .absent()
                 .or(attribute.satisfies("does not begin with " + prefix, text -> !text.startsWith(prefix)));
     }
 
-    private static void oneOf(Value test, Consumer<Fields> reader) {
+    private static void readSingleOperator(Value test, Consumer<Fields> reader) {
         test.fields(fields -> {
-            long stated = List.of("exact", "prefix", "regex").stream()
+            long operatorCount = List.of("exact", "prefix", "regex").stream()
                     .filter(fields::has)
                     .count();
-            if (stated != 1) {
+            if (operatorCount != 1) {
                 test.reportExpected("one of exact, prefix, regex");
             }
             reader.accept(fields);

@@ -4,73 +4,73 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.strategy.MaglevOptions;
 import io.rollcall.loadbalancer.strategy.RingHashOptions;
 import io.rollcall.loadbalancer.strategy.Strategies;
+import io.rollcall.loadbalancer.strategy.Strategy;
 import io.rollcall.model.RequestContext;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /** Reads the strategy and the hash key of a loadBalancer setting. */
 final class IstioStrategy {
-    private static final List<String> KEYS =
+    private static final List<String> HASH_KEY_SOURCES =
             List.of("httpHeaderName", "httpQueryParameterName", "httpCookie", "useSourceIp");
 
     private IstioStrategy() {}
 
-    static void read(Fields loadBalancer, ServicePolicy.Builder to) {
+    static void read(Fields loadBalancer, ServicePolicy.Builder policy) {
         if (loadBalancer.has("simple") && loadBalancer.has("consistentHash")) {
-            loadBalancer.problemAt("simple", "conflicts with consistentHash (expected: one of them)");
+            loadBalancer.reportProblemAt("simple", "conflicts with consistentHash (expected: one of them)");
         }
-        loadBalancer
-                .read("simple", value -> value.text(name -> simple(value, name, to)))
-                .read("consistentHash", value -> value.fields(hash -> consistentHash(hash, to)));
+        loadBalancer.read("simple", value -> readSimpleStrategy(value, policy));
+        loadBalancer.readMapping("consistentHash", hash -> {
+            readHashKey(hash, policy);
+            policy.strategy(readHashStrategy(hash));
+        });
     }
 
-    /**
-     * Reads Istio's {@code simple} setting. {@code ROUND_ROBIN} becomes smooth weighted round-robin, because Envoy's
-     * round-robin also uses weights.
-     */
-    private static void simple(Value value, String name, ServicePolicy.Builder to) {
-        switch (name) {
-            case "LEAST_REQUEST", "LEAST_CONN", "UNSPECIFIED" -> to.strategy(Strategies.leastRequest());
-            case "ROUND_ROBIN" -> to.strategy(Strategies.smoothWeightedRoundRobin());
-            case "RANDOM" -> to.strategy(Strategies.random());
-            default ->
-                value.reportExpected("LEAST_REQUEST, ROUND_ROBIN, RANDOM or LEAST_CONN; others are not supported");
-        }
+    private static void readSimpleStrategy(Value value, ServicePolicy.Builder policy) {
+        value.text(name -> {
+            switch (name) {
+                case "LEAST_REQUEST", "LEAST_CONN", "UNSPECIFIED" -> policy.strategy(Strategies.leastRequest());
+                // Envoy's round-robin also uses weights.
+                case "ROUND_ROBIN" -> policy.strategy(Strategies.smoothWeightedRoundRobin());
+                case "RANDOM" -> policy.strategy(Strategies.random());
+                default ->
+                    value.reportExpected("LEAST_REQUEST, ROUND_ROBIN, RANDOM or LEAST_CONN; others are not supported");
+            }
+        });
     }
 
-    private static void consistentHash(Fields hash, ServicePolicy.Builder to) {
-        if (KEYS.stream().filter(hash::has).count() != 1) {
-            hash.owner()
-                    .problem("exactly one of the keys " + KEYS + " is required, and only the first two are supported");
+    private static void readHashKey(Fields hash, ServicePolicy.Builder policy) {
+        if (HASH_KEY_SOURCES.stream().filter(hash::has).count() != 1) {
+            String problem = "exactly one of the keys " + HASH_KEY_SOURCES
+                    + " is required, and only the first two are supported";
+            hash.owner().reportProblem(problem);
         }
-        hash.read("httpHeaderName", v -> v.text(to::hashKey))
-                .read("httpQueryParameterName", v -> v.text(name -> to.hashKey(RequestContext.QUERY_PREFIX + name)))
-                .rejectKey("httpCookie", "Rollcall does not set cookies; use httpHeaderName")
-                .rejectKey("useSourceIp", "all calls from a client have the same source IP; use httpHeaderName");
+        hash.read("httpHeaderName", v -> v.text(policy::hashKey));
+        hash.read("httpQueryParameterName", v -> v.text(name -> policy.hashKey(RequestContext.QUERY_PREFIX + name)));
+        hash.rejectKey("httpCookie", "Rollcall does not set cookies; use httpHeaderName");
+        hash.rejectKey("useSourceIp", "all calls from a client have the same source IP; use httpHeaderName");
+    }
+
+    private static Strategy readHashStrategy(Fields hash) {
         if (hash.has("maglev")) {
             hash.rejectKey("ringHash", "ringHash conflicts with maglev; remove one of them");
-            maglev(hash, to);
-        } else {
-            ringHash(hash, to);
+            return Strategies.maglev(options -> hash.readMapping("maglev", maglev -> readTableSize(maglev, options)));
         }
+        return Strategies.ringHash(options -> {
+            // Istio accepts the size in two places. The size under ringHash takes precedence.
+            readMinimumRingSize(hash, options);
+            hash.readMapping("ringHash", ringHash -> readMinimumRingSize(ringHash, options));
+        });
     }
 
-    private static void maglev(Fields hash, ServicePolicy.Builder to) {
-        to.strategy(Strategies.maglev(options -> hash.read(
-                "maglev",
-                v -> v.fields(maglev -> maglev.read(
-                        "tableSize", size -> size.integer(1, MaglevOptions.MAX_TABLE_SIZE, options::tableSize))))));
+    private static void readTableSize(Fields maglev, MaglevOptions options) {
+        maglev.read("tableSize", v -> v.integer(1, MaglevOptions.MAX_TABLE_SIZE, options::tableSize));
     }
 
     /** Reads the minimum ring size, and raises the maximum ring size if necessary. */
-    private static void ringHash(Fields hash, ServicePolicy.Builder to) {
-        to.strategy(Strategies.ringHash(options -> {
-            Consumer<Value> points = size -> size.integer(
-                    1,
-                    RingHashOptions.MAX_POINTS,
-                    n -> options.points(n, Math.max(n, RingHashOptions.DEFAULT_MAX_POINTS)));
-            hash.read("minimumRingSize", points)
-                    .read("ringHash", v -> v.fields(ring -> ring.read("minimumRingSize", points)));
-        }));
+    private static void readMinimumRingSize(Fields fields, RingHashOptions options) {
+        IntConsumer setter = size -> options.points(size, Math.max(size, RingHashOptions.DEFAULT_MAX_POINTS));
+        fields.read("minimumRingSize", v -> v.integer(1, RingHashOptions.MAX_POINTS, setter));
     }
 }

@@ -8,7 +8,7 @@ final class JsonTabs {
      * If {@code text} looks like JSON, replaces each tab outside of quotes with one space. Using exactly one space
      * keeps the column numbers in error messages correct.
      */
-    static String toBlanks(String text) {
+    static String replaceWithSpaces(String text) {
         if (!text.stripLeading().startsWith("{") || text.indexOf('\t') < 0) {
             return text;
         }

@@ -12,9 +12,9 @@ import java.util.regex.MatchResult;
  */
 final class LinearRegex {
     private static final int MAX_LENGTH = 512;
-    private static final int MAX_SIZE = 2_000;
+    private static final int MAX_PROGRAM_SIZE = 2_000;
     /** The maximum size of an expression after its repetitions are expanded. This limits compile time and memory. */
-    private static final int MAX_COPIES = 50_000;
+    private static final int MAX_EXPANDED_SIZE = 50_000;
 
     /**
      * Matches a repetition such as {@code {2,5}}. Group 1 captures a closing parenthesis directly before the
@@ -23,7 +23,7 @@ final class LinearRegex {
     private static final java.util.regex.Pattern REPETITION =
             java.util.regex.Pattern.compile("(\\)?)\\{(?:\\d+,)?(\\d{1,4})");
     /** Inputs longer than this never match. */
-    private static final int MAX_TEXT = 4_096;
+    private static final int MAX_INPUT_LENGTH = 4_096;
 
     private final Pattern pattern;
 
@@ -41,11 +41,11 @@ final class LinearRegex {
             throw new IllegalArgumentException("a regular expression of at most " + MAX_LENGTH + " characters");
         }
         try {
-            Pattern compiled = mostCopies(text) > MAX_COPIES ? null : Pattern.compile(text);
-            if (compiled == null || compiled.programSize() > MAX_SIZE) {
+            Pattern pattern = estimateExpandedSize(text) > MAX_EXPANDED_SIZE ? null : Pattern.compile(text);
+            if (pattern == null || pattern.programSize() > MAX_PROGRAM_SIZE) {
                 throw new IllegalArgumentException("a regular expression with fewer repetitions");
             }
-            return new LinearRegex(compiled);
+            return new LinearRegex(pattern);
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException("a regular expression of RE2; " + e.getDescription(), e);
         }
@@ -55,15 +55,15 @@ final class LinearRegex {
      * Estimates the size of the expression after RE2 has expanded repetitions such as {@code a{3}}. The estimate
      * assumes that all repeated groups are nested.
      */
-    private static double mostCopies(String text) {
+    private static double estimateExpandedSize(String text) {
         double characters = text.length();
         double groups = 1;
         for (MatchResult repetition : REPETITION.matcher(text).results().toList()) {
-            int times = Math.max(1, Integer.parseInt(repetition.group(2)));
+            int count = Math.max(1, Integer.parseInt(repetition.group(2)));
             if (repetition.group(1).isEmpty()) {
-                characters += times;
+                characters += count;
             } else {
-                groups *= times;
+                groups *= count;
             }
         }
         return characters * groups;
@@ -80,6 +80,6 @@ final class LinearRegex {
     }
 
     private boolean matches(String text) {
-        return text.length() <= MAX_TEXT && pattern.matches(text);
+        return text.length() <= MAX_INPUT_LENGTH && pattern.matches(text);
     }
 }

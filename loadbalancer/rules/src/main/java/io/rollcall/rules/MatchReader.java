@@ -16,27 +16,27 @@ final class MatchReader {
     private MatchReader() {}
 
     static void read(Value value, Consumer<RequestMatch> consumer) {
-        List<RequestMatch> any = new ArrayList<>();
-        value.oneOrMore(MAX_CONDITIONS, each -> all(each, any::add));
-        any.stream().reduce(RequestMatch::or).ifPresent(consumer);
+        List<RequestMatch> alternatives = new ArrayList<>();
+        value.oneOrMore(MAX_CONDITIONS, item -> readConditions(item, alternatives::add));
+        alternatives.stream().reduce(RequestMatch::or).ifPresent(consumer);
     }
 
-    private static void all(Value value, Consumer<RequestMatch> consumer) {
-        List<RequestMatch> all = new ArrayList<>();
+    private static void readConditions(Value value, Consumer<RequestMatch> consumer) {
+        List<RequestMatch> conditions = new ArrayList<>();
         value.entries(
                 MAX_CONDITIONS,
-                (name, test) -> test.take(() -> {
+                (name, test) -> test.runChecked(() -> {
                     Attribute attribute = RequestMatch.attribute(AttributeName.of(name));
-                    one(attribute, test, all::add);
+                    readCondition(attribute, test, conditions::add);
                 }));
-        all.stream().reduce(RequestMatch::and).ifPresent(consumer);
+        conditions.stream().reduce(RequestMatch::and).ifPresent(consumer);
     }
 
-    private static void one(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
+    private static void readCondition(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
         if (test.isList()) {
-            consumer.accept(attribute.in(texts(test)));
+            consumer.accept(attribute.in(readStrings(test)));
         } else if (test.isMapping()) {
-            tests(attribute, test, consumer);
+            readOperators(attribute, test, consumer);
         } else {
             test.textOrEmpty(
                     "a string, a list of strings, or a mapping of is, prefix, regex, in, notIn, present or absent",
@@ -44,20 +44,20 @@ final class MatchReader {
         }
     }
 
-    private static void tests(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
+    private static void readOperators(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
         if (test.isEmptyMapping()) {
             test.reportExpected("one of is, prefix, regex, in, notIn, present, absent");
         }
         test.fields(fields -> fields.read("is", v -> v.textOrEmpty(text -> consumer.accept(attribute.is(text))))
                 .read("prefix", v -> v.text(text -> consumer.accept(attribute.prefix(text))))
-                .read("regex", v -> regex(v, regex -> consumer.accept(regex.matches(attribute))))
-                .read("in", v -> consumer.accept(attribute.in(texts(v))))
-                .read("notIn", v -> consumer.accept(attribute.notIn(texts(v))))
-                .read("present", v -> onlyTrue(v, () -> consumer.accept(attribute.present())))
-                .read("absent", v -> onlyTrue(v, () -> consumer.accept(attribute.absent()))));
+                .read("regex", v -> readRegex(v, regex -> consumer.accept(regex.matches(attribute))))
+                .read("in", v -> consumer.accept(attribute.in(readStrings(v))))
+                .read("notIn", v -> consumer.accept(attribute.notIn(readStrings(v))))
+                .read("present", v -> requireTrue(v, () -> consumer.accept(attribute.present())))
+                .read("absent", v -> requireTrue(v, () -> consumer.accept(attribute.absent()))));
     }
 
-    static void regex(Value value, Consumer<LinearRegex> consumer) {
+    static void readRegex(Value value, Consumer<LinearRegex> consumer) {
         value.text("a regular expression", pattern -> {
             try {
                 consumer.accept(LinearRegex.of(pattern));
@@ -67,24 +67,24 @@ final class MatchReader {
         });
     }
 
-    static String[] texts(Value list) {
-        List<String> texts = new ArrayList<>();
+    static String[] readStrings(Value list) {
+        List<String> strings = new ArrayList<>();
         list.items(
                 1_000,
                 item -> item.textOrEmpty(text -> {
-                    if (texts.contains(text)) {
+                    if (strings.contains(text)) {
                         item.reportExpected("no duplicate values");
                     } else {
-                        texts.add(text);
+                        strings.add(text);
                     }
                 }));
-        return texts.toArray(String[]::new);
+        return strings.toArray(String[]::new);
     }
 
-    static void onlyTrue(Value value, Runnable then) {
+    static void requireTrue(Value value, Runnable action) {
         value.flag(flag -> {
             if (flag) {
-                then.run();
+                action.run();
             } else {
                 value.reportExpected("true, or omit the key");
             }

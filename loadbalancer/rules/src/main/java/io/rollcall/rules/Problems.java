@@ -8,29 +8,29 @@ import java.util.List;
 /** Collects the problems found in a document. This class is not thread-safe. */
 final class Problems {
     /** The maximum number of stored problems. Additional problems are only counted. */
-    private static final int MAX_KEPT = 100;
+    private static final int MAX_STORED_PROBLEMS = 100;
 
-    private static final int MAX_SHOWN = 64;
+    private static final int MAX_VALUE_LENGTH = 64;
 
     private final String source;
-    private final List<RuleProblem> list = new ArrayList<>();
+    private final List<RuleProblem> errors = new ArrayList<>();
     private final List<RuleProblem> warnings = new ArrayList<>();
-    private int left;
+    private int omittedCount;
 
     Problems(String source) {
         this.source = source;
     }
 
     void add(Place place, String path, String message) {
-        if (list.size() < MAX_KEPT) {
-            list.add(new RuleProblem(source, place.line(), place.column(), path, message));
+        if (errors.size() < MAX_STORED_PROBLEMS) {
+            errors.add(new RuleProblem(source, place.line(), place.column(), path, message));
         } else {
-            left++;
+            omittedCount++;
         }
     }
 
     void warn(Place place, String path, String message) {
-        if (warnings.size() < MAX_KEPT) {
+        if (warnings.size() < MAX_STORED_PROBLEMS) {
             warnings.add(new RuleProblem(source, place.line(), place.column(), path, message));
         }
     }
@@ -43,7 +43,7 @@ final class Problems {
 
     /** Returns the number of problems reported so far. */
     int count() {
-        return list.size() + left;
+        return errors.size() + omittedCount;
     }
 
     /**
@@ -52,19 +52,19 @@ final class Problems {
      * @throws RuleException if at least one problem was reported
      */
     void requireNone() {
-        if (!list.isEmpty()) {
-            list.sort(Comparator.comparingInt(RuleProblem::line).thenComparingInt(RuleProblem::column));
-            throw new RuleException(list, left);
+        if (!errors.isEmpty()) {
+            errors.sort(Comparator.comparingInt(RuleProblem::line).thenComparingInt(RuleProblem::column));
+            throw new RuleException(errors, omittedCount);
         }
     }
 
     /** Quotes, truncates and sanitizes an untrusted string for use in a message. */
     static String quote(String text) {
-        return '"' + printable(text) + '"';
+        return '"' + sanitize(text) + '"';
     }
 
-    static String printable(String text) {
-        String cut = text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "…";
-        return cut.replaceAll("\\p{Cntrl}", "?");
+    static String sanitize(String text) {
+        String excerpt = text.length() <= MAX_VALUE_LENGTH ? text : text.substring(0, MAX_VALUE_LENGTH) + "…";
+        return excerpt.replaceAll("\\p{Cntrl}", "?");
     }
 }

@@ -36,14 +36,15 @@ final class RetryReader {
     private static void readBackoff(Value value, RetryPolicy.Builder retry) {
         Duration[] base = {RetryPolicy.defaults().backoffBase()};
         @Nullable Duration[] max = {null};
-        value.unlessProblem(
-                () -> value.fields(fields -> fields.need("base", v -> v.duration(wait -> base[0] = wait))
-                        .read("max", v -> v.duration(wait -> max[0] = wait))),
-                () -> value.take(() -> retry.backoff(base[0], max[0] == null ? longestAfter(base[0]) : max[0])));
+        value.runIfValid(
+                () -> value.fields(fields -> fields.require("base", v -> v.duration(delay -> base[0] = delay))
+                        .read("max", v -> v.duration(delay -> max[0] = delay))),
+                () -> value.runChecked(
+                        () -> retry.backoff(base[0], max[0] == null ? defaultMaxBackoff(base[0]) : max[0])));
     }
 
     /** Returns Envoy's default maximum backoff for the given base. */
-    static Duration longestAfter(Duration base) {
+    static Duration defaultMaxBackoff(Duration base) {
         return base.multipliedBy(10);
     }
 
@@ -58,7 +59,7 @@ final class RetryReader {
             policy.hedging(Hedging.disabled());
             return;
         }
-        value.fields(fields -> fields.needEither("after", "percentile")
+        value.fields(fields -> fields.requireOneOf("after", "percentile")
                 .read("after", v -> v.duration(delay -> policy.hedging(Hedging.after(delay))))
                 .read("percentile", v -> v.number(share -> policy.hedging(Hedging.atPercentile(share)))));
     }

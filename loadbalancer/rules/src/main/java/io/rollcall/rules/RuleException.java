@@ -15,13 +15,13 @@ public final class RuleException extends RollcallException {
 
     private final transient List<RuleProblem> problems;
 
-    RuleException(List<RuleProblem> problems, int more) {
-        super(text(problems, more));
+    RuleException(List<RuleProblem> problems, int omittedCount) {
+        super(formatMessage(problems, omittedCount));
         this.problems = List.copyOf(problems);
     }
 
     RuleException(RuleProblem problem, @Nullable Throwable cause) {
-        super(text(List.of(problem), 0), cause);
+        super(formatMessage(List.of(problem), 0), cause);
         this.problems = List.of(problem);
     }
 
@@ -30,10 +30,10 @@ public final class RuleException extends RollcallException {
         return problems == null ? List.of() : problems;
     }
 
-    private static String text(List<RuleProblem> problems, int more) {
-        int count = problems.size() + more;
+    private static String formatMessage(List<RuleProblem> problems, int omittedCount) {
+        int count = problems.size() + omittedCount;
         String head = count == 1 ? "" : count + " problems, no rule was accepted:\n";
-        String tail = more == 0 ? "" : "\nand " + more + " more";
+        String tail = omittedCount == 0 ? "" : "\nand " + omittedCount + " more";
         return head + problems.stream().map(RuleProblem::toString).collect(Collectors.joining("\n")) + tail;
     }
 }

@@ -46,31 +46,31 @@ public final class RuleWatcher implements AutoCloseable {
     private final Duration interval;
     private final ScheduledExecutorService scheduler;
     private final boolean ownsScheduler;
-    private final Consumer<RuleDocument> rules;
+    private final Consumer<RuleDocument> onRules;
     private final Consumer<RuleException> onInvalidRules;
-    private byte[] seen = UNREADABLE;
-    private byte[] settled = UNREADABLE;
-    /** The number of consecutive reads that returned {@link #seen}. */
-    private int times;
+    private byte[] lastContent = UNREADABLE;
+    private byte[] processedContent = UNREADABLE;
+    /** The number of consecutive reads that returned {@link #lastContent}. */
+    private int identicalReads;
 
-    private volatile @Nullable RuleDocument current;
-    private @Nullable Future<?> readings;
+    private volatile @Nullable RuleDocument currentDocument;
+    private @Nullable Future<?> pollTask;
 
-    private RuleWatcher(Builder from) {
-        this.file = from.file;
-        this.caller = from.caller;
-        this.base = from.base;
-        this.interval = from.interval;
-        this.ownsScheduler = from.scheduler == null;
-        this.scheduler = from.scheduler == null
+    private RuleWatcher(Builder builder) {
+        this.file = builder.file;
+        this.caller = builder.caller;
+        this.base = builder.base;
+        this.interval = builder.interval;
+        this.ownsScheduler = builder.scheduler == null;
+        this.scheduler = builder.scheduler == null
                 ? Executors.newSingleThreadScheduledExecutor(RuleWatcher::newThread)
-                : from.scheduler;
-        this.rules = from.rules;
-        this.onInvalidRules = from.onInvalidRules;
+                : builder.scheduler;
+        this.onRules = builder.onRules;
+        this.onInvalidRules = builder.onInvalidRules;
     }
 
-    private static Thread newThread(Runnable work) {
-        Thread thread = new Thread(work, "rollcall-rules");
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "rollcall-rules");
         thread.setDaemon(true);
         return thread;
     }
@@ -88,27 +88,27 @@ public final class RuleWatcher implements AutoCloseable {
      * @throws IllegalStateException if the watcher was already started
      */
     public synchronized RuleWatcher start() {
-        if (readings != null) {
+        if (pollTask != null) {
             throw new IllegalStateException("watcher of " + file + ": was already started");
         }
-        seen = RuleDocument.regularFile(file);
-        settled = seen;
-        take(RuleDocument.parse(seen, file.toString(), caller, base));
+        lastContent = RuleDocument.readRegularFile(file);
+        processedContent = lastContent;
+        publishDocument(RuleDocument.parse(lastContent, file.toString(), caller, base));
         long nanos = interval.toNanos();
-        readings = scheduler.scheduleWithFixedDelay(this::read, nanos, nanos, TimeUnit.NANOSECONDS);
+        pollTask = scheduler.scheduleWithFixedDelay(this::poll, nanos, nanos, TimeUnit.NANOSECONDS);
         return this;
     }
 
     /** Returns the last valid document, or null if {@link #start()} has not been called. */
     public @Nullable RuleDocument current() {
-        return current;
+        return currentDocument;
     }
 
     /** Stops polling. If you supplied the scheduler, a read that is in progress is allowed to complete. */
     @Override
     public synchronized void close() {
-        if (readings != null) {
-            readings.cancel(false);
+        if (pollTask != null) {
+            pollTask.cancel(false);
         }
         if (ownsScheduler) {
             scheduler.shutdownNow();
@@ -116,52 +116,53 @@ public final class RuleWatcher implements AutoCloseable {
     }
 
     /** Polls the file once. This method must not throw, because the scheduler would then stop polling. */
-    private void read() {
+    private void poll() {
         try {
-            readOnce();
+            reloadIfChanged();
         } catch (RuntimeException | Error e) {
             LOG.log(Level.ERROR, "reading " + file + " failed; keeping the previous rules", e);
         }
     }
 
-    private void readOnce() {
-        byte[] now;
-        RuleException unreadable = null;
+    private void reloadIfChanged() {
+        byte[] content;
+        RuleException readFailure = null;
         try {
-            now = RuleDocument.regularFile(file);
+            content = RuleDocument.readRegularFile(file);
         } catch (RuleException e) {
-            now = UNREADABLE;
-            unreadable = e;
+            content = UNREADABLE;
+            readFailure = e;
         }
-        times = Arrays.equals(now, seen) ? times + 1 : 1;
-        seen = now;
-        if (times < (isWhole(now) ? 2 : MAX_INCOMPLETE_READS) || Arrays.equals(now, settled)) {
+        identicalReads = Arrays.equals(content, lastContent) ? identicalReads + 1 : 1;
+        lastContent = content;
+        if (identicalReads < (looksComplete(content) ? 2 : MAX_INCOMPLETE_READS)
+                || Arrays.equals(content, processedContent)) {
             return;
         }
-        settled = now;
-        if (unreadable != null) {
-            passTo(onInvalidRules, unreadable);
+        processedContent = content;
+        if (readFailure != null) {
+            notifyConsumer(onInvalidRules, readFailure);
             return;
         }
         try {
-            take(RuleDocument.parse(now, file.toString(), caller, base));
+            publishDocument(RuleDocument.parse(content, file.toString(), caller, base));
         } catch (RuleException e) {
-            passTo(onInvalidRules, e);
+            notifyConsumer(onInvalidRules, e);
         }
     }
 
     /** Returns whether the content ends with a newline or a closing JSON bracket, and therefore looks complete. */
-    private static boolean isWhole(byte[] content) {
+    private static boolean looksComplete(byte[] content) {
         return content == UNREADABLE || content.length > 0 && "\n}]".indexOf(content[content.length - 1]) >= 0;
     }
 
-    private void take(RuleDocument document) {
-        current = document;
-        passTo(rules, document);
+    private void publishDocument(RuleDocument document) {
+        currentDocument = document;
+        notifyConsumer(onRules, document);
     }
 
     /** Calls the consumer and logs any exception, so that polling continues. */
-    private <T> void passTo(Consumer<T> consumer, T value) {
+    private <T> void notifyConsumer(Consumer<T> consumer, T value) {
         try {
             consumer.accept(value);
         } catch (RuntimeException | Error e) {
@@ -180,7 +181,7 @@ public final class RuleWatcher implements AutoCloseable {
         private Function<String, ServicePolicy> base = RuleDocument.DEFAULTS;
         private Duration interval = Duration.ofSeconds(1);
         private @Nullable ScheduledExecutorService scheduler;
-        private Consumer<RuleDocument> rules = document -> {};
+        private Consumer<RuleDocument> onRules = document -> {};
         private Consumer<RuleException> onInvalidRules =
                 e -> LOG.log(Level.WARNING, "Rejected the new rules and kept the previous rules: {0}", e.getMessage());
 
@@ -230,7 +231,7 @@ public final class RuleWatcher implements AutoCloseable {
          * Sets the consumer that receives the first document and each valid update. The default consumer does nothing.
          */
         public Builder onRules(Consumer<RuleDocument> consumer) {
-            this.rules = Objects.requireNonNull(consumer, "onRules");
+            this.onRules = Objects.requireNonNull(consumer, "onRules");
             return this;
         }
 

@@ -22,7 +22,7 @@ sealed interface Tree {
      * @param plain whether the scalar is unquoted, which is required for numbers, booleans and null
      */
     record Scalar(String text, boolean plain, Place place) implements Tree {
-        boolean isNothing() {
+        boolean isNull() {
             return plain && (text.isEmpty() || text.equals("~") || text.equalsIgnoreCase("null"));
         }
     }
@@ -39,21 +39,21 @@ sealed interface Tree {
     static Tree of(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
             List<Entry> entries = map.entrySet().stream()
-                    .map(entry -> new Entry(scalar(String.valueOf(entry.getKey())), of(entry.getValue())))
+                    .map(entry -> new Entry(toScalar(String.valueOf(entry.getKey())), of(entry.getValue())))
                     .toList();
             return new Mapping(entries, Place.NONE);
         }
         if (value instanceof Collection<?> items) {
             return new Sequence(items.stream().map(Tree::of).toList(), Place.NONE);
         }
-        return value == null ? new Scalar("", true, Place.NONE) : scalar(String.valueOf(value));
+        return value == null ? new Scalar("", true, Place.NONE) : toScalar(String.valueOf(value));
     }
 
     /**
      * Converts a configuration string to a scalar. The scalar can be read as a number or boolean, but never as null.
      */
-    private static Scalar scalar(String text) {
-        boolean looksLikeNothing = new Scalar(text, true, Place.NONE).isNothing();
-        return new Scalar(text, !looksLikeNothing, Place.NONE);
+    private static Scalar toScalar(String text) {
+        boolean looksLikeNull = new Scalar(text, true, Place.NONE).isNull();
+        return new Scalar(text, !looksLikeNull, Place.NONE);
     }
 }

@@ -35,10 +35,10 @@ final class TreeReader {
     private static final int MAX_VALUES = 50_000;
 
     private final Problems problems;
-    private final Map<Anchor, Anchored> anchors = new HashMap<>();
+    private final Map<Anchor, AnchoredNode> anchors = new HashMap<>();
     private Iterator<Event> events = List.<Event>of().iterator();
-    private int values;
-    private Place last = new Place(1, 1);
+    private int valueCount;
+    private Place lastPlace = new Place(1, 1);
 
     private TreeReader(Problems problems) {
         this.problems = problems;
@@ -48,78 +48,80 @@ final class TreeReader {
     static List<Tree> read(String text, Problems problems) {
         TreeReader reader = new TreeReader(problems);
         try {
-            return reader.documents(text);
+            return reader.readDocuments(text);
         } catch (ReadAbortedException e) {
             problems.add(e.place, "", e.reason);
         } catch (MarkedYamlEngineException e) {
-            problems.add(place(e.getProblemMark()), "", "not YAML or JSON: " + sentence(e));
+            problems.add(toPlace(e.getProblemMark()), "", "not YAML or JSON: " + describeProblem(e));
         } catch (ReaderException e) {
             problems.add(placeOf(e.getPosition(), text), "", "not YAML or JSON: a forbidden character");
         } catch (YamlEngineException | IllegalArgumentException e) {
             // SnakeYAML Engine can also throw IllegalArgumentException for malformed input.
-            problems.add(reader.last, "", "not YAML or JSON after this place: " + e.getMessage());
+            problems.add(reader.lastPlace, "", "not YAML or JSON after this place: " + e.getMessage());
         }
         return List.of();
     }
 
-    private List<Tree> documents(String text) {
+    private List<Tree> readDocuments(String text) {
         LoadSettings settings = LoadSettings.builder()
                 .setUseMarks(true)
                 .setParseComments(false)
                 .setCodePointLimit(RuleDocument.MAX_BYTES)
                 .build();
-        events = new ParserImpl(settings, new StreamReader(settings, JsonTabs.toBlanks(text)));
+        events = new ParserImpl(settings, new StreamReader(settings, JsonTabs.replaceWithSpaces(text)));
         List<Tree> documents = new ArrayList<>();
         while (events.hasNext()) {
             if (events.next().getEventId() == Event.ID.DocumentStart) {
                 anchors.clear();
-                documents.add(tree(events.next(), 0));
+                documents.add(readNode(events.next(), 0));
             }
         }
         return documents;
     }
 
-    private Tree tree(Event event, int depth) {
-        Place place = place(event.getStartMark());
-        last = place;
-        count(1, place);
+    private Tree readNode(Event event, int depth) {
+        Place place = toPlace(event.getStartMark());
+        lastPlace = place;
+        countValues(1, place);
         if (depth > MAX_DEPTH) {
             throw new ReadAbortedException(place, "nested too deep (expected: at most " + MAX_DEPTH + " levels)");
         }
         if (event instanceof AliasEvent alias) {
             return resolveAlias(alias, place);
         }
-        int before = values;
+        int previousCount = valueCount;
         Tree tree = event instanceof ScalarEvent scalar
-                ? scalar(scalar, place)
-                : collection((CollectionStartEvent) event, place, depth);
-        ((NodeEvent) event).getAnchor().ifPresent(anchor -> anchors.put(anchor, new Anchored(tree, values - before)));
+                ? readScalar(scalar, place)
+                : readCollection((CollectionStartEvent) event, place, depth);
+        ((NodeEvent) event)
+                .getAnchor()
+                .ifPresent(anchor -> anchors.put(anchor, new AnchoredNode(tree, valueCount - previousCount)));
         return tree;
     }
 
-    private Tree scalar(ScalarEvent event, Place place) {
+    private Tree readScalar(ScalarEvent event, Place place) {
         rejectTag(event.getTag(), place);
         return new Scalar(event.getValue(), event.isPlain(), place);
     }
 
-    private Tree collection(CollectionStartEvent event, Place place, int depth) {
+    private Tree readCollection(CollectionStartEvent event, Place place, int depth) {
         rejectTag(event.getTag(), place);
-        return event.getEventId() == Event.ID.SequenceStart ? sequence(place, depth) : mapping(place, depth);
+        return event.getEventId() == Event.ID.SequenceStart ? readSequence(place, depth) : readMapping(place, depth);
     }
 
-    private Tree sequence(Place place, int depth) {
+    private Tree readSequence(Place place, int depth) {
         List<Tree> items = new ArrayList<>();
-        for (Event next = events.next(); next.getEventId() != Event.ID.SequenceEnd; next = events.next()) {
-            items.add(tree(next, depth + 1));
+        for (Event event = events.next(); event.getEventId() != Event.ID.SequenceEnd; event = events.next()) {
+            items.add(readNode(event, depth + 1));
         }
         return new Sequence(List.copyOf(items), place);
     }
 
-    private Tree mapping(Place place, int depth) {
+    private Tree readMapping(Place place, int depth) {
         List<Entry> entries = new ArrayList<>();
-        for (Event next = events.next(); next.getEventId() != Event.ID.MappingEnd; next = events.next()) {
-            Tree key = tree(next, depth + 1);
-            Tree value = tree(events.next(), depth + 1);
+        for (Event event = events.next(); event.getEventId() != Event.ID.MappingEnd; event = events.next()) {
+            Tree key = readNode(event, depth + 1);
+            Tree value = readNode(events.next(), depth + 1);
             if (key instanceof Scalar name) {
                 entries.add(new Entry(name, value));
             } else {
@@ -134,44 +136,45 @@ final class TreeReader {
      * has been read.
      */
     private Tree resolveAlias(AliasEvent alias, Place place) {
-        Anchored anchored = anchors.get(alias.getAlias());
-        if (anchored == null) {
+        AnchoredNode node = anchors.get(alias.getAlias());
+        if (node == null) {
             throw new ReadAbortedException(
                     place, "*" + alias.getAlias().getValue() + " (expected: a previously defined anchor)");
         }
-        count(anchored.values, place);
-        return anchored.tree;
+        countValues(node.valueCount, place);
+        return node.tree;
     }
 
     private void rejectTag(Optional<String> tag, Place place) {
         tag.ifPresent(name -> problems.add(place, "", "tag " + Problems.quote(name) + " (expected: no tag)"));
     }
 
-    private void count(int more, Place place) {
-        values += more;
-        if (values > MAX_VALUES) {
+    private void countValues(int count, Place place) {
+        valueCount += count;
+        if (valueCount > MAX_VALUES) {
             throw new ReadAbortedException(
                     place, "too many values (expected: at most " + MAX_VALUES + ", counting what aliases represent)");
         }
     }
 
-    private static Place place(Optional<Mark> mark) {
-        return mark.map(at -> new Place(at.getLine() + 1, at.getColumn() + 1)).orElse(Place.NONE);
+    private static Place toPlace(Optional<Mark> mark) {
+        return mark.map(position -> new Place(position.getLine() + 1, position.getColumn() + 1))
+                .orElse(Place.NONE);
     }
 
     private static Place placeOf(int position, String text) {
-        String before = text.substring(
+        String prefix = text.substring(
                 0, text.offsetByCodePoints(0, Math.min(position, text.codePointCount(0, text.length()))));
-        int line = (int) before.chars().filter(c -> c == '\n').count() + 1;
-        return new Place(line, before.length() - before.lastIndexOf('\n'));
+        int line = (int) prefix.chars().filter(c -> c == '\n').count() + 1;
+        return new Place(line, prefix.length() - prefix.lastIndexOf('\n'));
     }
 
-    private static String sentence(MarkedYamlEngineException e) {
+    private static String describeProblem(MarkedYamlEngineException e) {
         String context = e.getContext();
         return context == null ? e.getProblem() : e.getProblem() + ", " + context;
     }
 
-    private record Anchored(Tree tree, int values) {}
+    private record AnchoredNode(Tree tree, int valueCount) {}
 
     /** Aborts parsing when a limit is exceeded or an alias is undefined. */
     private static final class ReadAbortedException extends RuntimeException {

@@ -23,22 +23,24 @@ class DocumentsOverPoliciesTest {
 
     @Test
     void overridesOnlyPolicyFieldsSetInDocument() {
-        ServicePolicy users = over("services: {users: {retry: {budget: 0.3}, outlierDetection: {maxEjected: 0.3}}}");
+        ServicePolicy policy =
+                parseOverBase("services: {users: {retry: {budget: 0.3}, outlierDetection: {maxEjected: 0.3}}}");
 
-        assertThat(users.strategy().name()).isEqualTo("random");
-        assertThat(users.required()).hasToString("[env prod]");
-        assertThat(users.retry().attempts()).isEqualTo(5);
-        assertThat(users.retry().budget()).isEqualTo(0.3);
-        assertThat(users.outlierDetection().slowness()).isFalse();
-        assertThat(users.outlierDetection().maxEjected()).isEqualTo(0.3);
+        assertThat(policy.strategy().name()).isEqualTo("random");
+        assertThat(policy.required()).hasToString("[env prod]");
+        assertThat(policy.retry().attempts()).isEqualTo(5);
+        assertThat(policy.retry().budget()).isEqualTo(0.3);
+        assertThat(policy.outlierDetection().slowness()).isFalse();
+        assertThat(policy.outlierDetection().maxEjected()).isEqualTo(0.3);
     }
 
     @Test
-    void requirementsAndRoutesAreReplaced() {
-        ServicePolicy users = over("services: {users: {require: {env: test}, routes: [{to: {version: 1.x}}]}}");
+    void replacesRequirementsAndRoutes() {
+        ServicePolicy policy =
+                parseOverBase("services: {users: {require: {env: test}, routes: [{to: {version: 1.x}}]}}");
 
-        assertThat(users.required()).hasToString("[env test]");
-        assertThat(users.routes()).hasSize(1);
+        assertThat(policy.required()).hasToString("[env test]");
+        assertThat(policy.routes()).hasSize(1);
     }
 
     @Test
@@ -57,14 +59,14 @@ class DocumentsOverPoliciesTest {
                 "timeout",
                 "PT2S");
 
-        ServicePolicy users =
+        ServicePolicy policy =
                 RuleDocument.policy(service, "settings", CallerIdentity.unknown(), ServicePolicy.defaults());
 
-        assertThat(users.strategy().name()).isEqualTo("round-robin");
-        assertThat(users.outlierDetection().maxEjected()).isEqualTo(0.25);
-        assertThat(users.drainingAsLastResort()).isFalse();
-        assertThat(users.required().get(0).toString()).contains("version 2.x").contains("label null");
-        assertThat(users.retry().attempts()).isEqualTo(4);
+        assertThat(policy.strategy().name()).isEqualTo("round-robin");
+        assertThat(policy.outlierDetection().maxEjected()).isEqualTo(0.25);
+        assertThat(policy.drainingAsLastResort()).isFalse();
+        assertThat(policy.required().get(0).toString()).contains("version 2.x").contains("label null");
+        assertThat(policy.retry().attempts()).isEqualTo(4);
     }
 
     @Test
@@ -76,7 +78,7 @@ class DocumentsOverPoliciesTest {
                 .hasMessage("settings: retry.attempts: \"none\" (expected: an integer from 1 to 100)");
     }
 
-    private static ServicePolicy over(String text) {
+    private static ServicePolicy parseOverBase(String text) {
         return policy(RuleDocument.parse(text, "rules.yaml", CallerIdentity.unknown(), name -> BASE));
     }
 
@@ -91,11 +93,11 @@ class DocumentsOverPoliciesTest {
             {env: prod};          [any, {zone: b}]; [any instance, zone b]
             any;                  {zone: b};        [any instance, zone b]
             """)
-    void mergesRequirementsByKey(String inherited, String own, String expected) {
-        ServicePolicy base = over("services: {users: {require: " + inherited + "}}");
+    void mergesRequirementsByKey(String baseRequirement, String override, String expected) {
+        ServicePolicy base = parseOverBase("services: {users: {require: " + baseRequirement + "}}");
 
         RuleDocument document = RuleDocument.parse(
-                "services: {users: {require: " + own + "}}", "rules.yaml", CallerIdentity.unknown(), name -> base);
+                "services: {users: {require: " + override + "}}", "rules.yaml", CallerIdentity.unknown(), name -> base);
 
         assertThat(policy(document).required()).hasToString(expected);
     }

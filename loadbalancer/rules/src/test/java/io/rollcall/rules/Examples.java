@@ -15,8 +15,8 @@ final class Examples {
 
     private Examples() {}
 
-    /** A bad example lists its problems in comments. */
-    record Bad(String name, String text) {
+    /** An invalid document lists its problems in comments. */
+    record InvalidDocument(String name, String text) {
         List<String> problems() {
             return text.lines()
                     .filter(line -> line.startsWith("#! "))
@@ -25,7 +25,7 @@ final class Examples {
         }
 
         /** Returns whether the schema can detect the problems of this example. */
-        boolean isSchemasBusiness() {
+        boolean isDetectableBySchema() {
             return text.lines().noneMatch(line -> line.startsWith("#~ "));
         }
 
@@ -48,7 +48,7 @@ final class Examples {
         return Objects.requireNonNull(document.policies().get(service), service);
     }
 
-    static Stream<String> named(String folder) {
+    static Stream<String> listNames(String folder) {
         try (Stream<Path> files = Files.list(ROOT.resolve(folder))) {
             return files.map(file -> folder + "/" + file.getFileName()).sorted().toList().stream();
         } catch (IOException e) {
@@ -56,7 +56,7 @@ final class Examples {
         }
     }
 
-    static Stream<Bad> bad(String folder) {
-        return named(folder).map(name -> new Bad(name, text(name)));
+    static Stream<InvalidDocument> invalidDocuments(String folder) {
+        return listNames(folder).map(name -> new InvalidDocument(name, text(name)));
     }
 }

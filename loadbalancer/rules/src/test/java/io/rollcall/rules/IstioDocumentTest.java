@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class IstioDocumentTest {
 
     @Test
-    void theSampleIsRead() {
-        assertThat(parsed("istio/good/user-service.yaml").describe()).isEqualTo("""
+    void readsSample() {
+        assertThat(parseExample("istio/good/user-service.yaml").describe()).isEqualTo("""
                 user-service: least-request
                   route 1 "x-canary is true" → version 2.0.0, strict
                   route 2 → 90 × version 1.4.0, 10 × version 2.0.0, strict
@@ -38,13 +38,13 @@ class IstioDocumentTest {
 
     @Test
     void readsSeveralKindsOfDocumentFromOneFile() {
-        assertThat(parsed("istio/good/everything.yaml").policies())
+        assertThat(parseExample("istio/good/everything.yaml").policies())
                 .containsOnlyKeys("user-service", "order-service", "cart-service");
     }
 
     @Test
     void readsAllTrafficPolicyFields() {
-        ServicePolicy policy = users();
+        ServicePolicy policy = userServicePolicy();
 
         assertThat(policy.strategy().name()).isEqualTo("smooth-weighted-round-robin");
         assertThat(policy.slowStart())
@@ -71,7 +71,8 @@ class IstioDocumentTest {
 
     @Test
     void reportsOutlierDetectionFieldsWithoutEquivalent() {
-        RuleDocument document = outlierDetection("{consecutive5xxErrors: 7, interval: 5s, maxEjectionPercent: 50}");
+        RuleDocument document =
+                parseOutlierDetection("{consecutive5xxErrors: 7, interval: 5s, maxEjectionPercent: 50}");
 
         assertThat(Examples.policy(document, "users").outlierDetection())
                 .isEqualTo(OutlierDetection.builder().maxEjected(0.5).build());
@@ -83,14 +84,14 @@ class IstioDocumentTest {
 
     @Test
     void disablesOutlierDetectionIfAllThresholdsAreZero() {
-        RuleDocument document = outlierDetection("{consecutive5xxErrors: 0}");
+        RuleDocument document = parseOutlierDetection("{consecutive5xxErrors: 0}");
 
         assertThat(Examples.policy(document, "users").outlierDetection().isEnabled())
                 .isFalse();
         assertThat(document.warnings()).isEmpty();
     }
 
-    private static RuleDocument outlierDetection(String fields) {
+    private static RuleDocument parseOutlierDetection(String fields) {
         return RuleDocument.parse("""
                 apiVersion: networking.istio.io/v1
                 kind: DestinationRule
@@ -101,7 +102,7 @@ class IstioDocumentTest {
 
     @Test
     void usesIstioDefaultsForOmittedFields() {
-        ServicePolicy orders = Examples.policy(parsed("istio/good/everything.yaml"), "order-service");
+        ServicePolicy orders = Examples.policy(parseExample("istio/good/everything.yaml"), "order-service");
 
         assertThat(orders.strategy().name()).isEqualTo("least-request");
         assertThat(orders.slowStart()).isEqualTo(SlowStart.over(Duration.ofSeconds(30)));
@@ -126,15 +127,16 @@ class IstioDocumentTest {
         "x-group, beta-1, true"
     })
     void conditionsMatchAsInIstio(String attribute, String value, boolean matches) {
-        RequestContext.Attributes good = RequestContext.of(":path", "/users/42")
+        RequestContext.Attributes matchingRequest = RequestContext.of(":path", "/users/42")
                 .and(":method", "GET")
                 .and("x-user", "u")
                 .and("Cookie", "user=jason")
                 .and("?debug", "1");
-        RequestMatch condition = Objects.requireNonNull(users().routes().get(0).condition());
+        RequestMatch condition =
+                Objects.requireNonNull(userServicePolicy().routes().get(0).condition());
 
-        assertThat(condition.matches(good)).isTrue();
-        assertThat(condition.matches(good.and(attribute, value))).isEqualTo(matches);
+        assertThat(condition.matches(matchingRequest)).isTrue();
+        assertThat(condition.matches(matchingRequest.and(attribute, value))).isEqualTo(matches);
     }
 
     @ParameterizedTest
@@ -155,18 +157,18 @@ class IstioDocumentTest {
     }
 
     @Test
-    void requestsThatNoRouteMatchesFailAsInIstio() {
-        assertThat(users().routes())
+    void appendsStrictRouteForUnmatchedRequests() {
+        assertThat(userServicePolicy().routes())
                 .last()
                 .satisfies(route -> assertThat(route.condition()).isNull())
                 .satisfies(route -> assertThat(route.isStrict()).isTrue());
     }
 
-    private static ServicePolicy users() {
-        return Examples.policy(parsed("istio/good/everything.yaml"), "user-service");
+    private static ServicePolicy userServicePolicy() {
+        return Examples.policy(parseExample("istio/good/everything.yaml"), "user-service");
     }
 
-    private static RuleDocument parsed(String example) {
+    private static RuleDocument parseExample(String example) {
         return RuleDocument.parse(Examples.text(example), example, CallerIdentity.ofZone("eu-1a"));
     }
 }

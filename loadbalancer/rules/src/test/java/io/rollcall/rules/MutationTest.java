@@ -70,20 +70,20 @@ class MutationTest {
     @MethodSource("examples")
     void throwsOnlyRuleExceptionForMutatedInput(String example) {
         Random random = new Random(42);
-        String good = Examples.text(example);
-        int refused = 0;
+        String validText = Examples.text(example);
+        int rejections = 0;
         for (int i = 0; i < ROUNDS; i++) {
-            String mutant = good;
+            String mutant = validText;
             for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
-                mutant = changed(mutant, random);
+                mutant = mutate(mutant, random);
             }
-            refused += isRefused(mutant) ? 1 : 0;
+            rejections += isRejected(mutant) ? 1 : 0;
         }
-        assertThat(refused).isBetween(ROUNDS / 10, ROUNDS - 1);
+        assertThat(rejections).isBetween(ROUNDS / 10, ROUNDS - 1);
     }
 
     /** The schema must accept every document that the reader accepts. */
-    private static boolean isRefused(String text) {
+    private static boolean isRejected(String text) {
         try {
             RuleDocument.parse(text, "mutant", CallerIdentity.ofZone("eu-1a"));
         } catch (RuleException e) {
@@ -93,25 +93,25 @@ class MutationTest {
             return true;
         }
         if (!text.contains("apiVersion") && !text.contains("---") && !text.contains("*")) {
-            assertThat(Schema.errors(JsonTabs.toBlanks(text))).as(text).isEmpty();
+            assertThat(Schema.errors(JsonTabs.replaceWithSpaces(text))).as(text).isEmpty();
         }
         return false;
     }
 
-    private static String changed(String text, Random random) {
-        int at = random.nextInt(text.length());
-        int to = Math.min(text.length(), at + 1 + random.nextInt(8));
+    private static String mutate(String text, Random random) {
+        int start = random.nextInt(text.length());
+        int end = Math.min(text.length(), start + 1 + random.nextInt(8));
         String piece = PIECES.get(random.nextInt(PIECES.size()));
         return switch (random.nextInt(5)) {
-            case 0 -> text.substring(0, at) + piece + text.substring(at);
-            case 1 -> text.substring(0, at) + text.substring(to);
-            case 2 -> text.substring(0, at) + piece + text.substring(to);
-            case 3 -> text.substring(0, to) + text.substring(at);
-            default -> withoutLine(text, random);
+            case 0 -> text.substring(0, start) + piece + text.substring(start);
+            case 1 -> text.substring(0, start) + text.substring(end);
+            case 2 -> text.substring(0, start) + piece + text.substring(end);
+            case 3 -> text.substring(0, end) + text.substring(start);
+            default -> removeRandomLine(text, random);
         };
     }
 
-    private static String withoutLine(String text, Random random) {
+    private static String removeRandomLine(String text, Random random) {
         List<String> lines = new java.util.ArrayList<>(text.lines().toList());
         if (lines.size() > 1) {
             lines.remove(random.nextInt(lines.size()));

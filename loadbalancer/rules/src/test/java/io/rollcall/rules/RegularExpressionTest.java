@@ -28,7 +28,7 @@ class RegularExpressionTest {
 
     @ParameterizedTest
     @CsvSource({"beta-.*, beta-7, true", "beta, beta-7, false", "(?i)BETA, beta, true", "a|ab, ab, true"})
-    void theWholeValueMatches(String regex, String header, boolean expected) {
+    void matchesOnlyWholeValue(String regex, String header, boolean expected) {
         assertThat(matches(regex, header)).isEqualTo(expected);
     }
 

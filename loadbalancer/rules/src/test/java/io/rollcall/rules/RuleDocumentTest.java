@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RuleDocumentTest {
 
     @Test
-    void theSampleIsRead() {
+    void readsSample() {
         RuleDocument document = RuleDocument.load(Path.of("src/test/resources/good/sample.yaml"));
 
         assertThat(document.describe()).isEqualTo("""
@@ -34,7 +34,7 @@ class RuleDocumentTest {
 
     @Test
     void readsJsonLikeYaml() {
-        assertThat(parsed("good/sample.json").describe()).isEqualTo("""
+        assertThat(parseExample("good/sample.json").describe()).isEqualTo("""
                 user-service: least-request, only env prod
                   route 1 "x-canary is true and path begins with /users/" → version 2.x
                   route 2 → 90 × version 1.x, 10 × version 2.x, sticky by user-id
@@ -51,8 +51,8 @@ class RuleDocumentTest {
     }
 
     @Test
-    void everyKindOfConditionAndDestinationIsRead() {
-        assertThat(parsed("good/everything.yaml").describe())
+    void readsEveryKindOfConditionAndDestination() {
+        assertThat(parseExample("good/everything.yaml").describe())
                 .contains(
                         "user-service: least-request by ?user, lanes by x-lane, only env prod and tier in [gold,"
                                 + " silver], only region present, only retired absent, rather zone eu-1a, rather version in [1.4.0, 1.4.1]",
@@ -75,7 +75,7 @@ class RuleDocumentTest {
                 "{name: rendezvous, boundedLoad: 1.5}",
                 "{name: smooth-weighted-round-robin}"
             })
-    void strategiesAreFoundByNameAndTakeTheirOptions(String strategy) {
+    void readsStrategyByNameWithOptions(String strategy) {
         String text = "services: {a: {strategy: " + strategy + "}}";
         String name = strategy.replaceAll("\\{name: ([a-z-]+).*", "$1");
 
@@ -191,7 +191,7 @@ class RuleDocumentTest {
 
     @Test
     void producesNoRulesWithoutServices() {
-        assertThat(parsed("good/nothing.yaml").policies()).isEmpty();
+        assertThat(parseExample("good/nothing.yaml").policies()).isEmpty();
     }
 
     @Test
@@ -208,11 +208,11 @@ class RuleDocumentTest {
                         + "rules.yaml:2:21: services.user-service.retry.attempts: 0 (expected:");
     }
 
-    private static RuleDocument parsed(String example) {
+    private static RuleDocument parseExample(String example) {
         return RuleDocument.parse(Examples.text(example), example);
     }
 
     private static ServicePolicy policy(String example, String service) {
-        return Examples.policy(parsed(example), service);
+        return Examples.policy(parseExample(example), service);
     }
 }

@@ -19,18 +19,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** Rules that change while an application runs. */
 class RuleWatcherTest {
     private static final String RANDOM = "services: {a: {strategy: random}}";
-    private static final String IN_TURN = "services: {a: {strategy: round-robin}}";
+    private static final String ROUND_ROBIN = "services: {a: {strategy: round-robin}}";
 
     @TempDir
     Path folder;
 
-    private final StillScheduler scheduler = new StillScheduler();
-    private final List<String> taken = new ArrayList<>();
-    private final List<String> refused = new ArrayList<>();
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final List<String> appliedStrategies = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
     private Path file;
 
     @BeforeEach
-    void write() throws IOException {
+    void writeInitialRules() throws IOException {
         file = Files.writeString(folder.resolve("rules.yaml"), RANDOM);
     }
 
@@ -48,119 +48,119 @@ class RuleWatcherTest {
 
     @Test
     void deliversInitialRulesImmediately() {
-        watcher();
+        startWatcher();
 
-        assertThat(taken).containsExactly("random");
+        assertThat(appliedStrategies).containsExactly("random");
     }
 
     @Test
     void appliesChangeOnceFileIsStable() throws IOException {
-        watcher();
-        Files.writeString(file, IN_TURN.substring(0, 20));
-        scheduler.pass();
-        Files.writeString(file, IN_TURN);
-        scheduler.pass();
-        assertThat(taken).containsExactly("random");
+        startWatcher();
+        Files.writeString(file, ROUND_ROBIN.substring(0, 20));
+        scheduler.runTask();
+        Files.writeString(file, ROUND_ROBIN);
+        scheduler.runTask();
+        assertThat(appliedStrategies).containsExactly("random");
 
-        scheduler.pass();
-        scheduler.pass();
+        scheduler.runTask();
+        scheduler.runTask();
 
-        assertThat(taken).containsExactly("random", "round-robin");
-        assertThat(refused).isEmpty();
+        assertThat(appliedStrategies).containsExactly("random", "round-robin");
+        assertThat(errors).isEmpty();
     }
 
     @Test
-    void aBadDocumentIsReportedOnceAndTheOldRulesStay() throws IOException {
-        RuleWatcher watcher = watcher();
+    void reportsInvalidDocumentOnceAndKeepsOldRules() throws IOException {
+        RuleWatcher watcher = startWatcher();
         Files.writeString(file, "services: {a: {strategy: best}}");
-        pass(5);
+        poll(5);
 
-        assertThat(refused).singleElement().asString().contains(":1:26: services.a.strategy: \"best\"");
-        assertThat(taken).containsExactly("random");
+        assertThat(errors).singleElement().asString().contains(":1:26: services.a.strategy: \"best\"");
+        assertThat(appliedStrategies).containsExactly("random");
         assertThat(watcher.current()).isNotNull().hasToString(file + " [a]");
     }
 
     @Test
-    void anotherBadDocumentIsReportedToo() throws IOException {
-        watcher();
+    void reportsEachInvalidDocument() throws IOException {
+        startWatcher();
         Files.writeString(file, "services: []");
-        pass(2);
+        poll(2);
         Files.writeString(file, "services: 1\n");
-        pass(2);
+        poll(2);
 
-        assertThat(refused).hasSize(2);
+        assertThat(errors).hasSize(2);
     }
 
     @Test
     void keepsRulesAndReportsTemporarilyMissingFile() throws IOException {
-        watcher();
+        startWatcher();
         Files.delete(file);
-        pass(3);
-        assertThat(refused).singleElement().asString().contains("cannot be read");
+        poll(3);
+        assertThat(errors).singleElement().asString().contains("cannot be read");
 
-        Files.writeString(file, IN_TURN);
-        pass(3);
+        Files.writeString(file, ROUND_ROBIN);
+        poll(3);
 
-        assertThat(taken).containsExactly("random", "round-robin");
+        assertThat(appliedStrategies).containsExactly("random", "round-robin");
     }
 
-    private void startWithConsumerThat(Runnable fails) {
+    private void startWithFailingConsumer(Runnable failingAction) {
         RuleWatcher.builder(file)
                 .scheduler(scheduler)
                 .onRules(document -> {
-                    taken.add(strategy(document));
-                    fails.run();
+                    appliedStrategies.add(strategy(document));
+                    failingAction.run();
                 })
                 .build()
                 .start();
     }
 
     @Test
-    void aConsumerThatThrowsReceivesTheNextChange() throws IOException {
-        startWithConsumerThat(() -> {
+    void deliversNextChangeAfterConsumerThrows() throws IOException {
+        startWithFailingConsumer(() -> {
             throw new IllegalStateException("not today");
         });
-        Files.writeString(file, IN_TURN);
-        pass(2);
+        Files.writeString(file, ROUND_ROBIN);
+        poll(2);
 
-        assertThat(taken).containsExactly("random", "round-robin");
+        assertThat(appliedStrategies).containsExactly("random", "round-robin");
     }
 
     @Test
     @Tag("F70")
     void keepsWatchingAfterConsumerThrowsError() throws IOException {
-        startWithConsumerThat(() -> {
+        startWithFailingConsumer(() -> {
             throw new AssertionError("not today");
         });
-        Files.writeString(file, IN_TURN);
-        pass(2);
+        Files.writeString(file, ROUND_ROBIN);
+        poll(2);
 
-        assertThat(taken).containsExactly("random", "round-robin");
+        assertThat(appliedStrategies).containsExactly("random", "round-robin");
     }
 
     @Test
     @Tag("F70")
     void delaysReadingFileThatEndsMidLine() throws IOException {
-        watcher();
-        String whole = "services:\n  a:\n    strategy: round-robin\n  b:\n    strategy: random\n";
-        Files.writeString(file, whole.substring(0, whole.indexOf("  b:") - 1));
-        pass(9);
-        assertThat(taken).containsExactly("random");
+        startWatcher();
+        String document = "services:\n  a:\n    strategy: round-robin\n  b:\n    strategy: random\n";
+        Files.writeString(file, document.substring(0, document.indexOf("  b:") - 1));
+        poll(9);
+        assertThat(appliedStrategies).containsExactly("random");
 
-        Files.writeString(file, whole);
-        pass(2);
+        Files.writeString(file, document);
+        poll(2);
 
-        assertThat(taken).containsExactly("random", "round-robin");
-        assertThat(refused).isEmpty();
+        assertThat(appliedStrategies).containsExactly("random", "round-robin");
+        assertThat(errors).isEmpty();
     }
 
     @Test
     void eventuallyReadsFileWithoutTrailingNewline() throws IOException {
-        watcher();
+        startWatcher();
         Files.writeString(file, "services:\n  a:\n    strategy: round-robin");
-        pass(10);
+        poll(10);
 
-        assertThat(taken).containsExactly("random", "round-robin");
+        assertThat(appliedStrategies).containsExactly("random", "round-robin");
     }
 
     @Test
@@ -169,45 +169,45 @@ class RuleWatcherTest {
     @Tag("F70")
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no mkfifo.")
     void rejectsNamedPipe() throws Exception {
-        watcher();
+        startWatcher();
         Files.delete(file);
         assertThat(new ProcessBuilder("mkfifo", file.toString()).start().waitFor())
                 .isZero();
-        pass(2);
+        poll(2);
 
-        assertThat(refused).singleElement().asString().contains("is not a regular file");
-        assertThatThrownBy(this::watcher).hasMessageContaining("is not a regular file");
+        assertThat(errors).singleElement().asString().contains("is not a regular file");
+        assertThatThrownBy(this::startWatcher).hasMessageContaining("is not a regular file");
     }
 
     @Test
     void stopsReadingAfterClose() throws IOException {
-        watcher().close();
-        Files.writeString(file, IN_TURN);
-        pass(3);
+        startWatcher().close();
+        Files.writeString(file, ROUND_ROBIN);
+        poll(3);
 
-        assertThat(taken).containsExactly("random");
+        assertThat(appliedStrategies).containsExactly("random");
     }
 
     @Test
     void rejectsInvalidDocumentAtStartup() throws IOException {
         Files.writeString(file, "services: 1\n");
 
-        assertThatThrownBy(this::watcher).isInstanceOf(RuleException.class);
-        assertThat(taken).isEmpty();
+        assertThatThrownBy(this::startWatcher).isInstanceOf(RuleException.class);
+        assertThat(appliedStrategies).isEmpty();
     }
 
-    private RuleWatcher watcher() {
+    private RuleWatcher startWatcher() {
         return RuleWatcher.builder(file)
                 .scheduler(scheduler)
-                .onRules(document -> taken.add(strategy(document)))
-                .onInvalidRules(e -> refused.add(e.getMessage()))
+                .onRules(document -> appliedStrategies.add(strategy(document)))
+                .onInvalidRules(e -> errors.add(e.getMessage()))
                 .build()
                 .start();
     }
 
-    private void pass(int times) {
+    private void poll(int times) {
         for (int i = 0; i < times; i++) {
-            scheduler.pass();
+            scheduler.runTask();
         }
     }
 

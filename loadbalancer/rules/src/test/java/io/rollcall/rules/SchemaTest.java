@@ -10,24 +10,25 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SchemaTest {
 
     /** Excludes documents with aliases, because the validator's YAML parser treats an alias as a string. */
-    static Stream<String> good() {
-        return Examples.named("good").filter(example -> !example.contains("anchors"));
+    static Stream<String> validDocuments() {
+        return Examples.listNames("good").filter(example -> !example.contains("anchors"));
     }
 
-    static Stream<Examples.Bad> bad() {
-        return Examples.bad("bad").filter(Examples.Bad::isSchemasBusiness);
+    static Stream<Examples.InvalidDocument> invalidDocuments() {
+        return Examples.invalidDocuments("bad").filter(Examples.InvalidDocument::isDetectableBySchema);
     }
 
     @ParameterizedTest
-    @MethodSource("good")
+    @MethodSource("validDocuments")
     void schemaAcceptsValidDocuments(String example) {
-        assertThat(Schema.errors(JsonTabs.toBlanks(Examples.text(example)))).isEmpty();
+        assertThat(Schema.errors(JsonTabs.replaceWithSpaces(Examples.text(example))))
+                .isEmpty();
         assertThat(RuleDocument.parse(Examples.text(example), example)).isNotNull();
     }
 
     @ParameterizedTest
-    @MethodSource("bad")
-    void schemaRejectsInvalidDocuments(Examples.Bad example) {
+    @MethodSource("invalidDocuments")
+    void schemaRejectsInvalidDocuments(Examples.InvalidDocument example) {
         assertThat(Schema.errors(example.text())).isNotEmpty();
     }
 }

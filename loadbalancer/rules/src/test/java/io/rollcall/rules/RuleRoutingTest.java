@@ -19,14 +19,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests rule documents together with the load balancer that applies them. */
-class RulesAtWorkTest {
+class RuleRoutingTest {
     private static final String SAMPLE = "good/sample.yaml";
     private static final String ISTIO = "istio/good/user-service.yaml";
     private static final RequestContext CANARY = RequestContext.of("X-Canary", "true");
 
     @ParameterizedTest
     @ValueSource(strings = {SAMPLE, ISTIO})
-    void aHeaderRoutesToTheNewVersion(String example) {
+    void routesToNewVersionByHeader(String example) {
         LoadBalancer balancer = balancer(example, "1.4.0", "1.4.0", "2.0.0");
 
         assertThat(IntStream.range(0, 100).mapToObj(i -> balancer.choose(CANARY).version()))
@@ -44,18 +44,21 @@ class RulesAtWorkTest {
 
     @Test
     @Tag("F50")
-    void aQueryParameterWithoutAValueIsEmpty() {
-        LoadBalancer ours = balancer("good/flag-query.yaml", "2.0.0", "3.0.0");
-        LoadBalancer istios = balancer("istio/good/flag-query.yaml", "2.0.0", "3.0.0");
+    void treatsQueryParameterWithoutValueAsEmpty() {
+        LoadBalancer nativeBalancer = balancer("good/flag-query.yaml", "2.0.0", "3.0.0");
+        LoadBalancer istioBalancer = balancer("istio/good/flag-query.yaml", "2.0.0", "3.0.0");
 
         for (int i = 0; i < 20; i++) {
-            assertThat(ours.choose(RequestContext.of("?debug", "")).version()).isEqualTo("2.0.0");
-            assertThat(ours.choose(RequestContext.of("?trace", "")).version()).isEqualTo("3.0.0");
-            assertThat(istios.choose(RequestContext.of("?debug", "")).version()).isEqualTo("2.0.0");
+            assertThat(nativeBalancer.choose(RequestContext.of("?debug", "")).version())
+                    .isEqualTo("2.0.0");
+            assertThat(nativeBalancer.choose(RequestContext.of("?trace", "")).version())
+                    .isEqualTo("3.0.0");
+            assertThat(istioBalancer.choose(RequestContext.of("?debug", "")).version())
+                    .isEqualTo("2.0.0");
         }
         RequestContext flag = RequestContext.of("x-flag", "");
-        assertThatThrownBy(() -> istios.choose(flag)).isInstanceOf(NoInstanceException.class);
-        assertThat(istios.choose(RequestContext.of("x-flag", "1"))).isNotNull();
+        assertThatThrownBy(() -> istioBalancer.choose(flag)).isInstanceOf(NoInstanceException.class);
+        assertThat(istioBalancer.choose(RequestContext.of("x-flag", "1"))).isNotNull();
     }
 
     @Test
@@ -74,13 +77,13 @@ class RulesAtWorkTest {
     }
 
     @Test
-    void aStickySplitKeepsItsUsers() {
+    void keepsUserOnOneVersionInStickySplit() {
         LoadBalancer balancer = balancer(SAMPLE, "1.4.0", "2.0.0");
         RequestContext user = RequestContext.of("user-id", "u-4711");
-        String first = String.valueOf(balancer.choose(user).version());
+        String firstVersion = String.valueOf(balancer.choose(user).version());
 
         assertThat(IntStream.range(0, 100).mapToObj(i -> balancer.choose(user).version()))
-                .containsOnly(first);
+                .containsOnly(firstVersion);
     }
 
     @Test

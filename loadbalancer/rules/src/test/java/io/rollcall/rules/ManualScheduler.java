@@ -10,25 +10,25 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A scheduler for one periodic task. Time advances only when a test advances it. */
-final class StillScheduler extends AbstractExecutorService implements ScheduledExecutorService {
+final class ManualScheduler extends AbstractExecutorService implements ScheduledExecutorService {
     private Runnable task = () -> {};
     private final Task future = new Task();
 
-    /** Advances time by one delay. */
-    void pass() {
+    /** Runs the task once, unless it was cancelled. */
+    void runTask() {
         if (!future.isCancelled()) {
             task.run();
         }
     }
 
     @Override
-    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable command, long initial, long delay, TimeUnit unit) {
+    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable command, long initialDelay, long delay, TimeUnit unit) {
         task = command;
         return future;
     }
 
     @Override
-    public ScheduledFuture<?> scheduleAtFixedRate(Runnable command, long initial, long period, TimeUnit unit) {
+    public ScheduledFuture<?> scheduleAtFixedRate(Runnable command, long initialDelay, long period, TimeUnit unit) {
         throw new UnsupportedOperationException();
     }
 
