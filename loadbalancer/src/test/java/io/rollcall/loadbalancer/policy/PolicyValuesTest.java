@@ -4,6 +4,7 @@ import static io.rollcall.loadbalancer.route.RequestMatch.attribute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.loadbalancer.strategy.Strategies;
@@ -68,7 +69,8 @@ class PolicyValuesTest {
         assertThat(setters)
                 .allSatisfy(setter -> assertThatIllegalArgumentException()
                         .isThrownBy(() -> setter.accept(endlessDuration))
-                        .withMessageEndingWith(": " + endlessDuration + " (expected: at most 365 days)"));
+                        .withMessageEndingWith(
+                                ": " + DurationFormat.of(endlessDuration) + " (expected: at most 365 days)"));
     }
 
     @Test
