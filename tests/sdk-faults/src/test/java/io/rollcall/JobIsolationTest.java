@@ -163,7 +163,7 @@ class JobIsolationTest {
                         blockThread();
                     }
                 }));
-                rollcall.threads.log().execute(System.err::println);
+                rollcall.register(newInstance("logged"));
             }
         }
     }
