@@ -81,6 +81,35 @@ class ServiceTlsTest {
         assertThat(call(client, "https://" + authority(secure(ofPartner)))).isEqualTo("authenticated");
     }
 
+    @ParameterizedTest
+    @CsvSource({"users, USERS", "users, *", "users.shop, users.shop"})
+    void callsSecureServiceOverTlsWithoutSecureEntry(String service, String setting) throws Exception {
+        Certificate certificate = Certificate.of(service);
+        Rollcall rollcall = connect(
+                service + "=" + authority(secure(certificate)),
+                builder -> builder.serviceTls(tls(certificate))
+                        .secureServices(setting)
+                        .secureServices("billing"));
+
+        assertThat(call(rollcall.httpClient(), "http://" + service)).isEqualTo("authenticated");
+        assertThat(call(rollcall.javaHttpClient(), "https://" + service)).isEqualTo("authenticated");
+    }
+
+    @Test
+    void namesSettingIfHttpsServiceIsNotListedAsSecure() {
+        Rollcall rollcall = connect("users=127.0.0.1:1", builder -> builder.secureServices("billing"));
+
+        assertThatThrownBy(() -> call(rollcall.httpClient(), "https://users/"))
+                .hasMessageContainingAll("secureServices(\"users\")", "rollcall.service-tls.secure-services=users");
+    }
+
+    @Test
+    void rejectsPatternAsSecureService() {
+        assertThatThrownBy(() -> Rollcall.builder().secureServices("users-*"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("users-*");
+    }
+
     @Test
     void otherHostsDoNotTrustAuthorityOfServices() {
         Certificate certificate = Certificate.of("127.0.0.1");

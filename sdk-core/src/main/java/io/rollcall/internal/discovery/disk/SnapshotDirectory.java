@@ -56,8 +56,8 @@ public final class SnapshotDirectory {
      *
      * @param registry the endpoints of the registry, without credentials
      * @param maxAge the age above which files are ignored
-     * @param restriction filters each view that is read, because the allowed networks may have changed since it was
-     *     written
+     * @param restriction filters each view that is read, because the allowed networks or secure services may have
+     *     changed since it was written
      */
     public SnapshotDirectory(
             Path directory,

@@ -9,14 +9,14 @@ import java.util.function.Supplier;
  * that contain upper-case letters.
  *
  * @param declared the configured services
- * @param withTlsName the services that have their own expected TLS name, in lowercase. The registry may spell them
- *     differently.
+ * @param withTlsSetting the services that are listed as secure or have their own expected TLS name, in lowercase. The
+ *     registry may spell them differently.
  * @param followed the services that are currently watched
  * @param registered fetches the names from the registry, and blocks while doing so
  */
 public record ServiceNames(
         Collection<String> declared,
-        Collection<String> withTlsName,
+        Collection<String> withTlsSetting,
         Supplier<? extends Collection<String>> followed,
         Supplier<? extends Collection<String>> registered) {
 
