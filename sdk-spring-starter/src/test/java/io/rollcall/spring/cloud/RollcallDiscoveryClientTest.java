@@ -11,6 +11,7 @@ import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,31 @@ class RollcallDiscoveryClientTest {
                     .containsExactly("up");
             assertThat(client.getServices()).contains("user-service");
         });
+    }
+
+    @Test
+    void returnsListsThatCallerMayModify() {
+        app.run(context -> {
+            DiscoveryClient client = context.getBean(RollcallDiscoveryClient.class);
+
+            client.getInstances("user-service").clear();
+            client.getInstances("invalid name").clear();
+            client.getServices().clear();
+
+            assertThat(client.getInstances("user-service")).hasSize(1);
+            assertThat(client.getServices()).contains("user-service");
+        });
+    }
+
+    @Test
+    void returnsHttpsUrlsForSecureService() {
+        app.withPropertyValues("rollcall.service-tls.secure-services=billing,user-service")
+                .run(context -> {
+                    List<ServiceInstance> instances =
+                            context.getBean(DiscoveryClient.class).getInstances("user-service");
+
+                    assertThat(instances.get(0).getUri()).hasScheme("https");
+                });
     }
 
     @Test
