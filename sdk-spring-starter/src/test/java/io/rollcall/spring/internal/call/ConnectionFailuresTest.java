@@ -1,8 +1,15 @@
 package io.rollcall.spring.internal.call;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpResponse;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.internal.call.failure.ConnectionFailures;
 import java.io.IOException;
@@ -30,6 +37,24 @@ class ConnectionFailuresTest {
     void treatsConnectionClosedLaterAsPossiblySent() {
         assertThat(ConnectionFailures.of(ofWebClient(new AbortedException(new ClosedChannelException()))))
                 .isEqualTo(AttemptFailure.CONNECTION_LOST);
+    }
+
+    @Test
+    void doesNotBlameInstanceIfHandlerBehindNettysParserThrows() {
+        EmbeddedChannel channel =
+                new EmbeddedChannel(new HttpClientCodec(), new SimpleChannelInboundHandler<HttpResponse>() {
+                    @Override
+                    protected void channelRead0(ChannelHandlerContext context, HttpResponse response) {
+                        throw new IllegalArgumentException("from the application");
+                    }
+                });
+
+        Throwable failure = catchThrowable(
+                () -> channel.writeInbound(Unpooled.copiedBuffer("HTTP/1.1 204 No Content\r\n\r\n", US_ASCII)));
+        channel.finishAndReleaseAll();
+
+        assertThat(failure).hasMessage("from the application");
+        assertThat(ConnectionFailures.of(failure)).isEqualTo(AttemptFailure.CANCELLED);
     }
 
     /** Reactor Netty fails the incoming request body with this exception when the gateway's client disconnects. */

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.core.NestedExceptionUtils;
 
@@ -264,6 +265,31 @@ class CallContractTest {
         assertThat(users.requests()).isOne();
     }
 
+    static Stream<Arguments> clientsAndOtherProtocols() {
+        return clients().stream()
+                .flatMap(client -> Stream.of("Unsupported command: GET\r\n\r\n", "unknown command\n")
+                        .map(reply -> Arguments.of(client, reply)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("clientsAndOtherProtocols")
+    void ejectsInstanceThatDoesNotSpeakHttp(ContractClient client, String reply) throws Exception {
+        users.add("1.0.0");
+        startNonHttpInstance(reply);
+        configure(client, 2, policy -> policy.strategy("round-robin"));
+        TestedClient caller = client.client().apply(apps);
+        DiscoveredService discoveredService = apps.rollcall(client.app()).service(service);
+
+        for (int calls = 0; !discoveredService.explain().toString().contains("ejected"); calls++) {
+            assertThat(calls).isLessThan(40);
+            catchThrowable(() -> caller.get(service)); // An invalid response is not retried.
+        }
+
+        assertThat(List.of(post(client), post(client)))
+                .extracting(Reply::status)
+                .containsOnly(200);
+    }
+
     /** Sends a POST, and compares the result with a column of docs/guides/errors.md. */
     private void assertFails(ContractClient client, String column, Reason reason, boolean processed) throws Exception {
         String documented = client.documented("errors", column);
@@ -318,6 +344,38 @@ class CallContractTest {
         sockets.add(bound);
         bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         return "http://127.0.0.1:" + bound.getLocalPort() + "/receipt";
+    }
+
+    private void startNonHttpInstance(String reply) throws IOException {
+        ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        sockets.add(server);
+        apps.registry()
+                .register(RegistrationRequest.of(service, "127.0.0.1", server.getLocalPort())
+                        .build());
+        new Thread(() -> serveReplies(server, reply)).start();
+    }
+
+    private void serveReplies(ServerSocket server, String reply) {
+        try {
+            while (true) {
+                Socket socket = server.accept();
+                sockets.add(socket);
+                // A client's pool may open a connection that it does not use yet.
+                new Thread(() -> writeReply(socket, reply)).start();
+            }
+        } catch (IOException e) {
+            // The test is over.
+        }
+    }
+
+    private static void writeReply(Socket socket, String reply) {
+        try (socket) {
+            if (socket.getInputStream().read(new byte[8192]) > 0) {
+                socket.getOutputStream().write(reply.getBytes(UTF_8));
+            }
+        } catch (IOException e) {
+            // The test is over, or the client has reset the connection.
+        }
     }
 
     /** Starts an instance that stores one order, stops listening, and then redirects to {@code target}. */

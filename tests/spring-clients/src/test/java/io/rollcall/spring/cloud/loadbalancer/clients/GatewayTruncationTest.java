@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
 import io.rollcall.event.InstrumentationListener;
 import io.rollcall.model.Outcome;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,13 +64,26 @@ class GatewayTruncationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"webflux, false", "webflux, true", "webmvc, false", "webmvc, true"})
-    void brokenResponseIsAbortedAndCountsAgainstInstance(String kind, boolean catchesAll) throws Exception {
-        try (ConfigurableApplicationContext gateway = startGateway(kind, catchesAll)) {
+    @CsvSource({
+        "webflux, false,",
+        "webflux, true,",
+        "webflux, false, Retry=2",
+        "webflux, false, CircuitBreaker=orders",
+        "webmvc, false,",
+        "webmvc, true,"
+    })
+    void brokenResponseIsAbortedAndCountsAgainstInstance(String kind, boolean catchesAll, @Nullable String filter)
+            throws Exception {
+        try (ConfigurableApplicationContext gateway = startGateway(kind, catchesAll, filter)) {
             Future<HttpResponse<InputStream>> response = get(gateway);
             InputStream body;
             try (Socket upstream = startResponse()) {
                 body = response.get(1, TimeUnit.MINUTES).body();
+                assertThat(gateway.getBean(Rollcall.class)
+                                .service("orders")
+                                .explain()
+                                .toString())
+                        .contains("1 in flight");
                 upstream.setSoLinger(true, 0);
             }
 
@@ -81,7 +96,7 @@ class GatewayTruncationTest {
 
     @Test
     void clientThatLeavesDoesNotCountAgainstInstance() throws Exception {
-        try (ConfigurableApplicationContext gateway = startGateway("webflux", false)) {
+        try (ConfigurableApplicationContext gateway = startGateway("webflux", false, null)) {
             Future<HttpResponse<InputStream>> response = get(gateway);
             try (Socket upstream = startResponse()) {
                 response.get(1, TimeUnit.MINUTES).body().close();
@@ -100,12 +115,17 @@ class GatewayTruncationTest {
 
     private Socket startResponse() throws IOException {
         Socket upstream = instance.accept();
-        assertThat(upstream.getInputStream().read()).isEqualTo('G');
+        // The shared BalancedApps keep probing the dead instances of earlier tests, and this port may have belonged to
+        // such an instance. A probe connects, and closes without a request.
+        while (upstream.getInputStream().read() < 0) {
+            upstream.close();
+            upstream = instance.accept();
+        }
         upstream.getOutputStream().write(START.getBytes(US_ASCII));
         return upstream;
     }
 
-    private ConfigurableApplicationContext startGateway(String kind, boolean catchesAll) {
+    private ConfigurableApplicationContext startGateway(String kind, boolean catchesAll, @Nullable String filter) {
         String route = "spring.cloud.gateway.server." + kind + ".routes[0]";
         SpringApplicationBuilder gateway = TestApplication.builder(
                         "gateway",
@@ -117,6 +137,10 @@ class GatewayTruncationTest {
                         route + ".uri=lb://orders",
                         route + ".predicates[0]=Path=/export")
                 .sources(Recorder.class);
+        if (filter != null) {
+            gateway.properties(
+                    route + ".filters[0]=" + filter, "test.circuit-breakers=true", WebFluxGateway.NO_TIME_LIMITER);
+        }
         if (catchesAll) {
             gateway.sources(CatchAll.class);
         }

@@ -23,6 +23,10 @@ import reactor.core.publisher.Mono;
 @SpringBootConfiguration
 @EnableAutoConfiguration
 class WebFluxGateway {
+    /** The request header that selects the filter in front of the load balancer: Retry or CircuitBreaker. */
+    static final String FILTER_HEADER = "x-gateway-filter";
+
+    static final String NO_TIME_LIMITER = "spring.cloud.circuitbreaker.resilience4j.disable-time-limiter=true";
 
     static ConfigurableApplicationContext start(URI registry, Class<?>... configurations) {
         return new SpringApplicationBuilder(WebFluxGateway.class)
@@ -30,6 +34,8 @@ class WebFluxGateway {
                 .web(WebApplicationType.REACTIVE)
                 .properties(
                         "test.gateway=webflux",
+                        "test.circuit-breakers=true",
+                        NO_TIME_LIMITER,
                         "spring.application.name=gateway",
                         "rollcall.registry=" + registry,
                         "rollcall.lanes.header=x-lane",
@@ -43,6 +49,16 @@ class WebFluxGateway {
     @Bean
     RouteLocator routes(RouteLocatorBuilder routes) {
         return routes.routes()
+                .route(route -> route.header(FILTER_HEADER, "Retry")
+                        .and()
+                        .path("/{service}/**")
+                        .filters(filters -> filters.stripPrefix(1).retry(2))
+                        .uri("lb://by-path"))
+                .route(route -> route.header(FILTER_HEADER, "CircuitBreaker")
+                        .and()
+                        .path("/{service}/**")
+                        .filters(filters -> filters.stripPrefix(1).circuitBreaker(breaker -> breaker.setName("users")))
+                        .uri("lb://by-path"))
                 .route(route -> route.path("/{service}/retrying")
                         .filters(filters -> filters.retry(3))
                         .uri("lb://by-path"))
