@@ -6,9 +6,13 @@ import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.util.StringUtils;
 
 /**
  * Exposes this application's registration as a Spring Cloud {@link Registration}. The port is 0 until the web server
@@ -18,7 +22,10 @@ import org.springframework.cloud.client.serviceregistry.Registration;
  * only the registering thread may use it.
  */
 class ApplicationCloudRegistration implements Registration, AutoServiceRegistration {
+    private static final Logger LOG = LoggerFactory.getLogger(ApplicationCloudRegistration.class);
+
     private final RollcallRegistration registration;
+    private final AtomicBoolean warned = new AtomicBoolean();
     private volatile @Nullable Map<String, String> starting;
 
     ApplicationCloudRegistration(RollcallRegistration registration) {
@@ -48,7 +55,11 @@ class ApplicationCloudRegistration implements Registration, AutoServiceRegistrat
 
     @Override
     public @Nullable String getInstanceId() {
-        return findInstance().map(CloudInstance::getInstanceId).orElse(null);
+        String id = findInstance().map(CloudInstance::getInstanceId).orElse(null);
+        if (!StringUtils.hasLength(id)) {
+            warnAboutEarlyUse();
+        }
+        return id;
     }
 
     @Override
@@ -59,7 +70,11 @@ class ApplicationCloudRegistration implements Registration, AutoServiceRegistrat
     /** Returns the host. An auto-detected host is empty until the registration has started. */
     @Override
     public String getHost() {
-        return findInstance().map(CloudInstance::getHost).orElse("");
+        String host = findInstance().map(CloudInstance::getHost).orElse("");
+        if (host.isEmpty()) {
+            warnAboutEarlyUse();
+        }
+        return host;
     }
 
     /** Returns the port, or 0 if the web server has not started. */
@@ -93,9 +108,22 @@ class ApplicationCloudRegistration implements Registration, AutoServiceRegistrat
     @Override
     public Map<String, String> getMetadata() {
         Map<String, String> changeable = starting;
-        return changeable != null
-                ? changeable
-                : findInstance().map(CloudInstance::getMetadata).orElse(Map.of());
+        if (changeable != null) {
+            return changeable;
+        }
+        Optional<CloudInstance> instance = findInstance();
+        if (instance.isEmpty()) {
+            warnAboutEarlyUse();
+        }
+        return instance.map(CloudInstance::getMetadata).orElse(Map.of());
+    }
+
+    private void warnAboutEarlyUse() {
+        if (warned.compareAndSet(false, true)) {
+            LOG.warn("Spring Cloud's Registration was used while this application is not registered. Its id and host"
+                    + " may be empty, and its metadata is read-only. Next: read it after InstanceRegisteredEvent,"
+                    + " and add metadata in a listener for InstancePreRegisteredEvent.");
+        }
     }
 
     @Override

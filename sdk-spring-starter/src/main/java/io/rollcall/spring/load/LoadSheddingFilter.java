@@ -8,20 +8,23 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /** Rejects servlet requests above the concurrency limit with an empty 503 response. This class is thread-safe. */
 final class LoadSheddingFilter extends OncePerRequestFilter {
-    private final ShedderGate gate;
+    private final Supplier<ShedderGate> gate;
 
-    LoadSheddingFilter(ShedderGate gate) {
-        this.gate = gate;
+    /** Creates a filter that obtains its gate on the first request. */
+    LoadSheddingFilter(Supplier<ShedderGate> gate) {
+        this.gate = SingletonSupplier.of(gate);
     }
 
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        Optional<Admitted> admitted = gate.admit(path(request), request::getHeader, response::setHeader);
+        Optional<Admitted> admitted = gate.get().admit(path(request), request::getHeader, response::setHeader);
         if (admitted.isPresent()) {
             RequestEnd.serve(request, response, chain, admitted.get()::end);
         } else {

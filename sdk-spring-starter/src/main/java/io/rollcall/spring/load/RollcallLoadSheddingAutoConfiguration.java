@@ -9,6 +9,7 @@ import io.rollcall.spring.autoconfigure.RollcallPropertiesConfiguration;
 import io.rollcall.time.TimeSource;
 import java.util.ArrayList;
 import java.util.List;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -84,10 +85,11 @@ public final class RollcallLoadSheddingAutoConfiguration {
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
     static class Servlets {
 
+        /** Binds no properties, because the web server creates its filters before a test has added all properties. */
         @Bean
-        FilterRegistrationBean<LoadSheddingFilter> rollcallLoadSheddingFilter(ShedderGate gate) {
+        FilterRegistrationBean<LoadSheddingFilter> rollcallLoadSheddingFilter(ObjectProvider<ShedderGate> gate) {
             FilterRegistrationBean<LoadSheddingFilter> registration =
-                    new FilterRegistrationBean<>(new LoadSheddingFilter(gate));
+                    new FilterRegistrationBean<>(new LoadSheddingFilter(gate::getObject));
             registration.setOrder(ORDER);
             registration.setAsyncSupported(true);
             return registration;

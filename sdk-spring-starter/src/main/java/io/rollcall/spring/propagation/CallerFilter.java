@@ -10,7 +10,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Collections;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
@@ -20,31 +22,33 @@ import org.springframework.web.filter.OncePerRequestFilter;
 final class CallerFilter extends OncePerRequestFilter {
     private static final String ATTRIBUTE = Deadline.class.getName();
 
-    private final @Nullable String deadline;
-    private final PropagatedNames names;
+    private final Supplier<Settings> settings;
 
     /**
-     * Creates the filter.
+     * The headers that the filter reads.
      *
-     * @param deadline the name of the deadline header, or null to ignore deadlines
+     * @param deadlineHeader the name of the deadline header, or null to ignore deadlines
      */
-    CallerFilter(@Nullable String deadline, PropagatedNames names) {
-        this.deadline = deadline;
-        this.names = names;
+    record Settings(@Nullable String deadlineHeader, PropagatedNames names) {}
+
+    /** Creates a filter that obtains its settings on the first request. */
+    CallerFilter(Supplier<Settings> settings) {
+        this.settings = SingletonSupplier.of(settings);
     }
 
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
         Deadline known = (Deadline) request.getAttribute(ATTRIBUTE);
-        String header = deadline == null ? null : request.getHeader(deadline);
+        String deadlineHeader = settings.get().deadlineHeader();
+        String header = deadlineHeader == null ? null : request.getHeader(deadlineHeader);
         Deadline left = known != null ? known : Deadline.fromHeader(header);
         if (known == null && left.isExpired()) {
             response.setStatus(HttpServletResponse.SC_GATEWAY_TIMEOUT);
             return;
         }
         request.setAttribute(ATTRIBUTE, left);
-        PropagatedHeaders headers = names.of(name -> Collections.list(request.getHeaders(name)));
+        PropagatedHeaders headers = settings.get().names().of(name -> Collections.list(request.getHeaders(name)));
         request.setAttribute(ServletCaller.ATTRIBUTE, new ServletCaller(Thread.currentThread(), left, headers));
         try (Deadline.Scope scope = left.open();
                 PropagatedHeaders.Scope propagated = headers.open()) {

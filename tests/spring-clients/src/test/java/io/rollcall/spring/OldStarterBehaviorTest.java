@@ -11,6 +11,7 @@ import io.rollcall.Rollcall;
 import io.rollcall.health.HealthCheck;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.registration.RegistrationOptions;
+import io.rollcall.spring.internal.registration.GrpcSpringPortCheck;
 import io.rollcall.spring.testing.Fleet;
 import java.io.IOException;
 import java.net.URI;
@@ -26,22 +27,27 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClient;
 import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryProperties;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.client.loadbalancer.RequestDataContext;
+import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.loadbalancer.blocking.client.BlockingLoadBalancerClient;
+import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.cloud.openfeign.loadbalancer.FeignBlockingLoadBalancerClient;
@@ -51,6 +57,9 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.stereotype.Component;
 import org.springframework.util.CollectionUtils;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Checks that a migrated application keeps what its old starter did, or gets a warning. Also runs on Spring Boot 3.5.
@@ -233,6 +242,96 @@ class OldStarterBehaviorTest {
         }
     }
 
+    /** A gray-release balancer reads a thread-local when it receives the list. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void suppliesCachedAlibabaInstancesOnCallersThread(boolean reactive) {
+        SpringApplicationBuilder builder = application("spring.cloud.nacos.server-addr=127.0.0.1:" + registry.port())
+                .web(WebApplicationType.NONE)
+                .sources(AlibabaClient.class, InstanceCache.class);
+        if (reactive) {
+            builder.sources(ReactiveAlibabaClient.class);
+        }
+        try (var app = builder.run()) {
+            ServiceInstanceListSupplier supplier = app.getBean(LoadBalancerClientFactory.class)
+                    .getInstance("users", ServiceInstanceListSupplier.class);
+
+            assertThat(supplier.get().map(instances -> Thread.currentThread()).blockLast(SOON))
+                    .isSameAs(Thread.currentThread());
+            ServiceInstance instance = supplier.get().blockLast(SOON).get(0);
+            assertThat(instance.getPort()).isEqualTo(reactive ? 7003 : 7002);
+            assertThat(supplier.get().blockLast(SOON).get(0)).isSameAs(instance);
+        }
+    }
+
+    @Test
+    void suppliesFirstLookupOnCallersThreadUnlessThreadMustNotBlock() {
+        registry.add("users", "http://127.0.0.1:7001");
+        try (var app = application(eureka, "spring.cloud.discovery.reactive.enabled=false")
+                .web(WebApplicationType.NONE)
+                .run()) {
+            ServiceInstanceListSupplier supplier = app.getBean(LoadBalancerClientFactory.class)
+                    .getInstance("users", ServiceInstanceListSupplier.class);
+
+            assertThat(supplier.get().map(instances -> Thread.currentThread()).blockLast(SOON))
+                    .isSameAs(Thread.currentThread());
+            assertThat(supplier.get().subscribeOn(Schedulers.parallel()).blockLast(SOON))
+                    .hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"x=y, UP", "rollcall.health-checks.timeout=10ms, DOWN"})
+    void allowsSlowChecksIfIndicatorsAreSelected(String setting, String status) {
+        try (var app = smallApplication(
+                        eureka,
+                        setting,
+                        "spring.application.name=orders",
+                        "rollcall.instance.port=8080",
+                        "rollcall.drain-delay=0s",
+                        "rollcall.registration.health-indicators=*")
+                .sources(SlowCheck.class)
+                .run()) {
+            awaitStatus(status);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "x=y, rollcall.instance.port",
+        "rollcall.instance.port=8080, rollcall.instance.metadata.gRPC_port",
+        "rollcall.instance.port=8080 rollcall.instance.metadata.gRPC_port=9090,",
+        "rollcall.instance.port=9090,",
+        "grpc.server.port=-1,",
+        "rollcall.migration.ignore=grpc.server.port,",
+        "rollcall.registry=static:users=127.0.0.1:1,"
+    })
+    void warnsIfPortOfGrpcSpringIsNotRegistered(String settings, String remedy, CapturedOutput output) {
+        smallApplication(eureka, "spring.application.name=orders", "rollcall.drain-delay=0s")
+                .properties(settings.split(" "))
+                .sources(GrpcSpringPortCheck.class)
+                .run()
+                .close();
+
+        assertThat(output.getOut().lines().filter(line -> line.contains("grpc-spring")))
+                .hasSize(remedy == null ? 0 : 1)
+                .allMatch(line -> line.contains("Next: set " + remedy));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void warnsOnceIfRegistrationIsReadTooEarly(boolean early, CapturedOutput output) {
+        SpringApplicationBuilder builder = application(eureka);
+        if (early) {
+            builder.sources(EarlyRegistrationReader.class);
+        }
+        try (var app = builder.run()) {
+            assertThat(app.getBean(Registration.class).getHost()).isNotEmpty();
+            assertThat(output.getOut().lines().filter(line -> line.contains("Registration was used")))
+                    .hasSize(early ? 1 : 0);
+        }
+    }
+
     private void awaitStatus(String status) {
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(registry.instances("orders"))
@@ -267,6 +366,43 @@ class OldStarterBehaviorTest {
         @Override
         public List<ServiceInstance> getInstances(String service) {
             return List.of(new DefaultServiceInstance("u-2", service, "127.0.0.1", 7002, false));
+        }
+    }
+
+    @Component("nacosReactiveDiscoveryClient")
+    static class ReactiveAlibabaClient implements ReactiveDiscoveryClient {
+        @Override
+        public String description() {
+            return "Alibaba";
+        }
+
+        @Override
+        public Flux<ServiceInstance> getInstances(String service) {
+            return Flux.just(new DefaultServiceInstance("u-3", service, "127.0.0.1", 7003, false));
+        }
+
+        @Override
+        public Flux<String> getServices() {
+            return Flux.just("users");
+        }
+    }
+
+    /** Spring Cloud's own cache needs a library that only its starter includes. */
+    static class InstanceCache extends ConcurrentMapCacheManager implements LoadBalancerCacheManager {}
+
+    static class EarlyRegistrationReader {
+        EarlyRegistrationReader(Registration registration) {
+            assertThat(registration.getInstanceId()).isNull();
+            assertThat(registration.getHost()).isEmpty();
+        }
+    }
+
+    /** Takes longer than the SDK's default timeout. */
+    static class SlowCheck implements RegistrationOptionsCustomizer {
+        @Override
+        public void customize(RegistrationOptions.Builder options) {
+            options.healthCheck(
+                    "pool", Mono.delay(Duration.ofMillis(1_200)).thenReturn(HealthCheck.Result.up())::block);
         }
     }
 

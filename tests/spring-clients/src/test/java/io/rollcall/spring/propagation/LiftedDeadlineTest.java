@@ -27,7 +27,7 @@ class LiftedDeadlineTest {
     private static final PropagatedNames NO_HEADERS = new PropagatedNames(List.of());
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    private final CallerFilter filter = new CallerFilter(Deadline.HEADER, NO_HEADERS);
+    private final CallerFilter filter = new CallerFilter(() -> new CallerFilter.Settings(Deadline.HEADER, NO_HEADERS));
     private final MockHttpServletRequest request = new MockHttpServletRequest();
     private final MockHttpServletResponse response = new MockHttpServletResponse();
     private final AtomicReference<Deadline> served = new AtomicReference<>();

@@ -1,0 +1,123 @@
+package io.rollcall.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.Rollcall;
+import io.rollcall.mock.MockRegistry;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.test.context.DynamicPropertyRegistrar;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.TestContextManager;
+import org.springframework.test.context.TestPropertySource;
+
+/** Tests what an application's own {@code @SpringBootTest} registers. Also runs on Spring Boot 3.5. */
+class SpringBootTestsTest {
+    private static final String OLD_PORT = "spring.cloud.consul.discovery.port=${server.port}";
+
+    @ParameterizedTest
+    @ValueSource(classes = {MockServlet.class, MockServletWithOldPort.class, MockWebFluxWithOldPort.class})
+    void registersNothingWithoutServer(Class<?> test) {
+        runTest(
+                test,
+                context -> assertThat(context.getBean(Rollcall.class).registrations())
+                        .isEmpty());
+    }
+
+    @Test
+    void registersExplicitPortWithoutServer() {
+        runTest(
+                ExplicitPort.class,
+                context -> assertThat(context.getBean(Rollcall.class).registrations())
+                        .hasSize(1));
+    }
+
+    @Test
+    void registersInRegistryFromDynamicProperty() {
+        runTest(DynamicRegistry.class, context -> {
+            MockRegistry registry = context.getBean(MockRegistry.class);
+
+            assertThat(context.getBean(RollcallProperties.class).registry())
+                    .singleElement()
+                    .asString()
+                    .contains(":" + registry.port());
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> registry.instances("orders").size() == 1);
+        });
+    }
+
+    @Test
+    void registersNothingIfDynamicPropertyDisablesRegistration() {
+        runTest(
+                DynamicOptOut.class,
+                context -> assertThat(context.getBean(Rollcall.class).registrations())
+                        .isEmpty());
+    }
+
+    private static void runTest(Class<?> test, Consumer<ApplicationContext> assertions) {
+        TestContext context = new TestContextManager(test).getTestContext();
+        try {
+            assertions.accept(context.getApplicationContext());
+        } finally {
+            context.markApplicationContextDirty(null);
+        }
+    }
+
+    @TestPropertySource(
+            properties = {
+                "spring.application.name=orders",
+                "spring.cloud.consul.port=1",
+                "server.address=127.0.0.1",
+                "rollcall.drain-delay=0s"
+            })
+    static class ConsulSettings {}
+
+    @SpringBootTest(classes = OldSettingsTest.OnlyRollcall.class, properties = "server.port=8080")
+    static class MockServlet extends ConsulSettings {}
+
+    @TestPropertySource(properties = OLD_PORT)
+    static class MockServletWithOldPort extends MockServlet {}
+
+    @TestPropertySource(properties = {OLD_PORT, "spring.main.web-application-type=reactive"})
+    static class MockWebFluxWithOldPort extends MockServlet {}
+
+    @TestPropertySource(properties = "rollcall.instance.port=8080")
+    static class ExplicitPort extends MockServlet {}
+
+    @SpringBootTest(classes = {OldSettingsTest.OnlyRollcall.class, OptOutRegistrar.class})
+    static class DynamicOptOut extends ExplicitPort {}
+
+    @SpringBootTest(
+            classes = {TestApplication.class, RegistryContainer.class},
+            webEnvironment = WebEnvironment.RANDOM_PORT,
+            properties = {"rollcall.server.shed-load=true", "rollcall.report-load=true"})
+    static class DynamicRegistry extends ConsulSettings {}
+
+    static class OptOutRegistrar implements DynamicPropertyRegistrar {
+        @Override
+        public void accept(DynamicPropertyRegistry properties) {
+            properties.add("spring.cloud.consul.discovery.register", () -> false);
+        }
+    }
+
+    static class RegistryContainer {
+        @Bean
+        MockRegistry registry() {
+            return MockRegistry.start();
+        }
+
+        @Bean
+        DynamicPropertyRegistrar registryPort(MockRegistry registry) {
+            return properties -> properties.add("spring.cloud.consul.port", registry::port);
+        }
+    }
+}
