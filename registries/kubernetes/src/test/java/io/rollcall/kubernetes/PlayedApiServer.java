@@ -64,6 +64,7 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
     private volatile @Nullable String token;
     private volatile Habit habit = Habit.USUAL;
     private volatile boolean saysGoneInStream = true;
+    private volatile boolean hasEtcd = true;
 
     private PlayedApiServer(HttpServer http) {
         this.http = http;
@@ -137,6 +138,11 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         token = valid;
     }
 
+    /** Sets whether etcd is reachable. Without etcd, consistent lists get no response. */
+    void setEtcdReachable(boolean reachable) {
+        hasEtcd = reachable;
+    }
+
     void streamsAre(Habit now) {
         habit = now;
     }
@@ -163,12 +169,16 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
     private void serve(HttpExchange exchange) throws IOException {
         HttpUrl url = HttpUrl.get("http://localhost" + exchange.getRequestURI());
         requests.add(url);
+        if (!hasEtcd && url.queryParameter("resourceVersion") == null) {
+            return;
+        }
         int refused = refusals.getOrDefault(verbOf(url), refusals.getOrDefault(namespaceOf(url), 0));
         String sent = exchange.getRequestHeaders().getFirst("Authorization");
         try (exchange) {
             if (token != null && !("Bearer " + token).equals(sent)) {
                 answer(exchange, 401, status(401, "Unauthorized"));
             } else if (refused != 0) {
+                exchange.getResponseHeaders().set("Retry-After", "2");
                 answer(exchange, refused, status(refused, "endpointslices.discovery.k8s.io is forbidden"));
             } else if (namespaceOf(url).isEmpty()) {
                 answer(exchange, 404, status(404, "the server could not find the requested resource"));
@@ -311,6 +321,7 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         token = null;
         habit = Habit.USUAL;
         saysGoneInStream = true;
+        hasEtcd = true;
     }
 
     @Override

@@ -52,10 +52,15 @@ public abstract class HttpStream implements WatchTask {
     }
 
     private void interrupt() {
+        cancelCall();
+        LockSupport.unpark(paused);
+    }
+
+    /** Cancels the call in progress without closing the watch. Any thread may call this method. */
+    protected final void cancelCall() {
         Call open = call;
         if (open != null) {
             open.cancel();
         }
-        LockSupport.unpark(paused);
     }
 }

@@ -1,0 +1,147 @@
+package io.rollcall.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.ServiceView;
+import io.rollcall.registry.test.RecordingListener;
+import io.rollcall.time.TimeSource;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests an API server that is overloaded, has lost etcd, or fails to push a change. */
+class KubernetesRecoveryTest {
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
+
+    @AutoClose
+    private final PlayedApiServer server = PlayedApiServer.start();
+
+    @AutoClose
+    private final KubernetesRegistry backend = connect(AWAIT_TIMEOUT);
+
+    private final RecordingListener listener = new RecordingListener();
+
+    private KubernetesRegistry connect(Duration requestTimeout) {
+        BackendContext context = BackendContext.of(TimeSource.system(), requestTimeout);
+        ServiceAccount account = new ServiceAccount(Map.of(), Path.of("none"));
+        return new KubernetesRegistry(
+                Cluster.of(KubernetesUrl.of(server.uri("")), account, context), Duration.ofMinutes(10));
+    }
+
+    private void awaitStreams(int count) {
+        await().atMost(AWAIT_TIMEOUT).until(() -> server.requests("watch").size() >= count);
+    }
+
+    private ServiceView awaitHosts(String... hosts) {
+        return listener.awaitView(view ->
+                view.instances().stream().map(ServiceInstance::host).toList().equals(List.of(hosts)));
+    }
+
+    @BeforeEach
+    void publishOrders() {
+        server.put(Slice.ready("orders", "a", "10.0.0.1"));
+    }
+
+    @Test
+    void listsAgainIfFetchFindsMissedChange() {
+        server.streamsAre(PlayedApiServer.Habit.SILENT);
+        backend.watch(Set.of("orders"), listener);
+        ServiceView watchedView = awaitHosts("10.0.0.1");
+        awaitStreams(2);
+        server.store().delete("orders-a");
+
+        backend.fetch("orders", watchedView);
+        awaitStreams(4);
+        server.streamsAre(PlayedApiServer.Habit.USUAL);
+        server.put(Slice.ready("orders", "b", "10.0.0.2"));
+
+        awaitHosts("10.0.0.2");
+        assertThat(listener.ends()).isZero();
+    }
+
+    @Test
+    void keepsStreamsIfFetchFindsPushedChange() {
+        backend.watch(Set.of("orders"), listener);
+        ServiceView firstView = awaitHosts("10.0.0.1");
+        server.put(Slice.ready("orders", "a", "10.0.0.2"));
+        awaitHosts("10.0.0.2");
+
+        assertThat(backend.fetch("orders", firstView)).isPresent();
+        server.put(Slice.ready("orders", "a", "10.0.0.3"));
+        awaitHosts("10.0.0.3");
+
+        assertThat(server.requests("list"))
+                .as("two for the watch, and two for the fetch")
+                .hasSize(4);
+    }
+
+    @Test
+    void resumesStreamFromItsVersionAfter429() {
+        server.refuse("watch", 429);
+        backend.watch(Set.of("orders"), listener);
+        listener.awaitKeepAlives(4); // Each stream has received a list and a rejection.
+
+        server.put(Slice.ready("orders", "a", "10.0.0.2"));
+        server.refuse("watch", 0);
+
+        awaitHosts("10.0.0.2");
+        assertThat(server.requests("list")).hasSize(2);
+        assertThat(listener.ends()).isZero();
+    }
+
+    @Test
+    void endsWatchIfFirstListGets429() {
+        server.refuse("list", 429);
+        backend.watch(Set.of("orders"), listener);
+
+        assertThat(listener.awaitEnd())
+                .cause()
+                .isInstanceOfSatisfying(
+                        ThrottledException.class,
+                        cause -> assertThat(cause.retryDelay()).hasSeconds(2));
+        assertThat(server.requests("list")).doesNotHaveDuplicates();
+    }
+
+    @Test
+    @Tag("slow")
+    void endsWatchIfStreamsKeepGetting429() {
+        server.refuse("watch", 429);
+        backend.watch(Set.of("orders"), listener);
+
+        assertThat(listener.awaitEnd()).hasMessageContaining("status 429");
+        assertThat(server.requests("watch")).hasSizeBetween(9, 18);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 3", "3600, 8", "0, 1", "-1, 1", "'', 1", "tomorrow, 1"})
+    void limitsRetryAfter(String header, int seconds) {
+        assertThat(new ThrottledException(header).retryDelay()).hasSeconds(seconds);
+    }
+
+    @Test
+    void readsServerCacheOnlyIfFirstFetchTimesOut() {
+        ServiceView consistentView = backend.fetch("orders", null).orElseThrow();
+        server.setEtcdReachable(false);
+        try (KubernetesRegistry impatientBackend = connect(Duration.ofSeconds(1))) {
+            ServiceView cachedView = impatientBackend.fetch("orders", null).orElseThrow();
+
+            assertThat(cachedView.instances()).isEqualTo(consistentView.instances());
+            assertThat(consistentView.supersedes(cachedView)).isTrue();
+            assertThatThrownBy(() -> impatientBackend.fetch("orders", cachedView))
+                    .isInstanceOf(RegistryException.class);
+        }
+    }
+}
