@@ -26,7 +26,10 @@ public final class ServiceSnapshot {
         PULL,
         /** The client polled for the snapshot, because the registry does not push changes. */
         POLL,
-        /** The snapshot was read from a cache file that an earlier run wrote. */
+        /**
+         * The snapshot was read from a cache file that an earlier run wrote, or from the client's copy of a Eureka
+         * registry that is not responding.
+         */
         DISK,
         /** The application supplied the instances, for example in a {@code static:} URL. */
         STATIC

@@ -1,6 +1,7 @@
 package io.rollcall.internal.discovery.disk;
 
 import io.rollcall.registry.ServiceView;
+import io.rollcall.registry.StoredView;
 import io.rollcall.registry.internal.json.UnreadableException;
 import io.rollcall.registry.internal.json.Untrusted;
 import io.rollcall.time.TimeSource;

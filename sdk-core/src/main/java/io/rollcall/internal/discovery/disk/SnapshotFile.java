@@ -2,6 +2,7 @@ package io.rollcall.internal.discovery.disk;
 
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.ServiceView;
+import io.rollcall.registry.StoredView;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.Executor;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.ServiceView;
+import io.rollcall.registry.StoredView;
 import io.rollcall.testing.VirtualScheduler;
 import java.io.IOException;
 import java.nio.file.FileSystems;
