@@ -5,6 +5,7 @@
 module io.rollcall.eureka {
     requires io.rollcall.registry;
     requires okhttp3;
+    requires okio;
     requires org.slf4j;
     requires tools.jackson.databind;
 

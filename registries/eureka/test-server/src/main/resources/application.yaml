@@ -6,6 +6,9 @@ eureka:
     fetch-registry: false
     service-url:
       defaultZone: http://127.0.0.1:1/eureka/ # no peer
+---
+spring.config.activate.on-profile: "!eureka-defaults"
+eureka:
   server:
     enable-self-preservation: false
     eviction-interval-timer-in-ms: 1000

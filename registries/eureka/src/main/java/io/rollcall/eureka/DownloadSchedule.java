@@ -48,8 +48,8 @@ final class DownloadSchedule {
         refreshDelay = MIN_REFRESH_INTERVAL.plusSeconds(randomness.nextInt(REFRESH_JITTER_SECONDS));
     }
 
-    /** Records that the last download was a repair. */
+    /** Records that a repair has completed. The interval starts now, so that slow downloads do not run back to back. */
     void recordRepair() {
-        lastRepair = lastAttempt;
+        lastRepair = Timestamp.now(clock);
     }
 }

@@ -10,7 +10,10 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 import io.rollcall.registration.Registration.State;
+import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.RegistryBackend;
 import io.rollcall.testing.process.EurekaProcess;
+import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,6 +111,39 @@ class EurekaOperatorTest {
             assertThat(caller.service("both").awaitInstances(1, SOON).instances())
                     .extracting(ServiceInstance::secure, ServiceInstance::port)
                     .containsExactly(tuple(true, 8443));
+        }
+    }
+
+    @Test
+    void keepsEditedWeightUntilApplicationChangesInstance() throws IOException {
+        ServiceInstance orders = ServiceInstance.named("orders")
+                .id("o-1")
+                .host("127.0.0.1")
+                .port(8080)
+                .build();
+        try (RegistryBackend backend = new EurekaRegistryProvider()
+                .create(EUREKA.uri("ttl=90s"), BackendContext.of(TimeSource.system(), SOON))) {
+            backend.register(orders);
+            EUREKA.setWeight("orders", "o-1", 0);
+
+            backend.renew(orders);
+            backend.register(orders);
+            assertThat(backend.fetch("orders", null).orElseThrow().instances())
+                    .map(ServiceInstance::weight)
+                    .containsExactly(0);
+
+            backend.register(orders.toBuilder().weight(5).build());
+            assertThat(backend.fetch("orders", null).orElseThrow().instances())
+                    .map(ServiceInstance::weight)
+                    .containsExactly(5);
+
+            ServiceInstance downInstance =
+                    orders.toBuilder().status(InstanceStatus.DOWN).build();
+            backend.register(downInstance);
+            operator("PUT", "OUT_OF_SERVICE");
+            operator("DELETE", "UNKNOWN");
+            backend.register(downInstance);
+            assertThat(status()).isEqualTo("DOWN");
         }
     }
 

@@ -86,11 +86,18 @@ class EurekaPeersTest {
             move(second, first);
             awaitAtBoth("UP/5");
 
+            peers.get(0).setWeight("stock", "s-1", 0);
+            awaitAtBoth("UP/0");
+            move(first, second);
+            awaitAtBoth("UP/0");
+            move(second, first);
+            awaitAtBoth("UP/0");
+
             peers.get(0).takeOutOfService("stock", "s-1");
             move(first, second);
-            awaitAtBoth("DRAINING/5");
+            awaitAtBoth("DRAINING/0");
             move(second, first);
-            awaitAtBoth("DRAINING/5");
+            awaitAtBoth("DRAINING/0");
 
             first.refuse();
             successor.register(stock);

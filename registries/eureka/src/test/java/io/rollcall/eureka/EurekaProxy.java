@@ -13,8 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -30,6 +32,8 @@ final class EurekaProxy implements AutoCloseable {
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final Map<String, Reply> replies = new ConcurrentHashMap<>();
     private final Map<String, Runnable> actions = new ConcurrentHashMap<>();
+
+    private volatile CountDownLatch downloadRelease = new CountDownLatch(0);
 
     private record Reply(int status, byte[] body) {}
 
@@ -62,7 +66,13 @@ final class EurekaProxy implements AutoCloseable {
         replies.put(path, forward(path));
     }
 
+    /** Sends only whitespace in response to a download of the registry, until {@link #heal} is called. */
+    void trickleDownloads() {
+        downloadRelease = new CountDownLatch(1);
+    }
+
     void heal() {
+        downloadRelease.countDown();
         replies.clear();
     }
 
@@ -77,7 +87,13 @@ final class EurekaProxy implements AutoCloseable {
             Reply reply = Optional.ofNullable(replies.get(path)).orElseGet(() -> forward(path));
             Optional.ofNullable(actions.remove(path)).ifPresent(Runnable::run);
             exchange.sendResponseHeaders(reply.status(), 0);
+            while (path.equals("/apps") && !downloadRelease.await(50, TimeUnit.MILLISECONDS)) {
+                exchange.getResponseBody().write(' ');
+                exchange.getResponseBody().flush();
+            }
             exchange.getResponseBody().write(reply.body());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.DiscoveredService;
@@ -150,6 +151,35 @@ class EurekaRollcallTest {
                 .build()) {
             assertThat(migrating.service("USERS").policy().required()).hasToString("[env prod]");
             assertThat(migrating.service("USERS")).isNotSameAs(migrating.service("users"));
+        }
+    }
+
+    @Test
+    void usesCopyIfFirstLookupFails() {
+        registry.add("users", "http://127.0.0.1:8081");
+        rollcall.services();
+        registry.add("users", "http://127.0.0.1:8082");
+        registry.stop();
+
+        assertThat(rollcall.service("users").instances())
+                .map(ServiceInstance::port)
+                .containsExactly(8081);
+        assertThatThrownBy(() -> rollcall.service("stock").instances()).hasMessageContaining("not known yet");
+
+        registry.restart();
+        rollcall.service("users").awaitInstances(2, AWAIT_TIMEOUT);
+    }
+
+    @Test
+    void ignoresCopyOlderThanSnapshotMaxAge() {
+        registry.add("users", "http://127.0.0.1:8081");
+        try (Rollcall caller = Patient.to(URI.create("eureka://127.0.0.1:" + registry.port()))
+                .snapshotMaxAge(Duration.ofMillis(1))
+                .build()) {
+            caller.services();
+            registry.stop();
+
+            assertThatThrownBy(() -> caller.service("users").instances()).hasMessageContaining("not known yet");
         }
     }
 }

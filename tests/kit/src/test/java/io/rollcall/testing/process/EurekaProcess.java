@@ -53,6 +53,11 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         return server;
     }
 
+    /** Starts a server without the test settings, so its responses can be 30 seconds old. */
+    public static EurekaProcess startWithDefaultSettings() {
+        return start("--spring.profiles.active=eureka-defaults");
+    }
+
     /** Starts two servers that replicate to each other. */
     public static List<EurekaProcess> startPeers() {
         EurekaProcess one = new EurekaProcess();
@@ -145,6 +150,13 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
     /** Overrides the status of an instance, as an operator would. */
     public void takeOutOfService(String service, String id) {
         call(request("/" + service.toUpperCase(Locale.ROOT) + "/" + id + "/status?value=OUT_OF_SERVICE")
+                .put(RequestBody.EMPTY)
+                .build());
+    }
+
+    /** Edits the weight of an instance, as an operator would. */
+    public void setWeight(String service, String id, int weight) {
+        call(request("/" + service.toUpperCase(Locale.ROOT) + "/" + id + "/metadata?weight=" + weight)
                 .put(RequestBody.EMPTY)
                 .build());
     }
