@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.SharedThreads;
 import io.rollcall.registry.support.ReadTimeout;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -94,7 +95,10 @@ class RegistryWarningsTest {
 
     @Test
     void warnsOncePerEpisodeOfSlowResponses() {
-        ReadTimeout timeout = new ReadTimeout("node", BackendContext.of(fixture.time, Duration.ofSeconds(8)));
+        ReadTimeout timeout = new ReadTimeout(
+                "node",
+                BackendContext.of(fixture.time, Duration.ofSeconds(8))
+                        .withThreads(new SharedThreads(fixture.time, fixture.time)));
 
         for (int latencyMillis : List.of(3_100, 10, 3_200, 10, 10, 3_300)) {
             timeout.recordResponse(Duration.ofMillis(latencyMillis));

@@ -6,6 +6,8 @@ import io.rollcall.registry.RegistryException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,7 @@ public final class ReadTimeout {
     private final String endpoint;
     private final BackendContext context;
     private final RegistryState registry;
+    private final Executor logWriter;
     private long degradedUntilNanos;
 
     private static final class RegistryState {
@@ -54,6 +57,7 @@ public final class ReadTimeout {
     public ReadTimeout(String endpoint, BackendContext context) {
         this.endpoint = endpoint;
         this.context = context;
+        this.logWriter = context.threads().newExecutor("log", 1);
         this.degradedUntilNanos = context.clock().nanoTime();
         this.registry = context.scope().get(RegistryState.class, RegistryState::new);
         synchronized (registry) {
@@ -107,7 +111,7 @@ public final class ReadTimeout {
             registry.slow &= !recovered;
         }
         if (recovered) {
-            LOG.info("{}: the registry responds quickly again.", endpoint);
+            logInBackground(() -> LOG.info("{}: the registry responds quickly again.", endpoint));
         }
     }
 
@@ -127,12 +131,12 @@ public final class ReadTimeout {
             degradedUntilNanos = registry.slowUntilNanos;
         }
         if (!wasSlow) {
-            LOG.warn(
+            logInBackground(() -> LOG.warn(
                     "{}: the registry is slow; a response took {}. Rollcall waits up to {} for each response."
                             + " Next: check the registry's load and the network.",
                     endpoint,
                     DurationFormat.of(latency),
-                    DurationFormat.of(context.maxRequestTimeout()));
+                    DurationFormat.of(context.maxRequestTimeout())));
         }
     }
 
@@ -148,6 +152,15 @@ public final class ReadTimeout {
     public void recordFailure() {
         synchronized (registry) {
             degradedUntilNanos = context.clock().nanoTime() + WINDOW_NANOS;
+        }
+    }
+
+    /** Keeps a blocked log from stalling the request, which may be a heartbeat. */
+    private void logInBackground(Runnable statement) {
+        try {
+            logWriter.execute(statement);
+        } catch (RejectedExecutionException e) {
+            // The backend is already closed.
         }
     }
 }
