@@ -29,7 +29,7 @@ class OutlierThresholdsTest {
         assertThat(service.sendTraffic(20, 300).shareOf(0)).isBetween(minShare, maxShare);
     }
 
-    /** The README makes these two claims. */
+    /** The routing guide makes these two claims. */
     @ParameterizedTest
     @CsvSource({"50, 0.2, 0, 0.02", "200, 0.2, 0, 0.01", "50, 0.05, 0.06, 0.11", "200, 0.05, 0.06, 0.11"})
     void canaryLosesItsShareOnlyIfManyCallsFail(

@@ -4,62 +4,95 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.process.ChildProcess;
+import io.rollcall.testing.process.ConsulAgent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the README's programs and commands in order. Only the registry port differs from the README. */
+/** Runs the programs of the README, the home page and the routing guide. Only the registry's port differs. */
 @DisabledOnOs(OS.WINDOWS)
 @Tag("process")
 class ReadmeTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    private static final Path SPRING_APPLICATION = ROOT.resolve("tests/spring-apps/boot-4.1/target/app.jar");
 
     @TempDir
     private Path folder;
 
-    private final String readme = Files.readString(ROOT.resolve("README.md"));
+    private final String readme =
+            Files.readString(ROOT.resolve("README.md")) + Files.readString(ROOT.resolve("docs/guides/routing.md"));
 
     ReadmeTest() throws IOException {}
 
     @Test
-    void serviceCallerAndSpringApplicationFindEachOther() throws Exception {
-        try (MockRegistry registry = MockRegistry.start();
-                ChildProcess service = run("UserService.java", registry)) {
-            service.awaitLine("user-service listens");
+    void springApplicationCallsPlainServiceThroughConsul() throws Exception {
+        try (ConsulAgent consul = ConsulAgent.inMemory();
+                ChildProcess service = run("UserService.java", consul.port());
+                ChildProcess app = startSpringExample(consul.port());
+                Rollcall observer = Rollcall.connect(consul.uri())) {
+            service.awaitLine("user 42, from port ");
+            app.awaitReady();
+            observer.service("order-service").awaitInstances(1, PATIENCE);
+            ServiceInstance orderService = observer.service("order-service").choose();
 
-            try (ChildProcess caller = run("Caller.java", registry)) {
-                assertThat(caller.awaitExit()).as(caller.lines()::toString).isZero();
-                assertThat(caller.lines()).first().asString().startsWith("user 42, from port ");
-            }
+            assertThat(orderService.env()).isEqualTo("prod");
+            assertThat(getOrder(orderService.authority())).startsWith("an order of user 42, from port ");
+        }
+    }
 
-            try (ChildProcess caller = run("Caller.java", callerOfHomePage(), registry)) {
-                assertThat(caller.awaitExit()).as(caller.lines()::toString).isZero();
-                assertThat(caller.lines()).first().asString().startsWith("user 42, from port ");
-            }
-
-            Path yaml = save("application.yaml", shown("yaml", "rollcall:"), registry);
-            try (ChildProcess app = startOrderService(yaml, registry)) {
-                RegisteredInstance own = awaitRegistration(app, registry);
-
-                assertThat(own.metadata()).containsEntry("env", "prod");
-                assertThat(getOrder(own)).startsWith("an order of user 42, from port ");
+    /** Runs the README's controller and configuration with the jars of a web application that has the starter. */
+    private ChildProcess startSpringExample(int registryPort) throws IOException {
+        Path libraries = Files.createDirectory(folder.resolve("lib"));
+        try (FileSystem jar = FileSystems.newFileSystem(SPRING_APPLICATION);
+                Stream<Path> files = Files.list(jar.getPath("BOOT-INF/lib"))) {
+            Stream<Path> extraJars = Stream.of(
+                            System.getProperty("java.class.path").split(":"))
+                    .map(Path::of)
+                    .filter(file -> file.getFileName()
+                            .toString()
+                            .matches("(spring-boot-restclient|spring-boot-http-client|rollcall-backend-consul)-.*"));
+            for (Path library : Stream.concat(files, extraJars).toList()) {
+                Files.copy(library, libraries.resolve(library.getFileName().toString()));
             }
         }
+        String source = shown("java", "class OrderController").replace("@RestController", """
+                @org.springframework.boot.autoconfigure.EnableAutoConfiguration
+                class Main {
+                    public static void main(String[] args) {
+                        Thread.currentThread().setContextClassLoader(Main.class.getClassLoader());
+                        org.springframework.boot.SpringApplication.run(new Class<?>[] {Main.class, OrderController.class}, args);
+                        System.out.println("ready");
+                    }
+                }
+                @RestController""");
+        return ChildProcess.startScript(
+                Path.of(System.getProperty("java.home"), "bin", "java"),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                libraries + "/*",
+                save("Main.java", source, registryPort).toString(),
+                "--spring.config.location=file:" + save("application.yaml", shown("yaml", "rollcall:"), registryPort),
+                "--server.port=0");
     }
 
     /** A split starts at a random position, so one run in ten explains a call to the canary instead. */
@@ -76,31 +109,34 @@ class ReadmeTest {
 
     private String runCanary() throws Exception {
         try (MockRegistry registry = MockRegistry.start();
-                ChildProcess canary = run("Canary.java", registry)) {
+                ChildProcess canary = run("Canary.java", registry.port())) {
             assertThat(canary.awaitExit()).as(canary.lines()::toString).isZero();
             return String.join("\n", canary.lines());
         }
     }
 
-    /** The test application calls user-service, so the route is applied to that service. */
     @Test
     void canaryPropertiesSetWeightAndSplitCalls() throws Exception {
         try (MockRegistry registry = MockRegistry.start();
-                ChildProcess stable = run("UserService.java", registry)) {
-            stable.awaitLine("user-service listens");
+                ChildProcess stable = run("UserService.java", registry.port())) {
+            stable.awaitLine("user 42, from port ");
+            try (ChildProcess caller = run("UserService.java", callerOfHomePage(), registry.port())) {
+                assertThat(caller.awaitExit()).as(caller.lines()::toString).isZero();
+                assertThat(caller.lines()).first().asString().startsWith("user 42, from port ");
+            }
             registry.upstream("user-service")
                     .instances(1)
                     .metadata("version", "2.0.0")
                     .start();
             await().atMost(PATIENCE)
                     .until(() -> registry.instances("user-service").size() == 2);
-            Path yaml = save("application.yaml", shown("yaml", "split:").replace("search", "user-service"), registry);
+            Path yaml = save("application.yaml", shown("yaml", "split:"), registry.port());
 
             try (ChildProcess app = startOrderService(yaml, registry)) {
                 RegisteredInstance own = awaitRegistration(app, registry);
                 List<String> orders = new ArrayList<>();
                 for (int i = 0; i < 100; i++) {
-                    orders.add(getOrder(own));
+                    orders.add(getOrder(own.ip() + ":" + own.port()));
                 }
 
                 assertThat(own.metadata()).containsEntry("weight", "300").containsEntry("version", "1.4.0");
@@ -121,7 +157,7 @@ class ReadmeTest {
 
     private static ChildProcess startOrderService(Path yaml, MockRegistry registry) throws IOException {
         return ChildProcess.startJar(
-                ROOT.resolve("tests/spring-apps/boot-4.1/target/app.jar"),
+                SPRING_APPLICATION,
                 List.of("-Drollcall.registry=" + registry.uri()),
                 "--spring.config.additional-location=file:" + yaml,
                 "--spring.application.name=order-service",
@@ -137,19 +173,19 @@ class ReadmeTest {
         return registry.instances("order-service").get(0);
     }
 
-    private static String getOrder(RegisteredInstance app) throws IOException {
-        try (InputStream response = new URL("http://" + app.ip() + ":" + app.port() + "/orders/7").openStream()) {
+    private static String getOrder(String authority) throws IOException {
+        try (InputStream response = new URL("http://" + authority + "/orders/7").openStream()) {
             return new String(response.readAllBytes(), UTF_8);
         }
     }
 
     /** Saves a program from the README, and runs the README's command for it in the repository root. */
-    private ChildProcess run(String program, MockRegistry registry) throws IOException {
-        return run(program, shown("java", "class " + program.replace(".java", " ")), registry);
+    private ChildProcess run(String program, int registryPort) throws IOException {
+        return run(program, shown("java", "class " + program.replace(".java", " ")), registryPort);
     }
 
-    private ChildProcess run(String program, String source, MockRegistry registry) throws IOException {
-        Path file = save(program, source, registry);
+    private ChildProcess run(String program, String source, int registryPort) throws IOException {
+        Path file = save(program, source, registryPort);
         String command = found("(java -cp \\S+) " + program) + " " + file;
         return ChildProcess.startScript(
                 Path.of("/bin/bash"), "-c", "cd " + ROOT + " && PATH=$JAVA_HOME/bin:$PATH exec " + command);
@@ -166,9 +202,9 @@ class ReadmeTest {
                 """.formatted(call);
     }
 
-    private Path save(String name, String content, MockRegistry registry) throws IOException {
+    private Path save(String name, String content, int registryPort) throws IOException {
         return Files.writeString(
-                folder.resolve(name), content.replace("localhost:8848", "localhost:" + registry.port()));
+                folder.resolve(name), content.replaceAll("localhost:(8848|8500)", "localhost:" + registryPort));
     }
 
     private String shown(String language, String what) {
