@@ -13,6 +13,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,15 +35,15 @@ final class StreamExchanges {
     private static final Logger LOG = LoggerFactory.getLogger(StreamExchanges.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_STREAMS = 128;
-    private static final int FIRST_ROOM = 1 << 12;
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final int INITIAL_BUFFER_BYTES = 1 << 12;
+    private static final ByteBuffer EMPTY_BUFFER = ByteBuffer.allocate(0);
 
     private final Selector selector;
     private final Streams streams;
     private final TimeSource clock;
     private final long maxBytes;
     /** The open exchanges, oldest first. */
-    private final Set<Exchange> open = new LinkedHashSet<>();
+    private final Set<Exchange> openExchanges = new LinkedHashSet<>();
 
     /**
      * Creates an instance with no open exchanges.
@@ -57,154 +58,140 @@ final class StreamExchanges {
     }
 
     /**
-     * Sends {@code message} over a new connection.
+     * Sends {@code request} over a new connection.
      *
-     * @param answer the callback that receives the response, or null if no response arrives
+     * @param callback receives the response, or null if no response arrives
      * @throws IOException if the connection cannot be opened. The callback is not called in that case
      */
-    void ask(InetSocketAddress to, Message message, Consumer<@Nullable Message> answer) throws IOException {
+    void ask(InetSocketAddress address, Message request, Consumer<@Nullable Message> callback) throws IOException {
         SocketChannel channel = SocketChannel.open();
         try {
-            Exchange exchange = new Exchange(channel, null, answer);
-            exchange.out = ByteBuffer.wrap(streams.write(message));
-            if (channel.connect(to)) {
+            Exchange exchange = new OutboundExchange(channel, streams.write(request), callback);
+            if (channel.connect(address)) {
                 exchange.key.interestOps(SelectionKey.OP_WRITE);
             }
-            open.add(exchange);
+            openExchanges.add(exchange);
         } catch (IOException | RuntimeException e) {
             channel.close();
-            throw e instanceof IOException io ? io : new IOException(e);
+            throw e instanceof IOException failure ? failure : new IOException(e);
         }
     }
 
     /**
      * Handles a new inbound connection.
      *
-     * @param answering the function that returns the response, or null for no response
+     * @param handler returns the response to the request, or null for no response
      */
-    void answer(SocketChannel channel, Function<Message, @Nullable Message> answering) throws IOException {
-        Exchange exchange = new Exchange(channel, answering, nobody -> {});
-        open.add(exchange);
-        if (open.size() > MAX_STREAMS) {
-            oldestInbound(exchange).end(null);
+    void answer(SocketChannel channel, Function<Message, @Nullable Message> handler) throws IOException {
+        openExchanges.add(new InboundExchange(channel, handler));
+        if (openExchanges.size() > MAX_STREAMS) {
+            findOldestInbound().ifPresent(Exchange::close);
         }
-    }
-
-    private Exchange oldestInbound(Exchange absent) {
-        return open.stream().filter(each -> each.answering != null).findFirst().orElse(absent);
     }
 
     /** Closes the exchanges that have timed out. */
     void expire() {
-        long before = clock.nanoTime() - TIMEOUT.toNanos();
-        List.copyOf(open).stream().filter(each -> each.begin - before < 0).forEach(each -> each.end(null));
+        long now = clock.nanoTime();
+        for (Exchange exchange : List.copyOf(openExchanges)) {
+            if (now - exchange.startNanos > TIMEOUT.toNanos()) {
+                exchange.close();
+            }
+        }
     }
 
-    /** One request and its response. */
-    final class Exchange {
+    /** Closes the oldest inbound exchanges until {@code requester} can allocate {@code bytes} more. */
+    private void freeMemory(Exchange requester, int bytes) throws IOException {
+        while (bufferedBytes() + bytes > maxBytes) {
+            Exchange oldestExchange = findOldestInbound().orElse(requester);
+            if (oldestExchange == requester) {
+                throw new IOException("streams: more than " + maxBytes + " bytes together");
+            }
+            oldestExchange.close();
+        }
+    }
+
+    private long bufferedBytes() {
+        return openExchanges.stream()
+                .mapToLong(exchange -> exchange.readBuffer.capacity() + exchange.writeBuffer.capacity())
+                .sum();
+    }
+
+    private Optional<Exchange> findOldestInbound() {
+        return openExchanges.stream().filter(InboundExchange.class::isInstance).findFirst();
+    }
+
+    /** A connection that carries one message in each direction. */
+    abstract class Exchange {
         private final SocketChannel channel;
-        /** The request handler, or null for an outbound exchange. */
-        private final @Nullable Function<Message, @Nullable Message> answering;
+        private final long startNanos = clock.nanoTime();
+        final SelectionKey key;
+        private ByteBuffer readBuffer = ByteBuffer.allocate(INITIAL_BUFFER_BYTES);
+        ByteBuffer writeBuffer = EMPTY_BUFFER;
 
-        private final Consumer<@Nullable Message> asker;
-        private final SelectionKey key;
-        private final long begin = clock.nanoTime();
-        private ByteBuffer in = ByteBuffer.allocate(FIRST_ROOM);
-        private ByteBuffer out = NOTHING;
-
-        private Exchange(
-                SocketChannel channel,
-                @Nullable Function<Message, @Nullable Message> answering,
-                Consumer<@Nullable Message> asker)
-                throws IOException {
+        private Exchange(SocketChannel channel, int firstOperation) throws IOException {
             this.channel = channel;
-            this.answering = answering;
-            this.asker = asker;
             channel.configureBlocking(false);
-            int first = answering == null ? SelectionKey.OP_CONNECT : SelectionKey.OP_READ;
-            this.key = channel.register(selector, first, this);
+            this.key = channel.register(selector, firstOperation, this);
         }
 
+        abstract void onMessageSent();
+
+        abstract void onMessageReceived(Message message) throws IOException;
+
+        void onClose() {}
+
         /** Performs the I/O operation that the socket is ready for. */
-        void proceed() {
+        final void proceed() {
             try {
                 if (key.isConnectable()) {
                     channel.finishConnect();
                     key.interestOps(SelectionKey.OP_WRITE);
                 } else if (key.isWritable()) {
-                    channel.write(out);
-                    if (!out.hasRemaining() && answering == null) {
-                        key.interestOps(SelectionKey.OP_READ);
-                    } else if (!out.hasRemaining()) {
-                        end(null);
+                    channel.write(writeBuffer);
+                    if (!writeBuffer.hasRemaining()) {
+                        onMessageSent();
                     }
                 } else if (key.isReadable()) {
-                    read();
+                    readMessage();
                 }
             } catch (IOException | RuntimeException e) {
                 LOG.debug("gossip: a TCP exchange failed", e);
-                end(null);
+                close();
             }
         }
 
-        private void read() throws IOException {
-            int count = channel.read(in);
-            while (count > 0) {
-                if (!in.hasRemaining()) {
-                    grow();
+        private void readMessage() throws IOException {
+            int bytesRead = channel.read(readBuffer);
+            while (bytesRead > 0) {
+                if (!readBuffer.hasRemaining()) {
+                    growReadBuffer();
                 }
-                count = channel.read(in);
+                bytesRead = channel.read(readBuffer);
             }
             Message message;
             try {
-                message = streams.read(ByteBuffer.wrap(in.array(), 0, in.position()));
+                message = streams.read(ByteBuffer.wrap(readBuffer.array(), 0, readBuffer.position()));
             } catch (BufferUnderflowException e) {
-                if (count < 0) {
+                if (bytesRead < 0) {
                     throw new EOFException("the connection was closed in the middle of a message");
                 }
                 return; // The message is incomplete, so wait for more data.
             }
-            in = NOTHING;
-            Message answer = answering == null ? null : answering.apply(message);
-            if (answer == null) {
-                end(message);
-            } else {
-                byte[] written = streams.write(answer);
-                makeRoom(written.length);
-                out = ByteBuffer.wrap(written);
-                key.interestOps(SelectionKey.OP_WRITE);
-            }
+            readBuffer = EMPTY_BUFFER;
+            onMessageReceived(message);
         }
 
-        private void grow() throws IOException {
-            if (in.capacity() >= Streams.MAX_LENGTH) {
+        private void growReadBuffer() throws IOException {
+            if (readBuffer.capacity() >= Streams.MAX_LENGTH) {
                 throw new IOException("stream: longer than " + Streams.MAX_LENGTH + " bytes");
             }
-            makeRoom(2 * in.capacity());
-            in = ByteBuffer.allocate(2 * in.capacity()).put(in.flip());
+            freeMemory(this, 2 * readBuffer.capacity());
+            readBuffer = ByteBuffer.allocate(2 * readBuffer.capacity()).put(readBuffer.flip());
         }
 
-        private void makeRoom(int bytes) throws IOException {
-            while (open.stream()
-                                    .mapToLong(each -> each.in.capacity() + each.out.capacity())
-                                    .sum()
-                            + bytes
-                    > maxBytes) {
-                Exchange oldest = oldestInbound(this);
-                if (oldest == this) {
-                    throw new IOException("streams: more than " + maxBytes + " bytes together");
-                }
-                oldest.end(null);
-            }
-        }
-
-        /**
-         * Closes the connection if it is still open.
-         *
-         * @param answer the response to an outbound request, or null if there is no response
-         */
-        void end(@Nullable Message answer) {
-            if (!open.remove(this)) {
+        /** Closes the connection if it is still open. */
+        final void close() {
+            if (!openExchanges.remove(this)) {
                 return;
             }
             try {
@@ -212,7 +199,64 @@ final class StreamExchanges {
             } catch (IOException e) {
                 LOG.debug("gossip: failed to close a stream", e);
             }
-            asker.accept(answer);
+            onClose();
+        }
+    }
+
+    /** Connects, sends a request, and reads the response. */
+    private final class OutboundExchange extends Exchange {
+        private final Consumer<@Nullable Message> callback;
+        private @Nullable Message response;
+
+        OutboundExchange(SocketChannel channel, byte[] request, Consumer<@Nullable Message> callback)
+                throws IOException {
+            super(channel, SelectionKey.OP_CONNECT);
+            this.writeBuffer = ByteBuffer.wrap(request);
+            this.callback = callback;
+        }
+
+        @Override
+        void onMessageSent() {
+            key.interestOps(SelectionKey.OP_READ);
+        }
+
+        @Override
+        void onMessageReceived(Message message) {
+            response = message;
+            close();
+        }
+
+        @Override
+        void onClose() {
+            callback.accept(response);
+        }
+    }
+
+    /** Reads a request, and sends the handler's response. */
+    private final class InboundExchange extends Exchange {
+        private final Function<Message, @Nullable Message> handler;
+
+        InboundExchange(SocketChannel channel, Function<Message, @Nullable Message> handler) throws IOException {
+            super(channel, SelectionKey.OP_READ);
+            this.handler = handler;
+        }
+
+        @Override
+        void onMessageReceived(Message request) throws IOException {
+            Message response = handler.apply(request);
+            if (response == null) {
+                close();
+                return;
+            }
+            byte[] bytes = streams.write(response);
+            freeMemory(this, bytes.length);
+            writeBuffer = ByteBuffer.wrap(bytes);
+            key.interestOps(SelectionKey.OP_WRITE);
+        }
+
+        @Override
+        void onMessageSent() {
+            close();
         }
     }
 }
