@@ -59,8 +59,8 @@ public final class Incarnations {
     }
 
     /**
-     * Records that the registry has probably lost the data of {@code service}. Call this method if all instances of the
-     * service disappeared at the same time.
+     * Records that the registry has probably lost the data of {@code service}. Call this method if the loss was
+     * inferred without an index, as in {@link io.rollcall.registry.support.TimedViews}.
      */
     public synchronized void recordRestart(String service) {
         HighestIndex mark = of(service);
