@@ -42,17 +42,17 @@ class NamespaceSlicesTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aPartThatBecomesAServiceOfItsOwnKeepsItsInstances(boolean partsFirst) {
-        publish(followed.replace(false, List.of(PART), revisions.next()));
-        publish(followed.replace(true, List.of(PART), revisions.next()));
+        publish(followed.replaceSlices(false, List.of(PART), revisions.next()));
+        publish(followed.replaceSlices(true, List.of(PART), revisions.next()));
         assertThat(instances).containsEntry("orders", 1).containsEntry("orders-pr-417", 0);
 
         // The slice disappears from the stream of parts.
         if (partsFirst) {
-            publish(followed.remove(PART));
-            publish(followed.change(WHOLE));
+            publish(followed.removeSlice(PART));
+            publish(followed.updateSlice(WHOLE));
         } else {
-            publish(followed.change(WHOLE));
-            publish(followed.remove(PART));
+            publish(followed.updateSlice(WHOLE));
+            publish(followed.removeSlice(PART));
         }
 
         assertThat(instances).containsEntry("orders", 0).containsEntry("orders-pr-417", 1);
