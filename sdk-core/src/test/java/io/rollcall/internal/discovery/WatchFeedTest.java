@@ -103,6 +103,19 @@ class WatchFeedTest {
     }
 
     @Test
+    void replacesLargeWatchWithoutDelayIfManyLookupsWait() {
+        IntStream.range(0, 20).forEach(i -> fixture.discovery.follow("early" + i));
+        fixture.advance(Duration.ofSeconds(1));
+
+        fixture.io = neverRuns -> {};
+        IntStream.range(0, 11).forEach(i -> fixture.discovery.follow("late" + i));
+        fixture.io = fixture.time;
+        fixture.advance(Duration.ofMillis(200));
+
+        assertThat(registry.watchRequests).hasSize(2);
+    }
+
+    @Test
     void replacesLargeWatchWithoutDelayWhenRegistryMoves() {
         List.of("a", "b", "c", "d", "e").forEach(fixture.discovery::follow);
         fixture.advance(Duration.ofSeconds(1));
