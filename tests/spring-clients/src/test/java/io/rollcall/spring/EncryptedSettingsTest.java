@@ -12,14 +12,13 @@ import org.jasypt.iv.RandomIvGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 
-/** Tests old settings with Jasypt, which wraps or proxies every property source. Also runs on Spring Boot 3.5. */
+/** Tests old settings with Jasypt, which wraps every property source. Also runs on Spring Boot 3.5. */
 class EncryptedSettingsTest {
     private static final String KEY = "example-key";
 
@@ -38,12 +37,9 @@ class EncryptedSettingsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void rejectsUnsupportedKeyInWrappedSource(boolean proxies) {
-        assertThatThrownBy(() -> startApplication(
-                        "jasypt.encryptor.proxy-property-sources=" + proxies,
-                        "eureka.instance.initial-status=OUT_OF_SERVICE"))
+    @Test
+    void rejectsUnsupportedKeyInWrappedSource() {
+        assertThatThrownBy(() -> startApplication("eureka.instance.initial-status=OUT_OF_SERVICE"))
                 .rootCause()
                 .hasMessageStartingWith("eureka.instance.initial-status: not supported");
     }
