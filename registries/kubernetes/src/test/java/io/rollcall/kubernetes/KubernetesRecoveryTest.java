@@ -132,6 +132,24 @@ class KubernetesRecoveryTest {
     }
 
     @Test
+    void skipsTimeoutOfFurtherFirstFetchesUntilEtcdReturns() {
+        ServiceView consistentView = backend.fetch("orders", null).orElseThrow();
+        server.setEtcdReachable(false);
+        try (KubernetesRegistry impatientBackend = connect(Duration.ofSeconds(1))) {
+            impatientBackend.fetch("orders", null);
+            int requestCount = server.requests("list").size();
+
+            impatientBackend.fetch("users", null);
+            assertThat(server.requests("list")).hasSize(requestCount + 2);
+
+            server.setEtcdReachable(true);
+            impatientBackend.fetch("orders", consistentView);
+            ServiceView firstView = impatientBackend.fetch("payments", null).orElseThrow();
+            assertThat(firstView.revision()).isPositive();
+        }
+    }
+
+    @Test
     void readsServerCacheOnlyIfFirstFetchTimesOut() {
         ServiceView consistentView = backend.fetch("orders", null).orElseThrow();
         server.setEtcdReachable(false);
