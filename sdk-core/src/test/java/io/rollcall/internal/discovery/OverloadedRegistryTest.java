@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.RegistryException;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -79,6 +80,17 @@ class OverloadedRegistryTest {
 
         assertThat(ids(fixture.discovery.follow("service199"))).containsExactly("a");
         assertThat(registry.fetches).hasSizeLessThan(5);
+    }
+
+    @Test
+    void passesNewestServiceToWatchFirst() {
+        for (String service : List.of("c", "a", "e", "b", "d")) {
+            fixture.discovery.follow(service);
+            fixture.advance(Duration.ofMillis(1));
+        }
+        fixture.advance(Duration.ofSeconds(1));
+
+        assertThat(registry.open.get(0).services).containsExactly("d", "b", "e", "a", "c");
     }
 
     private void followServices(int count) {
