@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.RegistryScope;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.test.RecordingListener;
 import io.rollcall.time.TimeSource;
@@ -35,7 +36,10 @@ class KubernetesRecoveryTest {
     private final RecordingListener listener = new RecordingListener();
 
     private KubernetesRegistry connect(Duration requestTimeout) {
-        BackendContext context = BackendContext.of(TimeSource.system(), requestTimeout);
+        return connect(BackendContext.of(TimeSource.system(), requestTimeout));
+    }
+
+    private KubernetesRegistry connect(BackendContext context) {
         ServiceAccount account = new ServiceAccount(Map.of(), Path.of("none"));
         return new KubernetesRegistry(
                 Cluster.of(KubernetesUrl.of(server.uri("")), account, context), Duration.ofMinutes(10));
@@ -129,6 +133,20 @@ class KubernetesRecoveryTest {
     @CsvSource({"3, 3", "3600, 8", "0, 1", "-1, 1", "'', 1", "tomorrow, 1"})
     void limitsRetryAfter(String header, int seconds) {
         assertThat(new ThrottledException(header).retryDelay()).hasSeconds(seconds);
+    }
+
+    @Test
+    void usesServerCacheOnlyAfterOtherEndpointsHaveFailed() {
+        BackendContext context =
+                BackendContext.of(TimeSource.system(), Duration.ofSeconds(1)).withScope(new RegistryScope());
+        server.setEtcdReachable(false);
+        try (KubernetesRegistry firstEndpoint = connect(context);
+                KubernetesRegistry lastEndpoint = connect(context)) {
+            assertThatThrownBy(() -> firstEndpoint.fetch("orders", null)).isInstanceOf(RegistryException.class);
+
+            await().ignoreExceptions()
+                    .until(() -> lastEndpoint.fetch("orders", null).isPresent());
+        }
     }
 
     @Test

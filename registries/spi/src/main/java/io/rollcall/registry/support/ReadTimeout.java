@@ -72,9 +72,15 @@ public final class ReadTimeout {
             boolean seemsSlow = !registry.hasResponded
                     || registry.consecutiveTimeouts >= MAX_CONSECUTIVE_TIMEOUTS
                     || (registry.slow && now - registry.slowUntilNanos < 0);
-            boolean hasAlternative =
-                    registry.endpoints.stream().anyMatch(peer -> peer != this && now - peer.degradedUntilNanos >= 0);
-            return seemsSlow && !hasAlternative ? context.maxRequestTimeout() : context.requestTimeout();
+            return seemsSlow && !hasAlternative() ? context.maxRequestTimeout() : context.requestTimeout();
+        }
+    }
+
+    /** Returns whether another endpoint has neither failed nor been slow within the last minute. */
+    public boolean hasAlternative() {
+        long now = context.clock().nanoTime();
+        synchronized (registry) {
+            return registry.endpoints.stream().anyMatch(peer -> peer != this && now - peer.degradedUntilNanos >= 0);
         }
     }
 
