@@ -10,6 +10,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.internal.call.failure.ConnectionFailures;
 import java.io.IOException;
@@ -55,6 +56,19 @@ class ConnectionFailuresTest {
 
         assertThat(failure).hasMessage("from the application");
         assertThat(ConnectionFailures.of(failure)).isEqualTo(AttemptFailure.CANCELLED);
+    }
+
+    @Test
+    void doesNotBlameInstanceIfValidHeadersExceedNettysLimit() {
+        EmbeddedChannel channel = new EmbeddedChannel(new HttpClientCodec());
+        String response = "HTTP/1.1 204 No Content\r\nSet-Cookie: session=" + "x".repeat(9_000) + "\r\n\r\n";
+
+        channel.writeInbound(Unpooled.copiedBuffer(response, US_ASCII));
+        Throwable failure = channel.<HttpResponse>readInbound().decoderResult().cause();
+        channel.finishAndReleaseAll();
+
+        assertThat(failure).isInstanceOf(TooLongHttpHeaderException.class);
+        assertThat(ConnectionFailures.of(ofWebClient(failure))).isEqualTo(AttemptFailure.CANCELLED);
     }
 
     /** Reactor Netty fails the incoming request body with this exception when the gateway's client disconnects. */
