@@ -71,6 +71,18 @@ class ConnectionFailuresTest {
         assertThat(ConnectionFailures.of(ofWebClient(failure))).isEqualTo(AttemptFailure.CANCELLED);
     }
 
+    @Test
+    void allowsRetryIfBlockingClientWrapsFailureOfNettysParser() {
+        EmbeddedChannel channel = new EmbeddedChannel(new HttpClientCodec());
+
+        channel.writeInbound(Unpooled.copiedBuffer("Unsupported command: GET\r\n\r\n", US_ASCII));
+        Throwable failure = channel.<HttpResponse>readInbound().decoderResult().cause();
+        channel.finishAndReleaseAll();
+
+        assertThat(ConnectionFailures.of(ofWebClient(failure))).isEqualTo(AttemptFailure.PROTOCOL_ERROR);
+        assertThat(ConnectionFailures.of(new IOException(failure))).isEqualTo(AttemptFailure.CONNECTION_LOST);
+    }
+
     /** Reactor Netty fails the incoming request body with this exception when the gateway's client disconnects. */
     @Test
     void doesNotBlameInstanceIfGatewayClientDisconnects() {
