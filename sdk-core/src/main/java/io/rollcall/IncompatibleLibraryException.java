@@ -33,19 +33,23 @@ public final class IncompatibleLibraryException extends RollcallException {
      *
      * @throws IncompatibleLibraryException if any of the libraries is incompatible
      */
-    static void check(Set<Library> needed) {
-        List<Incompatibility> found = needed.stream()
+    static void requireCompatible(Set<Library> libraries) {
+        List<Incompatibility> incompatibilities = libraries.stream()
                 .flatMap(library -> library.incompatibility().stream())
                 .toList();
-        if (!found.isEmpty()) {
+        if (!incompatibilities.isEmpty()) {
             throw new IncompatibleLibraryException(
-                    found.stream().map(Incompatibility::problem).collect(Collectors.joining("\n")),
+                    incompatibilities.stream().map(Incompatibility::problem).collect(Collectors.joining("\n")),
                     "add the following at the top of dependencyManagement in your pom. Run mvn dependency:tree to see"
                             + " where the other version comes from.\n"
-                            + found.stream().map(Incompatibility::pomLines).collect(Collectors.joining())
+                            + incompatibilities.stream()
+                                    .map(Incompatibility::pomLines)
+                                    .collect(Collectors.joining())
                             + "With Gradle, add to the dependencies:\n"
-                            + found.stream().map(Incompatibility::gradleLines).collect(Collectors.joining()),
-                    found.get(0).missing());
+                            + incompatibilities.stream()
+                                    .map(Incompatibility::gradleLines)
+                                    .collect(Collectors.joining()),
+                    incompatibilities.get(0).cause());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall;
 
 import static io.rollcall.mock.request.Operation.INSTANCES;
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -16,9 +17,8 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot.Source;
 import io.rollcall.registration.Registration;
-import io.rollcall.testing.Patient;
+import io.rollcall.testing.LongTimeouts;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -28,21 +28,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how callers handle instances outside the allowed networks. */
 class AllowedInstancesTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = MockRegistry.start();
-    private final List<InvalidEntriesEvent> refused = new CopyOnWriteArrayList<>();
+    private final List<InvalidEntriesEvent> invalidEntryEvents = new CopyOnWriteArrayList<>();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         registry.close();
     }
 
     private RollcallBuilder builder() {
-        return Patient.to(registry.uri()).listener(new InstrumentationListener() {
+        return LongTimeouts.builder(registry.uri()).listener(new InstrumentationListener() {
             @Override
             public void onInvalidEntries(InvalidEntriesEvent event) {
-                refused.add(event);
+                invalidEntryEvents.add(event);
             }
         });
     }
@@ -56,20 +55,20 @@ class AllowedInstancesTest {
     void excludesInstancesOutsideAllowedNetworks() {
         try (Rollcall owner = Rollcall.connect(registry.uri());
                 Rollcall caller = builder().allowedNetworks("10.0.0.0/8").build()) {
-            Registration in = owner.register(user("in", "10.0.0.1"));
-            in.awaitUp(SOON);
-            owner.register(user("out", "192.0.2.1")).awaitUp(SOON);
-            owner.register(user("loopback", "127.0.0.1")).awaitUp(SOON);
-            owner.register(user("name", "users.example")).awaitUp(SOON);
+            Registration allowedRegistration = owner.register(user("in", "10.0.0.1"));
+            allowedRegistration.awaitUp(AWAIT_TIMEOUT);
+            owner.register(user("out", "192.0.2.1")).awaitUp(AWAIT_TIMEOUT);
+            owner.register(user("loopback", "127.0.0.1")).awaitUp(AWAIT_TIMEOUT);
+            owner.register(user("name", "users.example")).awaitUp(AWAIT_TIMEOUT);
 
             DiscoveredService users = caller.service("users");
-            users.awaitInstances(2, SOON);
+            users.awaitInstances(2, AWAIT_TIMEOUT);
             // The first fetch response may arrive after the first push, and then stays active until the next change.
-            in.update(instance -> instance.weight(7));
-            await().atMost(SOON).until(() -> users.snapshot().source() == Source.PUSH);
+            allowedRegistration.update(instance -> instance.weight(7));
+            await().atMost(AWAIT_TIMEOUT).until(() -> users.snapshot().source() == Source.PUSH);
 
             assertThat(users.instances()).extracting(ServiceInstance::id).containsExactlyInAnyOrder("in", "name");
-            assertThat(refused).contains(new InvalidEntriesEvent("users", 2));
+            assertThat(invalidEntryEvents).contains(new InvalidEntriesEvent("users", 2));
             String rule = " (expected: an address in allowedNetworks [10.0.0.0/8])";
             assertThat(users.explain().stages().get(0).exclusions())
                     .extracting(Exclusion::instance, Exclusion::reason)
@@ -82,10 +81,11 @@ class AllowedInstancesTest {
     @Test
     @Tag("F43")
     void allowsLinkLocalAddressOnlyIfListed() {
-        lists("{\"instanceId\":\"a\",\"ip\":\"169.254.169.254\",\"port\":80,\"status\":\"UP\"}");
+        stubInstanceList("{\"instanceId\":\"a\",\"ip\":\"169.254.169.254\",\"port\":80,\"status\":\"UP\"}");
         try (Rollcall caller = builder().build();
-                Rollcall switched = builder().allowedNetworks("169.254.0.0/16").build()) {
-            assertThat(switched.service("users").choose().id()).isEqualTo("a");
+                Rollcall linkLocalCaller =
+                        builder().allowedNetworks("169.254.0.0/16").build()) {
+            assertThat(linkLocalCaller.service("users").choose().id()).isEqualTo("a");
 
             DiscoveredService users = caller.service("users");
             assertThatExceptionOfType(NoInstanceException.class)
@@ -93,56 +93,57 @@ class AllowedInstancesTest {
                     .withMessageContaining("register an instance that passes all of these stages")
                     .withMessageContaining("a host: \"169.254.169.254\" (expected: no link-local address, unless"
                             + " allowedNetworks names its network)");
-            assertThat(refused).contains(new InvalidEntriesEvent("users", 1));
+            assertThat(invalidEntryEvents).contains(new InvalidEntriesEvent("users", 1));
         }
     }
 
     @Test
     @Tag("F43")
     void illegalEntriesAreExplained() {
-        lists("{\"instanceId\":\"a\",\"ip\":\"0.0.0.0\",\"port\":80,\"status\":\"UP\"},"
+        stubInstanceList("{\"instanceId\":\"a\",\"ip\":\"0.0.0.0\",\"port\":80,\"status\":\"UP\"},"
                 + "{\"instanceId\":\"b\\u0000/\",\"ip\":\"10.0.0.1\",\"port\":0,\"status\":\"UP\"},"
                 + "{\"instanceId\":\"c\",\"ip\":\"10.0.0.1\",\"port\":80,\"status\":\"UP\"}");
         try (Rollcall caller = builder().build()) {
-            Explanation why = caller.service("users").explain();
+            Explanation explanation = caller.service("users").explain();
 
-            assertThat(why.instances()).isOne();
-            assertThat(why.stages().get(0).instancesIn()).isEqualTo(3);
-            assertThat(why.stages().get(0).exclusions())
+            assertThat(explanation.instances()).isOne();
+            assertThat(explanation.stages().get(0).instancesIn()).isEqualTo(3);
+            assertThat(explanation.stages().get(0).exclusions())
                     .hasSize(2)
                     .satisfiesExactly(a -> assertThat(a.reason()).startsWith("host: \"0.0.0.0\" (expected: "), b -> {
                         assertThat(b.instance()).isEqualTo("b /");
                         assertThat(b.reason()).startsWith("id: ");
                     });
-            assertThat(refused).containsOnlyOnce(new InvalidEntriesEvent("users", 2));
+            assertThat(invalidEntryEvents).containsOnlyOnce(new InvalidEntriesEvent("users", 2));
         }
     }
 
     @Test
     @Tag("F43")
     void limitsNumberOfRejectedEntries() {
-        lists("{},".repeat(1_000) + "{\"instanceId\":\"c\",\"ip\":\"10.0.0.1\",\"port\":80,\"status\":\"UP\"}");
+        stubInstanceList(
+                "{},".repeat(1_000) + "{\"instanceId\":\"c\",\"ip\":\"10.0.0.1\",\"port\":80,\"status\":\"UP\"}");
         try (Rollcall caller = builder().build()) {
             assertThat(caller.service("users").snapshot().invalidEntries()).hasSize(32);
-            assertThat(refused).contains(new InvalidEntriesEvent("users", 1_000));
+            assertThat(invalidEntryEvents).contains(new InvalidEntriesEvent("users", 1_000));
         }
     }
 
     @Test
     @Tag("F43")
     void storedInstancesAreChecked(@TempDir Path directory) {
-        lists("{\"instanceId\":\"in\",\"ip\":\"10.0.0.1\",\"port\":80,\"status\":\"UP\"},"
+        stubInstanceList("{\"instanceId\":\"in\",\"ip\":\"10.0.0.1\",\"port\":80,\"status\":\"UP\"},"
                 + "{\"instanceId\":\"out\",\"ip\":\"192.0.2.1\",\"port\":80,\"status\":\"UP\"}");
-        try (Rollcall before = builder().snapshotDirectory(directory).build()) {
-            before.service("users").awaitInstances(2, SOON);
+        try (Rollcall firstRun = builder().snapshotDirectory(directory).build()) {
+            firstRun.service("users").awaitInstances(2, AWAIT_TIMEOUT);
         }
         registry.faults().on().respond(503).untilCleared();
 
-        try (Rollcall after = builder()
+        try (Rollcall secondRun = builder()
                 .snapshotDirectory(directory)
                 .allowedNetworks("10.0.0.0/8")
                 .build()) {
-            DiscoveredService users = after.service("users");
+            DiscoveredService users = secondRun.service("users");
 
             assertThat(users.choose().id()).isEqualTo("in");
             assertThat(users.snapshot().source()).isEqualTo(Source.DISK);
@@ -161,7 +162,7 @@ class AllowedInstancesTest {
     }
 
     /** From now on, the registry only returns this list for {@code users} and serves no watch. */
-    private void lists(String entries) {
+    private void stubInstanceList(String entries) {
         registry.faults().on().respond(503).untilCleared();
         registry.faults()
                 .on(INSTANCES)

@@ -45,7 +45,7 @@ class ApiExamplesTest {
     private final HttpInstance user = HttpInstance.start("user-service", "u-5");
 
     @AfterEach
-    void end() {
+    void tearDown() {
         user.close();
         registry.close();
     }
@@ -70,8 +70,9 @@ class ApiExamplesTest {
     @Test
     void connectsToSecuredRegistryThatMayBeDown(@TempDir Path directory) throws IOException {
         Path token = Files.writeString(directory.resolve("token"), "t");
-        HeldCertificate own = new HeldCertificate.Builder().build();
-        Path pem = Files.writeString(directory.resolve("all.pem"), own.certificatePem() + own.privateKeyPkcs8Pem());
+        HeldCertificate certificate = new HeldCertificate.Builder().build();
+        Path pem = Files.writeString(
+                directory.resolve("all.pem"), certificate.certificatePem() + certificate.privateKeyPkcs8Pem());
         Tls tls = Tls.builder().trust(pem).identity(pem, pem).build();
         try (Rollcall rollcall = Rollcall.builder()
                 .registry(url)
@@ -87,7 +88,7 @@ class ApiExamplesTest {
 
     @Test
     void callsService() throws IOException {
-        try (Rollcall rollcall = withUserService()) {
+        try (Rollcall rollcall = connectWithUserService()) {
             OkHttpClient http = rollcall.httpClient();
             try (Response response = http.newCall(new Request.Builder()
                             .url("http://user-service/users/42")
@@ -101,7 +102,7 @@ class ApiExamplesTest {
     @Test
     void callsServiceOverAnyProtocol() {
         String userId = "42";
-        try (Rollcall rollcall = withUserService()) {
+        try (Rollcall rollcall = connectWithUserService()) {
             ServiceInstance instance = rollcall.service("user-service").choose();
 
             try (Selection selection = rollcall.service("user-service")
@@ -192,14 +193,16 @@ class ApiExamplesTest {
         ServiceInstance orders = ServiceInstance.named("orders").port(8080).build();
         ServiceInstance users = ServiceInstance.named("users").port(8081).build();
         try (Rollcall rollcall = Rollcall.connect(url)) {
-            rollcall.register(orders, own -> own.healthCheck("db", HealthCheck.isTrue(ordersDb::ping)));
-            rollcall.register(users, own -> own.healthCheck("ldap", HealthCheck.isTrue(() -> ldap.isValid(1))));
+            rollcall.register(orders, options -> options.healthCheck("db", HealthCheck.isTrue(ordersDb::ping)));
+            rollcall.register(users, options -> options.healthCheck("ldap", HealthCheck.isTrue(() -> ldap.isValid(1))));
 
             await().atMost(ofSeconds(60))
                     .untilAsserted(() -> assertThat(rollcall.registrations())
                             .filteredOn(Registration::isUp)
                             .singleElement()
-                            .satisfies(up -> assertThat(up.instance().service()).isEqualTo("orders")));
+                            .satisfies(registration -> assertThat(
+                                            registration.instance().service())
+                                    .isEqualTo("orders")));
         }
     }
 
@@ -218,7 +221,7 @@ class ApiExamplesTest {
         }
     }
 
-    private Rollcall withUserService() {
+    private Rollcall connectWithUserService() {
         Rollcall rollcall = Rollcall.connect(url);
         rollcall.register(user.instance().build());
         rollcall.service("user-service").awaitInstances(1, Duration.ofSeconds(60));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class BuilderMisuseTest {
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     @Test
     void everyBuilderMethodRejectsNullAndNamesItself() {
@@ -57,7 +57,7 @@ class BuilderMisuseTest {
     void serviceInheritsDefaultPolicyInEitherOrder() {
         ServicePolicies defaultsFirst = Rollcall.builder()
                 .defaultPolicy(policy ->
-                        policy.timeout(LIMIT).retry(retry -> retry.attempts(5).budget(1)))
+                        policy.timeout(TIMEOUT).retry(retry -> retry.attempts(5).budget(1)))
                 .service("users", policy -> policy.strategy("peak-ewma"))
                 .service("users", policy -> policy.retry(retry -> retry.attempts(2)))
                 .policies();
@@ -65,11 +65,11 @@ class BuilderMisuseTest {
                 .service("users", policy -> policy.strategy("peak-ewma"))
                 .service("users", policy -> policy.retry(retry -> retry.attempts(2)))
                 .defaultPolicy(policy ->
-                        policy.timeout(LIMIT).retry(retry -> retry.attempts(5).budget(1)))
+                        policy.timeout(TIMEOUT).retry(retry -> retry.attempts(5).budget(1)))
                 .policies();
 
         assertThat(defaultsLast).isEqualTo(defaultsFirst);
-        assertThat(defaultsLast.forService("users").timeout()).isEqualTo(LIMIT);
+        assertThat(defaultsLast.forService("users").timeout()).isEqualTo(TIMEOUT);
         assertThat(defaultsLast.forService("users").retry().attempts()).isEqualTo(2);
     }
 
@@ -78,7 +78,7 @@ class BuilderMisuseTest {
         ServicePolicies policies = Rollcall.builder()
                 .service("users", ServicePolicy.defaults())
                 .service("users", policy -> policy.strategy("peak-ewma"))
-                .defaultPolicy(policy -> policy.timeout(LIMIT))
+                .defaultPolicy(policy -> policy.timeout(TIMEOUT))
                 .policies();
 
         assertThat(policies.forService("users").timeout()).isNull();

@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
@@ -10,7 +11,6 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.Outcome;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import okhttp3.Request;
@@ -18,10 +18,9 @@ import org.junit.jupiter.api.Test;
 
 /** The events of calls of {@link Rollcall#httpClient()}. */
 class CallAttemptEventsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @Test
-    void aListenerReceivesAnEventForEachAttempt() throws IOException {
+    void publishesEventForEachAttempt() throws IOException {
         List<CallAttemptEvent> events = new CopyOnWriteArrayList<>();
         try (MockRegistry registry = MockRegistry.start();
                 HttpInstance server = HttpInstance.start("user-service", "u-1");
@@ -35,8 +34,8 @@ class CallAttemptEventsTest {
                             }
                         })
                         .build()) {
-            rollcall.register(server.instance().build()).awaitUp(SOON);
-            rollcall.service("user-service").awaitInstances(1, SOON);
+            rollcall.register(server.instance().build()).awaitUp(AWAIT_TIMEOUT);
+            rollcall.service("user-service").awaitInstances(1, AWAIT_TIMEOUT);
 
             rollcall.httpClient()
                     .newCall(new Request.Builder().url("http://user-service/").build())

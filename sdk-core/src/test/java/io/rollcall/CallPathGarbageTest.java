@@ -37,16 +37,16 @@ class CallPathGarbageTest {
         listeners.notifyInstrumentation(
                 InstrumentationListener::onServiceWatched, new ServiceWatchedEvent("user-service"));
         listeners.onPlanCompiled(new PlanCompiledEvent("user-service", "random", 1, 1, null));
-        count(CALLS);
+        recordCalls(CALLS);
 
-        long before = threads.getCurrentThreadAllocatedBytes();
-        count(CALLS);
-        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        long initialBytes = threads.getCurrentThreadAllocatedBytes();
+        recordCalls(CALLS);
+        long allocatedBytes = threads.getCurrentThreadAllocatedBytes() - initialBytes;
 
-        assertThat(allocated).as("bytes of %d calls", CALLS).isLessThan(CALLS);
+        assertThat(allocatedBytes).as("bytes of %d calls", CALLS).isLessThan(CALLS);
     }
 
-    private void count(int calls) {
+    private void recordCalls(int calls) {
         for (int i = 0; i < calls; i++) {
             listeners.onSelected(INSTANCE);
             listeners.onLaneMissed("user-service", true);

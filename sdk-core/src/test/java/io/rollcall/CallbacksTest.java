@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -30,109 +31,109 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what application callbacks may do when the SDK invokes them. */
 class CallbacksTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = MockRegistry.start();
-    private final CountDownLatch end = new CountDownLatch(1);
-    private final CompletableFuture<Rollcall> listening = new CompletableFuture<>();
-    private final List<Rollcall> open = new ArrayList<>();
+    private final CountDownLatch testFinished = new CountDownLatch(1);
+    private final CompletableFuture<Rollcall> rollcallFuture = new CompletableFuture<>();
+    private final List<Rollcall> clients = new ArrayList<>();
 
     @AfterEach
-    void end() {
-        end.countDown();
-        open.forEach(Rollcall::close);
+    void tearDown() {
+        testFinished.countDown();
+        clients.forEach(Rollcall::close);
         registry.close();
     }
 
     @Test
     @Tag("F11")
     void hangingStagesDelayNoHeartbeat() {
-        Rollcall rollcall = connected(new RollcallListener() {});
-        CountDownLatch hanging = new CountDownLatch(2);
+        Rollcall rollcall = connect(new RollcallListener() {});
+        CountDownLatch callbacksBlocked = new CountDownLatch(2);
         for (int port = 1; port <= 4; port++) {
-            rollcall.register(instance("orders", port)).whenUp().thenRun(() -> hang(hanging));
+            rollcall.register(instance("orders", port)).whenUp().thenRun(() -> hang(callbacksBlocked));
         }
-        await().atMost(SOON).until(() -> hanging.getCount() == 0);
+        await().atMost(AWAIT_TIMEOUT).until(() -> callbacksBlocked.getCount() == 0);
 
-        rollcall.register(instance("users", 1)).awaitUp(SOON);
+        rollcall.register(instance("users", 1)).awaitUp(AWAIT_TIMEOUT);
     }
 
     @Test
     void completesStagesOnCloseAlthoughAllCallbackThreadsHang() {
-        Rollcall rollcall = connected(new RollcallListener() {});
-        CountDownLatch hanging = new CountDownLatch(2);
+        Rollcall rollcall = connect(new RollcallListener() {});
+        CountDownLatch callbacksBlocked = new CountDownLatch(2);
         for (int port = 1; port <= 2; port++) {
-            rollcall.register(instance("orders", port)).whenUp().thenRun(() -> hang(hanging));
+            rollcall.register(instance("orders", port)).whenUp().thenRun(() -> hang(callbacksBlocked));
         }
-        await().atMost(SOON).until(() -> hanging.getCount() == 0);
+        await().atMost(AWAIT_TIMEOUT).until(() -> callbacksBlocked.getCount() == 0);
 
-        CompletionStage<State> closed = rollcall.register(instance("users", 1)).closeAsync();
+        CompletionStage<State> closeFuture =
+                rollcall.register(instance("users", 1)).closeAsync();
         rollcall.close();
 
-        assertThat(closed).succeedsWithin(SOON).isEqualTo(State.CLOSED);
+        assertThat(closeFuture).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(State.CLOSED);
     }
 
     @Test
     void listenerMaySubscribeToEachWatchedService() throws InterruptedException {
         CountDownLatch changed = new CountDownLatch(1);
-        Rollcall rollcall =
-                connected(followed((own, service) -> own.service(service).onChange(change -> changed.countDown())));
+        Rollcall rollcall = connect(
+                watchListener((client, service) -> client.service(service).onChange(change -> changed.countDown())));
 
-        rollcall.service("users").awaitInstances(0, SOON);
+        rollcall.service("users").awaitInstances(0, AWAIT_TIMEOUT);
         rollcall.register(instance("users", 1));
 
-        assertThat(changed.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(changed.await(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
     void listenersWatchingEachOthersServicesDoNotDeadlock() {
-        CyclicBarrier both = new CyclicBarrier(2);
-        Rollcall rollcall = connected(followed((own, service) -> {
-            await().atMost(SOON).until(() -> both.await() >= 0);
-            own.service(service.equals("users") ? "orders" : "users");
+        CyclicBarrier barrier = new CyclicBarrier(2);
+        Rollcall rollcall = connect(watchListener((client, service) -> {
+            await().atMost(AWAIT_TIMEOUT).until(() -> barrier.await() >= 0);
+            client.service(service.equals("users") ? "orders" : "users");
         }));
 
-        CompletableFuture<DiscoveredService> users = onItsThread(() -> rollcall.service("users"));
-        CompletableFuture<DiscoveredService> orders = onItsThread(() -> rollcall.service("orders"));
+        CompletableFuture<DiscoveredService> users = runOnNewThread(() -> rollcall.service("users"));
+        CompletableFuture<DiscoveredService> orders = runOnNewThread(() -> rollcall.service("orders"));
 
-        assertThat(users).succeedsWithin(SOON);
-        assertThat(orders).succeedsWithin(SOON);
+        assertThat(users).succeedsWithin(AWAIT_TIMEOUT);
+        assertThat(orders).succeedsWithin(AWAIT_TIMEOUT);
     }
 
     @Test
     void watchesServiceOnceForConcurrentCallers() {
-        List<String> followed = Collections.synchronizedList(new ArrayList<>());
-        Rollcall rollcall = connected(followed((own, service) -> followed.add(service)));
+        List<String> watchedServices = Collections.synchronizedList(new ArrayList<>());
+        Rollcall rollcall = connect(watchListener((client, service) -> watchedServices.add(service)));
 
         CompletableFuture.allOf(IntStream.range(0, 16)
-                        .mapToObj(i -> onItsThread(() -> rollcall.service("users")))
+                        .mapToObj(i -> runOnNewThread(() -> rollcall.service("users")))
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
 
-        assertThat(followed).containsExactly("users");
+        assertThat(watchedServices).containsExactly("users");
     }
 
     @Test
     void acceptsUnboundedTimeouts() {
-        Duration endless = ChronoUnit.FOREVER.getDuration();
-        Rollcall rollcall = connected(new RollcallListener() {});
+        Duration unboundedTimeout = ChronoUnit.FOREVER.getDuration();
+        Rollcall rollcall = connect(new RollcallListener() {});
 
-        rollcall.register(instance("users", 1)).awaitUp(endless);
+        rollcall.register(instance("users", 1)).awaitUp(unboundedTimeout);
 
-        assertThat(rollcall.service("users").awaitInstances(1, endless).instances())
+        assertThat(rollcall.service("users").awaitInstances(1, unboundedTimeout).instances())
                 .hasSize(1);
     }
 
     @Test
     void failsInsteadOfBlockingAfterClose() {
-        Rollcall rollcall = connected(new RollcallListener() {});
+        Rollcall rollcall = connect(new RollcallListener() {});
         registry.stop();
         DiscoveredService users = rollcall.service("users");
 
         rollcall.close();
 
         assertThat(users.ready())
-                .failsWithin(SOON)
+                .failsWithin(AWAIT_TIMEOUT)
                 .withThrowableThat()
                 .withCauseInstanceOf(RegistryException.class)
                 .withMessageContaining("closed");
@@ -144,40 +145,40 @@ class CallbacksTest {
 
     @Test
     void failsStagesWithOriginalRegistryException() {
-        Rollcall rollcall = connected(new RollcallListener() {});
+        Rollcall rollcall = connect(new RollcallListener() {});
         registry.stop();
 
         assertThat(rollcall.service("users").ready().handle((snapshot, failure) -> failure))
-                .succeedsWithin(SOON)
+                .succeedsWithin(AWAIT_TIMEOUT)
                 .isInstanceOf(RegistryException.class);
     }
 
-    private static <T> CompletableFuture<T> onItsThread(Supplier<T> task) {
+    private static <T> CompletableFuture<T> runOnNewThread(Supplier<T> task) {
         return CompletableFuture.supplyAsync(task, run -> new Thread(run).start());
     }
 
-    private void hang(CountDownLatch hanging) {
-        hanging.countDown();
-        await().atMost(SOON.multipliedBy(2)).until(() -> end.getCount() == 0);
+    private void hang(CountDownLatch callbacksBlocked) {
+        callbacksBlocked.countDown();
+        await().atMost(AWAIT_TIMEOUT.multipliedBy(2)).until(() -> testFinished.getCount() == 0);
     }
 
-    private RollcallListener followed(BiConsumer<Rollcall, String> action) {
+    private RollcallListener watchListener(BiConsumer<Rollcall, String> action) {
         return new InstrumentationListener() {
             @Override
             public void onServiceWatched(ServiceWatchedEvent event) {
-                action.accept(listening.join(), event.service());
+                action.accept(rollcallFuture.join(), event.service());
             }
         };
     }
 
-    private Rollcall connected(RollcallListener listener) {
+    private Rollcall connect(RollcallListener listener) {
         Rollcall rollcall = Rollcall.builder()
                 .registry(registry.uri().toString())
                 .drainDelay(Duration.ZERO)
                 .listener(listener)
                 .build();
-        open.add(rollcall);
-        listening.complete(rollcall);
+        clients.add(rollcall);
+        rollcallFuture.complete(rollcall);
         return rollcall;
     }
 

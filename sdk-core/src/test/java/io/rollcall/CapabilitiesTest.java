@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the behavior with a registry that lacks some capabilities. */
 class CapabilitiesTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String USERS = "static:user-service=10.0.0.1:8080,10.0.0.2:8080";
 
     @Test
@@ -62,7 +62,7 @@ class CapabilitiesTest {
                 HttpInstance instance = HttpInstance.start("user-service", "u-1");
                 Rollcall rollcall = Rollcall.connect(registry.uri())) {
             rollcall.register(instance.instance().build());
-            rollcall.service("user-service").awaitInstances(1, TIMEOUT);
+            rollcall.service("user-service").awaitInstances(1, AWAIT_TIMEOUT);
             assertThat(rollcall.service("user-service").explain().toString()).doesNotContain("polled");
         }
     }
@@ -78,12 +78,12 @@ class CapabilitiesTest {
                 .drainDelay(Duration.ofMillis(20))
                 .probes(0)
                 .build()) {
-            await().atMost(TIMEOUT)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> send(rollcall, "GET", "/healthz/ready")
                             .equals("503 {\"ready\":false,\"reason\":\"db: refused\"}"));
 
             db[0] = Result.up();
-            await().atMost(TIMEOUT)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> send(rollcall, "GET", "/healthz/ready").equals("200 {\"ready\":true}"));
 
             assertThat(send(rollcall, "POST", "/drain")).isEqualTo("200 {\"drained\":true}");

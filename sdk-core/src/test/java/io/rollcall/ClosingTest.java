@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.util.concurrent.CompletableFuture.runAsync;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,37 +34,36 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests what {@code Rollcall.close()} waits for, and what happens if its caller stops waiting. */
 class ClosingTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Executor OWN_THREAD = task -> new Thread(task).start();
+    private static final Executor NEW_THREAD = task -> new Thread(task).start();
 
     private final MockRegistry registry = MockRegistry.start();
-    private final Semaphore answers = new Semaphore(0);
-    private final HttpInstance slow = HttpInstance.start("slow", "s-1", exchange -> {
-        boolean told = answers.tryAcquire();
-        for (int i = 0; !told && i < SOON.toSeconds(); i++) {
-            told = answered();
+    private final Semaphore responsePermits = new Semaphore(0);
+    private final HttpInstance slowInstance = HttpInstance.start("slow", "s-1", exchange -> {
+        boolean released = responsePermits.tryAcquire();
+        for (int i = 0; !released && i < AWAIT_TIMEOUT.toSeconds(); i++) {
+            released = awaitPermit();
         }
-        HttpInstance.answer(exchange, 200, "s-1");
+        HttpInstance.sendResponse(exchange, 200, "s-1");
     });
 
-    private Rollcall connected(Duration outgoingCallsTimeout) {
+    private Rollcall connect(Duration outgoingCallsTimeout) {
         return Rollcall.builder()
-                .registry("static:slow=" + slow.instance().build().authority())
+                .registry("static:slow=" + slowInstance.instance().build().authority())
                 .outgoingCallsTimeout(outgoingCallsTimeout)
                 .build();
     }
 
-    private boolean answered() {
+    private boolean awaitPermit() {
         try {
-            return answers.tryAcquire(1, TimeUnit.SECONDS);
+            return responsePermits.tryAcquire(1, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             return true; // The test is over.
         }
     }
 
     @AfterEach
-    void end() {
-        slow.close();
+    void tearDown() {
+        slowInstance.close();
         registry.close();
     }
 
@@ -71,41 +71,43 @@ class ClosingTest {
     @Tag("F62")
     @EnumSource(Client.class)
     void closeWaitsForCallsInFlight(Client client) throws Exception {
-        Rollcall rollcall = connected(SOON);
-        CompletableFuture<String> first = supplyAsync(() -> client.get(rollcall), OWN_THREAD);
-        await().atMost(SOON).until(() -> slow.requests().size() == 1);
+        Rollcall rollcall = connect(AWAIT_TIMEOUT);
+        CompletableFuture<String> first = supplyAsync(() -> client.get(rollcall), NEW_THREAD);
+        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
 
-        CompletableFuture<Void> closing = runAsync(rollcall::close, OWN_THREAD);
-        await().during(Duration.ofMillis(300)).atMost(SOON).until(() -> !closing.isDone());
-        CompletableFuture<String> next = supplyAsync(() -> client.get(rollcall), OWN_THREAD);
-        await().atMost(SOON).until(() -> slow.requests().size() == 2);
-        answers.release(2);
+        CompletableFuture<Void> closeFuture = runAsync(rollcall::close, NEW_THREAD);
+        await().during(Duration.ofMillis(300)).atMost(AWAIT_TIMEOUT).until(() -> !closeFuture.isDone());
+        CompletableFuture<String> second = supplyAsync(() -> client.get(rollcall), NEW_THREAD);
+        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 2);
+        responsePermits.release(2);
 
-        assertThat(first).succeedsWithin(SOON).isEqualTo("s-1");
-        assertThat(next).succeedsWithin(SOON).isEqualTo("s-1");
-        assertThat(closing).succeedsWithin(SOON);
+        assertThat(first).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("s-1");
+        assertThat(second).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("s-1");
+        assertThat(closeFuture).succeedsWithin(AWAIT_TIMEOUT);
     }
 
     @Test
     @Tag("F62")
     void deliversJdkClientResponseAfterClientThreadsExit() {
-        Rollcall rollcall = connected(SOON);
-        Executor threads = rollcall.javaHttpClient().executor().orElseThrow();
+        Rollcall rollcall = connect(AWAIT_TIMEOUT);
+        Executor executor = rollcall.javaHttpClient().executor().orElseThrow();
 
         rollcall.close();
 
-        assertThat(supplyAsync(() -> "s-1", threads)).succeedsWithin(SOON).isEqualTo("s-1");
+        assertThat(supplyAsync(() -> "s-1", executor))
+                .succeedsWithin(AWAIT_TIMEOUT)
+                .isEqualTo("s-1");
     }
 
     @Test
     void closeCancelsCallsAfterTimeout() {
-        Rollcall rollcall = connected(Duration.ZERO);
-        CompletableFuture<String> served = supplyAsync(() -> Client.OWN.get(rollcall), OWN_THREAD);
-        await().atMost(SOON).until(() -> slow.requests().size() == 1);
+        Rollcall rollcall = connect(Duration.ZERO);
+        CompletableFuture<String> call = supplyAsync(() -> Client.BUILT_IN.get(rollcall), NEW_THREAD);
+        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
 
         rollcall.close();
 
-        assertThat(served).failsWithin(SOON);
+        assertThat(call).failsWithin(AWAIT_TIMEOUT);
     }
 
     @Test
@@ -114,49 +116,49 @@ class ClosingTest {
         Rollcall rollcall = Rollcall.connect(registry.uri());
         Registration registration = rollcall.register(
                 ServiceInstance.named("orders").host("127.0.0.1").port(9).build());
-        registration.awaitUp(SOON);
+        registration.awaitUp(AWAIT_TIMEOUT);
 
         Thread.currentThread().interrupt();
         rollcall.close();
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(registration.state().isTerminal()).isFalse();
-        await().atMost(SOON).until(() -> registration.state() == State.CLOSED);
+        await().atMost(AWAIT_TIMEOUT).until(() -> registration.state() == State.CLOSED);
         assertThat(registry.instances("orders")).isEmpty();
     }
 
     /** The clients that make balanced calls. */
     enum Client {
-        OWN {
+        BUILT_IN {
             @Override
             String send(Rollcall rollcall) throws IOException {
-                return text(rollcall.httpClient());
+                return fetchBody(rollcall.httpClient());
             }
         },
-        LIKE_ANOTHER {
+        DERIVED {
             private final OkHttpClient base = new OkHttpClient();
 
             @Override
             String send(Rollcall rollcall) throws IOException {
-                return text(rollcall.httpClient(base));
+                return fetchBody(rollcall.httpClient(base));
             }
         },
         JDK {
             @Override
             String send(Rollcall rollcall) throws IOException, InterruptedException {
-                return text(rollcall.javaHttpClient(), URI.create("http://slow/"));
+                return fetchBody(rollcall.javaHttpClient(), URI.create("http://slow/"));
             }
         },
-        ANY_OTHER {
-            private final HttpClient plain = HttpClient.newHttpClient();
+        THIRD_PARTY {
+            private final HttpClient plainClient = HttpClient.newHttpClient();
 
             @Override
             String send(Rollcall rollcall) throws IOException, InterruptedException {
                 return rollcall.service("slow")
                         .call(
                                 CallRequest.http("GET", "/"),
-                                attempt -> text(
-                                        plain,
+                                attempt -> fetchBody(
+                                        plainClient,
                                         URI.create(
                                                 "http://" + attempt.instance().authority())));
             }
@@ -175,14 +177,14 @@ class ClosingTest {
         }
     }
 
-    private static String text(OkHttpClient client) throws IOException {
+    private static String fetchBody(OkHttpClient client) throws IOException {
         Request request = new Request.Builder().url("http://slow/").build();
         try (Response response = client.newCall(request).execute()) {
             return response.body().string();
         }
     }
 
-    private static String text(HttpClient client, URI uri) throws IOException, InterruptedException {
+    private static String fetchBody(HttpClient client, URI uri) throws IOException, InterruptedException {
         return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
                 .body();
     }

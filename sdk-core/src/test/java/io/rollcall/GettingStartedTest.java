@@ -20,9 +20,9 @@ class GettingStartedTest {
         "discovery.test:8761/eureka, discovery.test:8761/eureka",
         "admin:example-password@localhost:8848, …@localhost:8848"
     })
-    void showsExampleUrlIfSchemeIsMissing(String address, String shown) {
+    void showsExampleUrlIfSchemeIsMissing(String address, String redactedAddress) {
         assertThatThrownBy(() -> Rollcall.connect(address))
-                .hasMessage("registry: \"%s\" (expected: a URL, such as http://localhost:8848)", shown);
+                .hasMessage("registry: \"%s\" (expected: a URL, such as http://localhost:8848)", redactedAddress);
     }
 
     @Test
@@ -32,7 +32,7 @@ class GettingStartedTest {
             registry.add(
                     "users",
                     "http://127.0.0.1:8081",
-                    added -> added.env("prod").zone("eu-1a").weight(7));
+                    instance -> instance.env("prod").zone("eu-1a").weight(7));
 
             assertThat(rollcall.service("users").instances())
                     .singleElement()

@@ -24,15 +24,15 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Tests how the clients treat the JVM's default SSL context and proxy selector. */
 @Isolated
 class JvmSettingsTest {
-    private final SSLContext usualContext = SSLContext.getDefault();
-    private final ProxySelector usualProxies = ProxySelector.getDefault();
+    private final SSLContext originalContext = SSLContext.getDefault();
+    private final ProxySelector originalProxySelector = ProxySelector.getDefault();
 
     JvmSettingsTest() throws Exception {}
 
     @AfterEach
     void restore() {
-        SSLContext.setDefault(usualContext);
-        ProxySelector.setDefault(usualProxies);
+        SSLContext.setDefault(originalContext);
+        ProxySelector.setDefault(originalProxySelector);
     }
 
     @Test
@@ -41,7 +41,7 @@ class JvmSettingsTest {
         SSLContext.setDefault(certificate.context());
         try (HttpInstance users = HttpInstance.secure("users", "u-1", certificate, exchange -> {
                     ((HttpsExchange) exchange).getSSLSession().getPeerPrincipal();
-                    HttpInstance.answer(exchange, 200, "authenticated");
+                    HttpInstance.sendResponse(exchange, 200, "authenticated");
                 });
                 Rollcall rollcall = Rollcall.connect(
                         "static:users=" + users.instance().build().authority() + "?secure=true")) {
@@ -64,7 +64,7 @@ class JvmSettingsTest {
     @Test
     void registryFailureNamesProxy() {
         try (HttpInstance proxy =
-                HttpInstance.start("proxy", "p-1", exchange -> HttpInstance.answer(exchange, 502, "no route"))) {
+                HttpInstance.start("proxy", "p-1", exchange -> HttpInstance.sendResponse(exchange, 502, "no route"))) {
             int port = proxy.instance().build().port();
             ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress("127.0.0.1", port)));
 

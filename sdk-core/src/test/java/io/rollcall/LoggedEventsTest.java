@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 class LoggedEventsTest {
     static final class Application {
         public static void main(String[] args) throws Exception {
-            Duration soon = Duration.ofMinutes(1);
+            Duration timeout = Duration.ofMinutes(1);
             try (Rollcall rollcall = Rollcall.builder()
                     .registry(args[0])
-                    .registryTimeout(soon)
-                    .lookupTimeout(soon)
+                    .registryTimeout(timeout)
+                    .lookupTimeout(timeout)
                     .failFast(true)
                     .drainDelay(Duration.ZERO)
                     .build()) {
@@ -38,7 +38,7 @@ class LoggedEventsTest {
                         .status(InstanceStatus.STARTING)
                         .build());
                 registration.update(instance -> instance.status(InstanceStatus.UP));
-                registration.awaitUp(soon);
+                registration.awaitUp(timeout);
 
                 DiscoveredService users = rollcall.service("users");
                 users.select(RequestContext.empty(), users.instances().get(0))

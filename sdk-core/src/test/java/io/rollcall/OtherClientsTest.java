@@ -28,24 +28,24 @@ class OtherClientsTest {
     private static final int CALLS = 20;
 
     private final MockRegistry registry = MockRegistry.start();
-    private final HttpInstance well = HttpInstance.start("users", "u-1");
-    private final HttpInstance broken = HttpInstance.start("users", "u-2", HttpInstance::breakOff);
+    private final HttpInstance healthyInstance = HttpInstance.start("users", "u-1");
+    private final HttpInstance brokenInstance = HttpInstance.start("users", "u-2", HttpInstance::dropConnection);
     private final Rollcall rollcall = Rollcall.connect(registry.uri());
     private final DiscoveredService users = rollcall.service("users");
     private final HttpClient client = HttpClient.newHttpClient();
 
     @BeforeEach
     void start() {
-        rollcall.register(well.instance().build());
-        rollcall.register(broken.instance().build());
+        rollcall.register(healthyInstance.instance().build());
+        rollcall.register(brokenInstance.instance().build());
         users.awaitInstances(2, Duration.ofSeconds(60));
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         rollcall.close();
-        well.close();
-        broken.close();
+        healthyInstance.close();
+        brokenInstance.close();
         registry.close();
     }
 
@@ -54,10 +54,11 @@ class OtherClientsTest {
         for (int i = 0; i < CALLS; i++) {
             String reply = users.call(
                     CallRequest.http("GET", "/"),
-                    attempt -> client.send(to(attempt), BodyHandlers.ofString()).body());
+                    attempt -> client.send(requestTo(attempt), BodyHandlers.ofString())
+                            .body());
             assertThat(reply).isEqualTo("u-1");
         }
-        assertThat(broken.requests()).isNotEmpty();
+        assertThat(brokenInstance.requests()).isNotEmpty();
     }
 
     @Test
@@ -65,28 +66,29 @@ class OtherClientsTest {
         for (int i = 0; i < CALLS; i++) {
             assertThat(users.callAsync(
                             CallRequest.http("GET", "/"),
-                            attempt -> client.sendAsync(to(attempt), BodyHandlers.ofString())))
+                            attempt -> client.sendAsync(requestTo(attempt), BodyHandlers.ofString())))
                     .succeedsWithin(Duration.ofSeconds(60))
                     .extracting(HttpResponse::body)
                     .isEqualTo("u-1");
         }
-        assertThat(broken.requests()).isNotEmpty();
+        assertThat(brokenInstance.requests()).isNotEmpty();
     }
 
     @Test
     void doesNotRetryRequestThatMayHaveBeenProcessed() {
-        CallRequest toBroken = chosen("u-2");
+        CallRequest request = pinnedRequest("u-2");
 
-        assertThatThrownBy(() -> users.call(toBroken, attempt -> client.send(to(attempt), BodyHandlers.ofString())))
+        assertThatThrownBy(
+                        () -> users.call(request, attempt -> client.send(requestTo(attempt), BodyHandlers.ofString())))
                 .isInstanceOfSatisfying(
                         ServiceCallException.class,
                         e -> assertThat(e.mayHaveBeenProcessed()).isTrue());
-        assertThat(well.requests()).isEmpty();
+        assertThat(healthyInstance.requests()).isEmpty();
     }
 
     @Test
     void senderCanClassifyOutcomesOfItsProtocol() throws IOException {
-        String reply = users.call(chosen("u-2"), attempt -> {
+        String reply = users.call(pinnedRequest("u-2"), attempt -> {
             String id = attempt.instance().id();
             if (id.equals("u-2")) {
                 attempt.failed(AttemptFailure.REJECTED, new IOException("LOADING"));
@@ -101,22 +103,22 @@ class OtherClientsTest {
     void interruptingTheCallerEndsTheCall() {
         assertThatThrownBy(() -> users.call(CallRequest.http("GET", "/"), attempt -> {
                     Thread.currentThread().interrupt();
-                    return client.send(to(attempt), BodyHandlers.ofString());
+                    return client.send(requestTo(attempt), BodyHandlers.ofString());
                 }))
                 .isInstanceOf(InterruptedIOException.class);
 
         assertThat(Thread.interrupted()).isTrue();
     }
 
-    private CallRequest chosen(String id) {
+    private CallRequest pinnedRequest(String id) {
         ServiceInstance instance = users.instances().stream()
-                .filter(each -> each.id().equals(id))
+                .filter(candidate -> candidate.id().equals(id))
                 .findFirst()
                 .orElseThrow();
-        return new Chosen(instance, RequestContext.empty(), false, true, false);
+        return new PinnedRequest(instance, RequestContext.empty(), false, true, false);
     }
 
-    private record Chosen(
+    private record PinnedRequest(
             ServiceInstance chosen,
             RequestContext context,
             boolean isIdempotent,
@@ -124,7 +126,7 @@ class OtherClientsTest {
             boolean isSecure)
             implements CallRequest {}
 
-    private static HttpRequest to(CallAttempt attempt) {
+    private static HttpRequest requestTo(CallAttempt attempt) {
         return HttpRequest.newBuilder(URI.create("http://" + attempt.instance().authority() + "/"))
                 .build();
     }

@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the effect of {@link RollcallBuilder#ownService}. */
 class OwnServiceTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<ServiceInstance> FLEET = instances("orders", 20);
     private static final List<ServiceInstance> USERS = instances("users", 20);
 
@@ -26,7 +26,8 @@ class OwnServiceTest {
     void spreadsSubsetsEvenlyOverInstancesOfCallingService() {
         ServicePolicy policy = IntStream.range(0, FLEET.size())
                 .mapToObj(i -> policyOf("orders-" + i))
-                .filter(own -> !chosenBy(alone(own)).equals(chosenBy(inFleet(own))))
+                .filter(candidate ->
+                        !idsChosenBy(standaloneBalancer(candidate)).equals(idsChosenBy(fleetAwareBalancer(candidate))))
                 .findFirst()
                 .orElseThrow();
         try (MockRegistry registry = MockRegistry.start();
@@ -42,14 +43,14 @@ class OwnServiceTest {
             FLEET.forEach(fleet::register);
             USERS.forEach(fleet::register);
             DiscoveredService users = caller.service("users");
-            users.awaitInstances(USERS.size(), SOON);
-            caller.service("orders").awaitInstances(FLEET.size(), SOON);
+            users.awaitInstances(USERS.size(), AWAIT_TIMEOUT);
+            caller.service("orders").awaitInstances(FLEET.size(), AWAIT_TIMEOUT);
 
-            await().atMost(SOON)
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(IntStream.range(0, 300)
                                     .mapToObj(i -> users.choose().id())
                                     .collect(Collectors.toSet()))
-                            .isEqualTo(chosenBy(inFleet(policy))));
+                            .isEqualTo(idsChosenBy(fleetAwareBalancer(policy))));
         }
     }
 
@@ -59,7 +60,7 @@ class OwnServiceTest {
                 .build();
     }
 
-    private static LoadBalancer alone(ServicePolicy policy) {
+    private static LoadBalancer standaloneBalancer(ServicePolicy policy) {
         LoadBalancer balancer = LoadBalancer.builder("users")
                 .randomness(Randomness.seeded(1))
                 .policy(policy)
@@ -68,13 +69,13 @@ class OwnServiceTest {
         return balancer;
     }
 
-    private static LoadBalancer inFleet(ServicePolicy policy) {
-        LoadBalancer balancer = alone(policy);
+    private static LoadBalancer fleetAwareBalancer(ServicePolicy policy) {
+        LoadBalancer balancer = standaloneBalancer(policy);
         balancer.setCallers(FLEET);
         return balancer;
     }
 
-    private static Set<String> chosenBy(LoadBalancer balancer) {
+    private static Set<String> idsChosenBy(LoadBalancer balancer) {
         return IntStream.range(0, 300).mapToObj(i -> balancer.choose().id()).collect(Collectors.toSet());
     }
 

@@ -45,15 +45,17 @@ class PoliciesAtRunTimeTest {
     }
 
     @Test
-    void aPolicyThatIsEqualIsNotAppliedAgain() {
+    void doesNotReapplyEqualPolicy() {
         DiscoveredService users = rollcall.service("users");
-        ServicePolicy own = ServicePolicy.builder().strategy("round-robin").build();
-        users.setPolicy(own);
+        ServicePolicy customPolicy =
+                ServicePolicy.builder().strategy("round-robin").build();
+        users.setPolicy(customPolicy);
 
-        ServicePolicy same = ServicePolicy.builder().strategy("random").build();
-        rollcall.setPolicies(ServicePolicies.defaults().with(Map.of("users", same)));
+        ServicePolicy unchangedPolicy =
+                ServicePolicy.builder().strategy("random").build();
+        rollcall.setPolicies(ServicePolicies.defaults().with(Map.of("users", unchangedPolicy)));
 
-        assertThat(users.policy()).isSameAs(own);
+        assertThat(users.policy()).isSameAs(customPolicy);
     }
 
     @Test

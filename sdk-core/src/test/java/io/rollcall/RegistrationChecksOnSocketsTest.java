@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,7 +19,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,10 +29,9 @@ import org.junit.jupiter.api.Test;
 
 /** Health checks of one of several services, with a registry, probes, metrics and real threads. */
 class RegistrationChecksOnSocketsTest {
-    private static final Duration SOON = ofSeconds(60);
     private static final int CHECKS = 6;
     /** The number of consecutive late results that indicates thread starvation. A busy machine causes only a few. */
-    private static final int STARVED = 20;
+    private static final int STARVATION_THRESHOLD = 20;
 
     private final MockRegistry registry =
             MockRegistry.builder().ttl(ofSeconds(2)).heartbeat(ofMillis(200)).start();
@@ -42,7 +41,7 @@ class RegistrationChecksOnSocketsTest {
             .drainDelay(ofMillis(50))
             .healthCheckInterval(ofMillis(50))
             .healthCheckTimeout(ofMillis(50))
-            .healthCheckThresholds(1, STARVED)
+            .healthCheckThresholds(1, STARVATION_THRESHOLD)
             .listener(RollcallMetrics.of(meters))
             .probes(0)
             .build();
@@ -50,7 +49,7 @@ class RegistrationChecksOnSocketsTest {
     private final AtomicInteger interrupts = new AtomicInteger();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         released.countDown();
         rollcall.close();
         registry.close();
@@ -59,39 +58,46 @@ class RegistrationChecksOnSocketsTest {
     @Test
     @Tag("F11")
     void hungChecksAffectOnlyTheirService() {
-        Registration users = register("users", own -> own.healthCheck("ldap", HealthCheck.isTrue(() -> true)));
-        users.awaitUp(SOON);
-        Registration orders = register("orders", own -> {
+        Registration users = register("users", options -> options.healthCheck("ldap", HealthCheck.isTrue(() -> true)));
+        users.awaitUp(AWAIT_TIMEOUT);
+        Registration orders = register("orders", options -> {
             for (int i = 0; i < CHECKS; i++) {
-                own.healthCheck("db-" + i, hangingUninterruptibly());
+                options.healthCheck("db-" + i, hangingUninterruptibly());
             }
         });
 
-        await().atMost(SOON).until(() -> status("orders") == RegisteredStatus.DOWN);
-        await().atMost(SOON).until(() -> interrupts.get() == CHECKS);
-        await().during(ofSeconds(3)).atMost(SOON).until(() -> users.isUp() && status("users") == RegisteredStatus.UP);
-        await().atMost(SOON).untilAsserted(() -> {
-            assertThat(ready()).startsWith("503").contains("orders", "db-0: ").doesNotContain("users");
-            assertThat(healthy("users")).isEqualTo(1);
+        await().atMost(AWAIT_TIMEOUT).until(() -> status("orders") == RegisteredStatus.DOWN);
+        await().atMost(AWAIT_TIMEOUT).until(() -> interrupts.get() == CHECKS);
+        await().during(ofSeconds(3))
+                .atMost(AWAIT_TIMEOUT)
+                .until(() -> users.isUp() && status("users") == RegisteredStatus.UP);
+        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
+            assertThat(probeReadiness())
+                    .startsWith("503")
+                    .contains("orders", "db-0: ")
+                    .doesNotContain("users");
+            assertThat(healthyGauge("users")).isEqualTo(1);
         });
 
         assertThat(interrupts).hasValue(CHECKS);
         assertThat(orders.state()).isEqualTo(Registration.State.REGISTERED);
-        assertThat(healthy("orders")).isZero();
+        assertThat(healthyGauge("orders")).isZero();
     }
 
     @Test
     void closingTheRegistrationThatIsDownMakesTheProcessReady() {
-        register("users", own -> {}).awaitUp(SOON);
-        Registration orders = register("orders", own -> own.healthCheck("db", HealthCheck.isTrue(() -> false)));
-        await().atMost(SOON).until(() -> status("orders") == RegisteredStatus.DOWN);
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(ready()).startsWith("503").contains("db: returned false"));
+        register("users", options -> {}).awaitUp(AWAIT_TIMEOUT);
+        Registration orders = register("orders", options -> options.healthCheck("db", HealthCheck.isTrue(() -> false)));
+        await().atMost(AWAIT_TIMEOUT).until(() -> status("orders") == RegisteredStatus.DOWN);
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(probeReadiness()).startsWith("503").contains("db: returned false"));
 
         orders.close();
 
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(ready()).isEqualTo("200 {\"ready\":true,\"registrations\":1}"));
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(probeReadiness()).isEqualTo("200 {\"ready\":true,\"registrations\":1}"));
         assertThat(meters.find("rollcall.registration.healthy")
                         .tag("service", "orders")
                         .gauges())
@@ -111,29 +117,29 @@ class RegistrationChecksOnSocketsTest {
         };
     }
 
-    private Registration register(String service, Consumer<RegistrationOptions.Builder> own) {
+    private Registration register(String service, Consumer<RegistrationOptions.Builder> options) {
         return rollcall.register(
-                ServiceInstance.named(service).host("127.0.0.1").port(80).build(), own);
+                ServiceInstance.named(service).host("127.0.0.1").port(80).build(), options);
     }
 
     private RegisteredStatus status(String service) {
         return registry.instances(service).stream()
-                .map(found -> found.status())
+                .map(instance -> instance.status())
                 .findFirst()
                 .orElse(RegisteredStatus.STARTING);
     }
 
-    private double healthy(String service) {
+    private double healthyGauge(String service) {
         return meters.get("rollcall.registration.healthy")
                 .tag("service", service)
                 .gauge()
                 .value();
     }
 
-    private String ready() {
+    private String probeReadiness() {
         int port = Objects.requireNonNull(rollcall.probeAddress()).getPort();
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/healthz/ready"))
-                .timeout(SOON)
+                .timeout(AWAIT_TIMEOUT)
                 .build();
         try {
             var response = HttpClient.newHttpClient().send(request, BodyHandlers.ofString());

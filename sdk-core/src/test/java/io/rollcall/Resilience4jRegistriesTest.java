@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -24,7 +25,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class Resilience4jRegistriesTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final CircuitBreakerConfig WINDOW_OF_SEVEN =
             CircuitBreakerConfig.custom().slidingWindowSize(7).build();
 
@@ -37,7 +37,7 @@ class Resilience4jRegistriesTest {
     private final CircuitBreakerRegistry breakers = CircuitBreakerRegistry.ofDefaults();
     private final RollcallBuilder builder = Rollcall.builder()
             .registry(registry.uri().toString())
-            .registryTimeout(SOON)
+            .registryTimeout(AWAIT_TIMEOUT)
             .drainDelay(Duration.ZERO)
             .outgoingCallsTimeout(Duration.ZERO)
             .publishCircuitBreakersTo(breakers);
@@ -54,7 +54,8 @@ class Resilience4jRegistriesTest {
 
             registration.close();
 
-            await().atMost(SOON).until(() -> breakers.getAllCircuitBreakers().isEmpty());
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> breakers.getAllCircuitBreakers().isEmpty());
         }
     }
 
@@ -99,7 +100,7 @@ class Resilience4jRegistriesTest {
 
             successor.register(
                     restarted.instance().generation(Long.MAX_VALUE / 2048).build());
-            await().atMost(SOON).ignoreExceptions().untilAsserted(() -> call(rollcall, "users"));
+            await().atMost(AWAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> call(rollcall, "users"));
             assertThat(breakers.circuitBreaker("users:u-1").getState()).isEqualTo(CircuitBreaker.State.CLOSED);
         }
     }
@@ -151,7 +152,7 @@ class Resilience4jRegistriesTest {
     }
 
     private static void call(Rollcall rollcall, String service) throws IOException {
-        rollcall.service(service).awaitInstances(1, SOON);
+        rollcall.service(service).awaitInstances(1, AWAIT_TIMEOUT);
         rollcall.httpClient()
                 .newCall(new Request.Builder().url("http://" + service + "/").build())
                 .execute()

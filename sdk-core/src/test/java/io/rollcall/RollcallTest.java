@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,7 +16,7 @@ import io.rollcall.model.ServiceSnapshot.Source;
 import io.rollcall.registration.Registration;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.testing.HttpInstance;
-import io.rollcall.testing.Patient;
+import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.StartedThreads;
 import java.io.IOException;
 import java.net.URI;
@@ -37,26 +38,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RollcallTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry =
             MockRegistry.builder().refreshCallers(false).start();
     private final String url = registry.uri().toString();
-    private final List<AutoCloseable> open = new ArrayList<>(List.of(registry));
+    private final List<AutoCloseable> closeables = new ArrayList<>(List.of(registry));
 
     @AfterEach
-    void end() throws Exception {
-        for (int i = open.size() - 1; i >= 0; i--) {
-            open.get(i).close();
+    void tearDown() throws Exception {
+        for (int i = closeables.size() - 1; i >= 0; i--) {
+            closeables.get(i).close();
         }
     }
 
     @Test
     void callsInstanceRegisteredByAnotherProcess() throws IOException {
-        HttpInstance server = serve("u-1");
-        connected().register(server.instance().version("1.4.0").build()).awaitUp(SOON);
+        HttpInstance server = startInstance("u-1");
+        connect().register(server.instance().version("1.4.0").build()).awaitUp(AWAIT_TIMEOUT);
 
-        Rollcall caller = connected();
+        Rollcall caller = connect();
 
         assertThat(caller.service("user-service").choose().id()).isEqualTo("u-1");
         assertThat(caller.services()).containsExactly("user-service");
@@ -65,7 +65,7 @@ class RollcallTest {
 
     @Test
     void resolvesServiceFromUrlForThirdPartyClients() {
-        Rollcall caller = connected();
+        Rollcall caller = connect();
 
         assertThat(caller.serviceOf(URI.create("https://user-service/users/42")))
                 .contains(caller.service("user-service"));
@@ -77,18 +77,19 @@ class RollcallTest {
     /** Callers normally retain instances that expire together for 30 s. */
     @Test
     void callersDropInstancesThatTestExpires() {
-        try (MockRegistry silent = MockRegistry.builder().refreshCallers(false).start();
-                Rollcall caller = Patient.to(silent.uri()).build()) {
+        try (MockRegistry expiringRegistry =
+                        MockRegistry.builder().refreshCallers(false).start();
+                Rollcall caller = LongTimeouts.builder(expiringRegistry.uri()).build()) {
             for (int i = 0; i < 5; i++) {
-                silent.register(RegistrationRequest.of("users", "10.0.0." + i, 8080)
+                expiringRegistry.register(RegistrationRequest.of("users", "10.0.0." + i, 8080)
                         .id("u-" + i)
                         .build());
             }
             caller.service("users").awaitInstances(5, Duration.ofSeconds(60));
 
-            silent.expire("users", "u-0");
-            silent.expire("users", "u-1");
-            silent.clock().advance(Duration.ofSeconds(31));
+            expiringRegistry.expire("users", "u-0");
+            expiringRegistry.expire("users", "u-1");
+            expiringRegistry.clock().advance(Duration.ofSeconds(31));
 
             await().atMost(Duration.ofSeconds(20))
                     .until(() -> caller.service("users").instances().isEmpty());
@@ -98,32 +99,35 @@ class RollcallTest {
     @Test
     @Tag("F78")
     void firstCallWaitsForSlowLookup() {
-        connected().register(instance("u-1")).awaitUp(SOON);
-        Duration slow = Duration.ofMillis(2_100);
-        registry.faults().on(Operation.INSTANCES, Operation.EVENTS).delay(slow).untilCleared();
+        connect().register(instance("u-1")).awaitUp(AWAIT_TIMEOUT);
+        Duration lookupDelay = Duration.ofMillis(2_100);
+        registry.faults()
+                .on(Operation.INSTANCES, Operation.EVENTS)
+                .delay(lookupDelay)
+                .untilCleared();
 
-        Rollcall caller =
-                opened(Rollcall.builder().registry(url).registryTimeout(SOON).build());
+        Rollcall caller = closeAfterTest(
+                Rollcall.builder().registry(url).registryTimeout(AWAIT_TIMEOUT).build());
 
         assertThat(caller.service("user-service").choose().id()).isEqualTo("u-1");
     }
 
     @Test
     void changesArePushed() {
-        DiscoveredService service = connected().service("user-service");
+        DiscoveredService service = connect().service("user-service");
         List<String> changes = new CopyOnWriteArrayList<>();
         service.onChange(change -> changes.add("+" + change.added().size() + " -"
                 + change.removed().size() + " ~" + change.changed().size()));
         assertThatThrownBy(service::choose).isInstanceOf(NoInstanceException.class);
 
-        Registration registration = connected().register(instance("u-1"));
-        service.awaitInstances(1, SOON);
+        Registration registration = connect().register(instance("u-1"));
+        service.awaitInstances(1, AWAIT_TIMEOUT);
         registration.setStatus(InstanceStatus.DRAINING);
-        await().atMost(SOON).until(() -> changes.size() == 2);
+        await().atMost(AWAIT_TIMEOUT).until(() -> changes.size() == 2);
         assertThat(service.snapshot().source()).isEqualTo(Source.PUSH);
         registration.close();
 
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(changes).containsExactly("+1 -0 ~0", "+0 -0 ~1", "+0 -1 ~0"));
         assertThat(service.instances()).isEmpty();
     }
@@ -131,47 +135,47 @@ class RollcallTest {
     @Test
     @Tag("F11")
     void hangingListenersDelayNoHeartbeat() {
-        MockRegistry quick = started(MockRegistry.builder()
+        MockRegistry fastRegistry = startRegistry(MockRegistry.builder()
                 .refreshCallers(false)
                 .heartbeat(Duration.ofMillis(300))
                 .ttl(Duration.ofSeconds(1))
                 .sweepInterval(Duration.ofMillis(100)));
-        Rollcall rollcall = opened(Rollcall.connect(quick.uri()));
-        CountDownLatch end = new CountDownLatch(1);
-        CountDownLatch hanging = new CountDownLatch(2);
+        Rollcall rollcall = closeAfterTest(Rollcall.connect(fastRegistry.uri()));
+        CountDownLatch release = new CountDownLatch(1);
+        CountDownLatch listenersBlocked = new CountDownLatch(2);
         for (String service : List.of("a", "b", "c", "d", "e")) {
             rollcall.service(service).onChange(change -> {
-                hanging.countDown();
-                await().atMost(SOON).until(() -> end.getCount() == 0);
+                listenersBlocked.countDown();
+                await().atMost(AWAIT_TIMEOUT).until(() -> release.getCount() == 0);
             });
-            quick.register(io.rollcall.mock.instance.RegistrationRequest.of(service, "127.0.0.1", 1)
+            fastRegistry.register(io.rollcall.mock.instance.RegistrationRequest.of(service, "127.0.0.1", 1)
                     .build());
         }
-        await().atMost(SOON).until(() -> hanging.getCount() == 0);
+        await().atMost(AWAIT_TIMEOUT).until(() -> listenersBlocked.getCount() == 0);
 
-        rollcall.register(instance("u-1")).awaitUp(SOON);
+        rollcall.register(instance("u-1")).awaitUp(AWAIT_TIMEOUT);
 
         await().during(Duration.ofMillis(2_500))
-                .atMost(SOON)
-                .until(() -> quick.instances("user-service").size() == 1);
-        end.countDown();
+                .atMost(AWAIT_TIMEOUT)
+                .until(() -> fastRegistry.instances("user-service").size() == 1);
+        release.countDown();
     }
 
     @Test
     @Tag("F26")
     @Tag("F32")
     void noCallFailsWhileInstancesAndTheRegistryDie() throws IOException {
-        HttpInstance killed = serve("u-1");
-        Rollcall provider = connected();
-        provider.register(killed.instance().build());
-        provider.register(serve("u-2").instance().build());
-        Rollcall caller = connected();
-        caller.service("user-service").awaitInstances(2, SOON);
+        HttpInstance victim = startInstance("u-1");
+        Rollcall provider = connect();
+        provider.register(victim.instance().build());
+        provider.register(startInstance("u-2").instance().build());
+        Rollcall caller = connect();
+        caller.service("user-service").awaitInstances(2, AWAIT_TIMEOUT);
         OkHttpClient http = caller.httpClient();
         assertThat(callMany(http, 20)).containsExactlyInAnyOrder("u-1", "u-2");
 
         registry.stop();
-        killed.close();
+        victim.close();
 
         assertThat(callMany(http, 100)).containsExactly("u-2");
         registry.restart();
@@ -181,36 +185,37 @@ class RollcallTest {
     @Tag("F08")
     @Tag("F12")
     void losesNoInstanceOrCallWhenRegistryRestartsEmpty() throws Exception {
-        MockRegistry quick = started(MockRegistry.builder()
+        MockRegistry fastRegistry = startRegistry(MockRegistry.builder()
                 .refreshCallers(false)
                 .heartbeat(Duration.ofSeconds(1))
                 .ttl(Duration.ofMinutes(1)));
-        Rollcall provider = opened(Rollcall.connect(quick.uri()));
+        Rollcall provider = closeAfterTest(Rollcall.connect(fastRegistry.uri()));
         for (int i = 1; i <= 4; i++) {
-            provider.register(serve("u-" + i).instance().build());
+            provider.register(startInstance("u-" + i).instance().build());
         }
-        Rollcall caller = opened(Rollcall.connect(quick.uri()));
+        Rollcall caller = closeAfterTest(Rollcall.connect(fastRegistry.uri()));
         DiscoveredService service = caller.service("user-service");
-        service.awaitInstances(4, SOON);
+        service.awaitInstances(4, AWAIT_TIMEOUT);
         AtomicInteger calls = new AtomicInteger();
-        AtomicInteger failed = new AtomicInteger();
-        Thread load = load(caller.httpClient(), calls, failed);
+        AtomicInteger failures = new AtomicInteger();
+        Thread load = startLoad(caller.httpClient(), calls, failures);
 
-        quick.restartEmpty();
+        fastRegistry.restartEmpty();
 
-        await().atMost(SOON).until(() -> quick.instances("user-service").size() == 4);
-        await().atMost(SOON).until(() -> service.retained().isEmpty());
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> fastRegistry.instances("user-service").size() == 4);
+        await().atMost(AWAIT_TIMEOUT).until(() -> service.retained().isEmpty());
         assertThat(service.instances()).hasSize(4);
         load.interrupt();
         load.join();
-        assertThat(failed).hasValue(0);
+        assertThat(failures).hasValue(0);
         assertThat(calls).hasPositiveValue();
     }
 
     @Test
     void lookupFailsWithoutRegistryAndSucceedsLater() {
         registry.stop();
-        DiscoveredService service = connected().service("user-service");
+        DiscoveredService service = connect().service("user-service");
         assertThatThrownBy(service::choose)
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContaining("The instances of user-service are not known yet")
@@ -218,24 +223,27 @@ class RollcallTest {
                 .containsOnlyOnce("Next: ");
 
         registry.restart();
-        connected().register(instance("u-1"));
+        connect().register(instance("u-1"));
 
-        assertThat(service.awaitInstances(1, SOON).instances()).hasSize(1);
+        assertThat(service.awaitInstances(1, AWAIT_TIMEOUT).instances()).hasSize(1);
         assertThat(service.choose().id()).isEqualTo("u-1");
     }
 
     @Test
-    void severalEndpointsAreGivenInOneStringOrAsArguments() {
-        try (MockRegistry gone = MockRegistry.builder().refreshCallers(false).start()) {
-            String dead = gone.uri().toString();
-            gone.stop();
+    void acceptsEndpointsAsOneStringOrVarargs() {
+        try (MockRegistry stoppedRegistry =
+                MockRegistry.builder().refreshCallers(false).start()) {
+            String deadUrl = stoppedRegistry.uri().toString();
+            stoppedRegistry.stop();
 
-            RollcallBuilder patient = Rollcall.builder().registryTimeout(SOON);
-            Rollcall one = opened(patient.registry(dead + ", " + url).build());
-            Rollcall many = opened(patient.registry(dead, url).build());
+            RollcallBuilder builder = Rollcall.builder().registryTimeout(AWAIT_TIMEOUT);
+            Rollcall commaSeparatedClient =
+                    closeAfterTest(builder.registry(deadUrl + ", " + url).build());
+            Rollcall varargsClient =
+                    closeAfterTest(builder.registry(deadUrl, url).build());
 
-            assertThat(one.services()).isEmpty();
-            assertThat(many.services()).isEmpty();
+            assertThat(commaSeparatedClient.services()).isEmpty();
+            assertThat(varargsClient.services()).isEmpty();
         }
     }
 
@@ -266,7 +274,7 @@ class RollcallTest {
 
     @Test
     void rejectsIllegalServiceNames() {
-        Rollcall rollcall = connected();
+        Rollcall rollcall = connect();
 
         assertThatThrownBy(() -> rollcall.service("a/b"))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -277,30 +285,31 @@ class RollcallTest {
     @Tag("F24")
     void closeStopsEveryThread() {
         StartedThreads threads = new StartedThreads();
-        threads.by(() -> registerCallAndClose(threads));
+        threads.runTracked(() -> registerCallAndClose(threads));
 
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(threads.named("rollcall-")).isEmpty());
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(threads.namesStartingWith("rollcall-")).isEmpty());
         assertThat(registry.instances()).isEmpty();
     }
 
     private void registerCallAndClose(StartedThreads threads) {
-        HttpInstance server = serve("u-1");
+        HttpInstance server = startInstance("u-1");
         Rollcall rollcall = Rollcall.connect(registry.uri());
-        rollcall.register(server.instance().build()).awaitUp(SOON);
-        rollcall.service("user-service").awaitInstances(1, SOON);
+        rollcall.register(server.instance().build()).awaitUp(AWAIT_TIMEOUT);
+        rollcall.service("user-service").awaitInstances(1, AWAIT_TIMEOUT);
         rollcall.httpClient()
                 .newCall(new Request.Builder().url("http://user-service/").build())
-                .enqueue(new Ignoring());
-        assertThat(threads.named("rollcall-")).isNotEmpty();
+                .enqueue(new NoOpCallback());
+        assertThat(threads.namesStartingWith("rollcall-")).isNotEmpty();
 
         rollcall.close();
 
         assertThatThrownBy(() -> rollcall.service("another")).isInstanceOf(IllegalStateException.class);
     }
 
-    private HttpInstance serve(String id) {
-        return opened(HttpInstance.start("user-service", id));
+    private HttpInstance startInstance(String id) {
+        return closeAfterTest(HttpInstance.start("user-service", id));
     }
 
     private static ServiceInstance instance(String id) {
@@ -311,19 +320,19 @@ class RollcallTest {
                 .build();
     }
 
-    private Rollcall connected() {
-        return opened(Patient.to(registry.uri())
+    private Rollcall connect() {
+        return closeAfterTest(LongTimeouts.builder(registry.uri())
                 .discoveryTtl(Duration.ofMinutes(5)) // Changes are pushed.
                 .drainDelay(Duration.ZERO)
                 .build());
     }
 
-    private MockRegistry started(MockRegistryBuilder builder) {
-        return opened(builder.start());
+    private MockRegistry startRegistry(MockRegistryBuilder builder) {
+        return closeAfterTest(builder.start());
     }
 
-    private <T extends AutoCloseable> T opened(T closeable) {
-        open.add(closeable);
+    private <T extends AutoCloseable> T closeAfterTest(T closeable) {
+        closeables.add(closeable);
         return closeable;
     }
 
@@ -335,14 +344,14 @@ class RollcallTest {
         return ids;
     }
 
-    private static Thread load(OkHttpClient http, AtomicInteger calls, AtomicInteger failed) {
+    private static Thread startLoad(OkHttpClient http, AtomicInteger calls, AtomicInteger failures) {
         Thread load = new Thread(() -> {
             while (!Thread.interrupted()) {
                 try {
                     call(http);
                 } catch (IOException e) {
                     if (!Thread.currentThread().isInterrupted()) {
-                        failed.incrementAndGet();
+                        failures.incrementAndGet();
                     }
                     continue;
                 }
@@ -361,7 +370,7 @@ class RollcallTest {
         }
     }
 
-    private static final class Ignoring implements Callback {
+    private static final class NoOpCallback implements Callback {
         @Override
         public void onFailure(Call call, IOException e) {}
 

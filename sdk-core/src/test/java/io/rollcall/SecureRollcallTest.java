@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,10 +18,9 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.model.ServiceSnapshot.Source;
 import io.rollcall.registry.RegistryException;
-import io.rollcall.testing.Patient;
+import io.rollcall.testing.LongTimeouts;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Credentials, files and listeners of the builder. */
 class SecureRollcallTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -45,8 +44,9 @@ class SecureRollcallTest {
     @Test
     void allKindsOfCredentialsReachTheRegistry() throws Exception {
         Path file = Files.writeString(directory.resolve("token"), "p,@ss\n");
-        try (MockRegistry locked = MockRegistry.builder().token("p,@ss").start()) {
-            String url = locked.uri().toString();
+        try (MockRegistry securedRegistry =
+                MockRegistry.builder().token("p,@ss").start()) {
+            String url = securedRegistry.uri().toString();
 
             assertAccepted(Rollcall.builder().registry(url).registryToken("p,@ss"));
             assertAccepted(Rollcall.builder().registry(url).registryToken(() -> "p,@ss"));
@@ -57,7 +57,7 @@ class SecureRollcallTest {
     }
 
     private static void assertAccepted(RollcallBuilder builder) {
-        try (Rollcall rollcall = builder.registryTimeout(SOON).build()) {
+        try (Rollcall rollcall = builder.registryTimeout(AWAIT_TIMEOUT).build()) {
             assertThat(rollcall.services()).isEmpty();
         }
     }
@@ -78,26 +78,27 @@ class SecureRollcallTest {
     void startsFromDiskSnapshotIfRegistryIsDown() {
         Rollcall provider = Rollcall.connect(registry.uri());
         provider.register(instance("u-1"));
-        try (Rollcall first = withSnapshots()) {
-            first.service("users").awaitInstances(1, SOON);
+        try (Rollcall first = connectWithSnapshots()) {
+            first.service("users").awaitInstances(1, AWAIT_TIMEOUT);
         }
         registry.stop();
 
-        try (Rollcall second = withSnapshots()) {
+        try (Rollcall second = connectWithSnapshots()) {
             ServiceSnapshot snapshot = second.service("users").snapshot();
             assertThat(snapshot.source()).isEqualTo(Source.DISK);
             assertThat(second.service("users").choose().id()).isEqualTo("u-1");
 
             registry.restart();
 
-            await().atMost(SOON).until(() -> second.service("users").snapshot().source() != Source.DISK);
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> second.service("users").snapshot().source() != Source.DISK);
             assertThat(second.service("users").choose().id()).isEqualTo("u-1");
         }
         provider.close();
     }
 
-    private Rollcall withSnapshots() {
-        return Patient.to(registry.uri())
+    private Rollcall connectWithSnapshots() {
+        return LongTimeouts.builder(registry.uri())
                 .snapshotDirectory(directory.resolve("snapshots"))
                 .build();
     }
@@ -113,9 +114,9 @@ class SecureRollcallTest {
     }
 
     @Test
-    void prefetchedServicesAreKnownBeforeTheFirstLookUp() {
+    void prefetchesServicesBeforeFirstLookup() {
         List<String> services = new CopyOnWriteArrayList<>();
-        try (Rollcall rollcall = Patient.to(registry.uri())
+        try (Rollcall rollcall = LongTimeouts.builder(registry.uri())
                 .prefetch("users", "orders")
                 .listener(new InstrumentationListener() {
                     @Override
@@ -125,7 +126,7 @@ class SecureRollcallTest {
                 })
                 .build()) {
             assertThat(rollcall).isNotNull();
-            await().atMost(SOON).until(() -> services.containsAll(List.of("users", "orders")));
+            await().atMost(AWAIT_TIMEOUT).until(() -> services.containsAll(List.of("users", "orders")));
         }
     }
 
@@ -134,7 +135,7 @@ class SecureRollcallTest {
         registry.faults().on().respond(200, """
                 {"serviceName":"users","revision":1,"instances":[{"ip":"evil/@host"},{},7]}""").untilCleared();
         List<Object> events = new CopyOnWriteArrayList<>();
-        try (Rollcall rollcall = Patient.to(registry.uri())
+        try (Rollcall rollcall = LongTimeouts.builder(registry.uri())
                 .listener(new InstrumentationListener() {
                     @Override
                     public void onRegistryCall(RegistryCallEvent call) {
@@ -150,7 +151,7 @@ class SecureRollcallTest {
             assertThat(rollcall.service("users").instances()).isEmpty();
             assertThatThrownBy(rollcall::services).isInstanceOf(RegistryException.class);
 
-            await().atMost(SOON)
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(events).contains("users refused 3", "FETCH users true", "SERVICES null false"));
         }
@@ -162,7 +163,7 @@ class SecureRollcallTest {
                 {"services":[{"name":"users"},{"name":"no/name"}]}""").untilCleared();
         List<InvalidEntriesEvent> events = new CopyOnWriteArrayList<>();
         MeterRegistry meters = new SimpleMeterRegistry();
-        try (Rollcall rollcall = Patient.to(registry.uri())
+        try (Rollcall rollcall = LongTimeouts.builder(registry.uri())
                 .listener(RollcallMetrics.of(meters))
                 .listener(new InstrumentationListener() {
                     @Override

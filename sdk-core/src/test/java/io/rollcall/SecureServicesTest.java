@@ -1,18 +1,17 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a secure service is marked on each path into the cache. {@link ServiceTlsTest} tests the calls. */
 class SecureServicesTest {
-    private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
     private final MockRegistry registry =
             MockRegistry.builder().refreshCallers(false).start();

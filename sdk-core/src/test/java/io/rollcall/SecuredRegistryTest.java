@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -7,11 +8,10 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.RegistryException;
-import io.rollcall.testing.Patient;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the SDK against a mock registry that uses TLS and requires a token. */
 class SecuredRegistryTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
     private Path directory;
@@ -32,7 +31,7 @@ class SecuredRegistryTest {
     void start() throws IOException {
         HeldCertificate ca =
                 new HeldCertificate.Builder().certificateAuthority(0).build();
-        HeldCertificate own = new HeldCertificate.Builder()
+        HeldCertificate certificate = new HeldCertificate.Builder()
                 .signedBy(ca)
                 .addSubjectAlternativeName("127.0.0.1")
                 .build();
@@ -40,8 +39,8 @@ class SecuredRegistryTest {
         registry = MockRegistry.builder()
                 .token("s3cret")
                 .tls(
-                        Files.writeString(directory.resolve("own.pem"), own.certificatePem()),
-                        Files.writeString(directory.resolve("key.pem"), own.privateKeyPkcs8Pem()))
+                        Files.writeString(directory.resolve("own.pem"), certificate.certificatePem()),
+                        Files.writeString(directory.resolve("key.pem"), certificate.privateKeyPkcs8Pem()))
                 .start();
     }
 
@@ -51,7 +50,7 @@ class SecuredRegistryTest {
     }
 
     private RollcallBuilder client() {
-        return Patient.to(registry.uri())
+        return LongTimeouts.builder(registry.uri())
                 .registryTls(tls -> tls.trust(authority))
                 .failFast(true);
     }
@@ -66,13 +65,13 @@ class SecuredRegistryTest {
                             .host("10.0.0.1")
                             .port(8080)
                             .build())
-                    .awaitUp(SOON);
-            caller.service("orders").awaitInstances(1, SOON);
+                    .awaitUp(AWAIT_TIMEOUT);
+            caller.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
 
             registry.restart();
 
             // On a busy machine, enough requests may have failed by now to cause a backoff.
-            await().atMost(SOON)
+            await().atMost(AWAIT_TIMEOUT)
                     .ignoreExceptionsInstanceOf(RegistryException.class)
                     .untilAsserted(() -> assertThat(caller.services()).containsExactly("orders"));
         }

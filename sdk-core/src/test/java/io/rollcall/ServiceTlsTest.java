@@ -42,12 +42,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServiceTlsTest {
     private static final String USERS_ID = "spiffe://example.org/users";
 
-    private final List<AutoCloseable> started = new ArrayList<>();
+    private final List<AutoCloseable> closeables = new ArrayList<>();
 
     @AfterEach
     void stop() throws Exception {
-        for (AutoCloseable running : started) {
-            running.close();
+        for (AutoCloseable closeable : closeables) {
+            closeable.close();
         }
     }
 
@@ -55,7 +55,7 @@ class ServiceTlsTest {
     @ValueSource(booleans = {false, true})
     void allClientsPresentCertificateOnOneConnection(boolean separateAttempts) throws Exception {
         Certificate certificate = Certificate.of("users");
-        HttpInstance users = secure(certificate);
+        HttpInstance users = startSecureInstance(certificate);
         Rollcall rollcall = connect(
                 entry(users, "secure=true"),
                 builder -> builder.serviceTls(tls(certificate))
@@ -71,14 +71,16 @@ class ServiceTlsTest {
 
     @Test
     void overridesBaseClientOnlyForServices() throws Exception {
-        Certificate ofService = Certificate.of("users");
-        Certificate ofPartner = Certificate.of("127.0.0.1");
-        Rollcall rollcall =
-                connect(entry(secure(ofService), "secure=true"), builder -> builder.serviceTls(tls(ofService)));
-        HttpClient client = rollcall.javaHttpClient(base(ofPartner).build());
+        Certificate serviceCertificate = Certificate.of("users");
+        Certificate partnerCertificate = Certificate.of("127.0.0.1");
+        Rollcall rollcall = connect(
+                entry(startSecureInstance(serviceCertificate), "secure=true"),
+                builder -> builder.serviceTls(tls(serviceCertificate)));
+        HttpClient client = rollcall.javaHttpClient(base(partnerCertificate).build());
 
         assertThat(call(client, "https://users/")).isEqualTo("authenticated");
-        assertThat(call(client, "https://" + authority(secure(ofPartner)))).isEqualTo("authenticated");
+        assertThat(call(client, "https://" + authority(startSecureInstance(partnerCertificate))))
+                .isEqualTo("authenticated");
     }
 
     @ParameterizedTest
@@ -86,7 +88,7 @@ class ServiceTlsTest {
     void callsSecureServiceOverTlsWithoutSecureEntry(String service, String setting) throws Exception {
         Certificate certificate = Certificate.of(service);
         Rollcall rollcall = connect(
-                service + "=" + authority(secure(certificate)),
+                service + "=" + authority(startSecureInstance(certificate)),
                 builder -> builder.serviceTls(tls(certificate))
                         .secureServices(setting)
                         .secureServices("billing"));
@@ -113,7 +115,7 @@ class ServiceTlsTest {
     @Test
     void otherHostsDoNotTrustAuthorityOfServices() {
         Certificate certificate = Certificate.of("127.0.0.1");
-        HttpInstance other = secure(certificate);
+        HttpInstance other = startSecureInstance(certificate);
         Rollcall rollcall = connect("users=127.0.0.1:1", builder -> builder.serviceTls(tls(certificate)));
 
         assertThatThrownBy(() -> call(rollcall.httpClient(), "https://" + authority(other)))
@@ -125,36 +127,36 @@ class ServiceTlsTest {
     void eitherSettingReplacesLenientVerifierOfBaseClient(boolean expectsName) {
         Certificate billing = Certificate.of("billing");
         Rollcall rollcall = connect(
-                entry(secure(billing), "secure=true"),
+                entry(startSecureInstance(billing), "secure=true"),
                 builder -> expectsName ? builder.expectedTlsName("{service}") : builder.serviceTls(tls(billing)));
-        OkHttpClient lenient =
+        OkHttpClient lenientClient =
                 base(billing).hostnameVerifier((host, session) -> true).build();
 
-        assertThatThrownBy(() -> call(rollcall.httpClient(lenient), "https://users/"))
+        assertThatThrownBy(() -> call(rollcall.httpClient(lenientClient), "https://users/"))
                 .hasCauseInstanceOf(SSLPeerUnverifiedException.class);
     }
 
     @Test
     void registryChoosesNameUnlessCallerExpectsOne() throws Exception {
         Certificate certificate = Certificate.of("billing");
-        HttpInstance billing = secure(certificate);
+        HttpInstance billing = startSecureInstance(certificate);
         String entry = entry(billing, "secure=true&tls.name=billing");
-        Rollcall trusting =
+        Rollcall trustingCaller =
                 connect(entry, builder -> builder.serviceTls(tls(certificate)).expectedTlsName("orders", "orders"));
-        Rollcall expecting =
+        Rollcall strictCaller =
                 connect(entry, builder -> builder.serviceTls(tls(certificate)).expectedTlsName("USERS", "{service}"));
 
-        assertThatThrownBy(() -> call(expecting.httpClient(), "https://users/"))
+        assertThatThrownBy(() -> call(strictCaller.httpClient(), "https://users/"))
                 .hasCauseInstanceOf(SSLPeerUnverifiedException.class);
         assertThat(billing.requests()).isEmpty();
-        assertThat(call(trusting.httpClient(), "https://users/")).isEqualTo("authenticated");
+        assertThat(call(trustingCaller.httpClient(), "https://users/")).isEqualTo("authenticated");
     }
 
     @Test
     void nameOfServiceTakesPrecedenceOverDefaultAndRegistry() throws Exception {
         Certificate certificate = Certificate.of("users.prod.internal");
         Rollcall rollcall = connect(
-                entry(secure(certificate), "secure=true&tls.name=billing"),
+                entry(startSecureInstance(certificate), "secure=true&tls.name=billing"),
                 builder -> builder.serviceTls(tls(certificate))
                         .expectedTlsName("users", "{service}.prod.internal")
                         .expectedTlsName("{service}.test.internal"));
@@ -176,7 +178,7 @@ class ServiceTlsTest {
     void spiffeIdMustBeOnlyUriOfCertificate(String names, boolean accepted) throws Exception {
         Certificate certificate = Certificate.withNames(names.split(" "));
         Rollcall rollcall = connect(
-                entry(secure(certificate), "secure=true&tls.name=users"),
+                entry(startSecureInstance(certificate), "secure=true&tls.name=users"),
                 builder -> builder.serviceTls(tls(certificate)).expectedTlsName("spiffe://example.org/{service}"));
 
         if (accepted) {
@@ -190,8 +192,8 @@ class ServiceTlsTest {
     @Test
     void httpUrlReachesOnlySecureInstancesIfNameIsExpected() throws Exception {
         Certificate certificate = Certificate.of("users");
-        HttpInstance cleartext = cleartext();
-        String entries = entry(secure(certificate), "secure=true") + "," + authority(cleartext);
+        HttpInstance cleartext = startCleartextInstance();
+        String entries = entry(startSecureInstance(certificate), "secure=true") + "," + authority(cleartext);
         Rollcall rollcall = connect(
                 entries,
                 builder -> builder.serviceTls(tls(certificate))
@@ -207,7 +209,7 @@ class ServiceTlsTest {
 
     @Test
     void sendsNothingIfNoInstanceIsSecure() {
-        HttpInstance cleartext = cleartext();
+        HttpInstance cleartext = startCleartextInstance();
         OkHttpClient client = connect("users=" + authority(cleartext), builder -> builder.expectedTlsName(USERS_ID))
                 .httpClient();
         ServiceInstance instance = cleartext.instance().build();
@@ -228,10 +230,10 @@ class ServiceTlsTest {
     @ValueSource(strings = {"billing", "spiffe://example.org/billing"})
     void callsThatExpectDifferentNamesShareNoConnection(String otherName) throws Exception {
         Certificate certificate = Certificate.withNames(USERS_ID, "users");
-        HttpInstance users = secure(certificate);
+        HttpInstance users = startSecureInstance(certificate);
         OkHttpClient base = base(certificate).build();
         ConnectionPool pool = new ConnectionPool();
-        started.add(pool::evictAll);
+        closeables.add(pool::evictAll);
         List<OkHttpClient> clients = new ArrayList<>();
         for (String name : List.of("users", USERS_ID, otherName)) {
             Rollcall rollcall = connect(entry(users, "secure=true"), builder -> builder.expectedTlsName(name));
@@ -280,15 +282,15 @@ class ServiceTlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"users.v2", "Users.V2"})
-    void dottedHostWithExpectedNameIsAService(String registered) throws Exception {
+    void dottedHostWithExpectedNameIsAService(String registeredName) throws Exception {
         Certificate certificate = Certificate.of("users");
         Rollcall rollcall = connect(
-                registered + "=" + authority(secure(certificate)) + "?secure=true",
+                registeredName + "=" + authority(startSecureInstance(certificate)) + "?secure=true",
                 builder -> builder.expectedTlsName("users.v2", "users"));
         Proxy proxy = new Proxy(
                 Proxy.Type.HTTP,
                 new InetSocketAddress(
-                        "127.0.0.1", cleartext().instance().build().port()));
+                        "127.0.0.1", startCleartextInstance().instance().build().port()));
 
         assertThat(call(rollcall.httpClient(base(certificate).proxy(proxy).build()), "http://users.v2/"))
                 .isEqualTo("authenticated");
@@ -312,25 +314,25 @@ class ServiceTlsTest {
             HttpRequest request = HttpRequest.newBuilder(URI.create(url))
                     .header("Authorization", "Bearer token")
                     .build();
-            OkHttpClient strict =
+            OkHttpClient strictClient =
                     rollcall.httpClient().newBuilder().followSslRedirects(false).build();
 
             assertThat(rollcall.javaHttpClient()
                             .send(request, BodyHandlers.discarding())
                             .statusCode())
                     .isEqualTo(status);
-            assertThat(call(strict, url)).isEqualTo(status == 307 ? "moved" : "arrived");
+            assertThat(call(strictClient, url)).isEqualTo(status == 307 ? "moved" : "arrived");
         }
     }
 
     private static void redirectToQuery(HttpExchange exchange) throws IOException {
         String target = exchange.getRequestURI().getQuery();
         if (target == null) {
-            HttpInstance.answer(
+            HttpInstance.sendResponse(
                     exchange, exchange.getRequestHeaders().containsKey("Authorization") ? 200 : 401, "arrived");
         } else {
             exchange.getResponseHeaders().set("Location", target);
-            HttpInstance.answer(exchange, 307, "moved");
+            HttpInstance.sendResponse(exchange, 307, "moved");
         }
     }
 
@@ -338,7 +340,7 @@ class ServiceTlsTest {
         Rollcall rollcall = settings.apply(
                         Rollcall.builder().registry("static:" + entries).outgoingCallsTimeout(Duration.ZERO))
                 .build();
-        started.add(rollcall);
+        closeables.add(rollcall);
         return rollcall;
     }
 
@@ -350,18 +352,18 @@ class ServiceTlsTest {
         return instance.instance().build().authority();
     }
 
-    private HttpInstance secure(Certificate certificate) {
+    private HttpInstance startSecureInstance(Certificate certificate) {
         HttpInstance instance = HttpInstance.secure("users", "u-1", certificate, exchange -> {
             ((HttpsExchange) exchange).getSSLSession().getPeerPrincipal();
-            HttpInstance.answer(exchange, 200, "authenticated");
+            HttpInstance.sendResponse(exchange, 200, "authenticated");
         });
-        started.add(instance);
+        closeables.add(instance);
         return instance;
     }
 
-    private HttpInstance cleartext() {
+    private HttpInstance startCleartextInstance() {
         HttpInstance instance = HttpInstance.start("users", "cleartext");
-        started.add(instance);
+        closeables.add(instance);
         return instance;
     }
 

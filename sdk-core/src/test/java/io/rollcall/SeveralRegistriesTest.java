@@ -1,6 +1,7 @@
 package io.rollcall;
 
 import static io.rollcall.loadbalancer.route.Subset.metadata;
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -31,36 +32,36 @@ import org.junit.jupiter.api.Test;
 
 /** Uses two registries over real sockets. If one registry fails, clients of the other must be unaffected. */
 class SeveralRegistriesTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final MockRegistry old =
+    private final MockRegistry oldRegistry =
             MockRegistry.builder().refreshCallers(false).start();
-    private final MockRegistry fresh =
+    private final MockRegistry newRegistry =
             MockRegistry.builder().refreshCallers(false).start();
-    private final TcpProxy wayToOld = TcpProxy.to(old.uri());
+    private final TcpProxy oldRegistryProxy = TcpProxy.to(oldRegistry.uri());
     private final HttpInstance instance = HttpInstance.start("user-service", "u-1");
 
     @AfterEach
     void stop() {
         instance.close();
-        wayToOld.close();
-        old.close();
-        fresh.close();
+        oldRegistryProxy.close();
+        oldRegistry.close();
+        newRegistry.close();
     }
 
-    private RollcallBuilder both() {
+    private RollcallBuilder builderForBothRegistries() {
         return Rollcall.builder()
-                .registry(wayToOld.uri().toString())
-                .alsoRegisterIn(fresh.uri().toString())
-                .alsoDiscoverFrom(fresh.uri().toString())
-                .registryTimeout(TIMEOUT)
+                .registry(oldRegistryProxy.uri().toString())
+                .alsoRegisterIn(newRegistry.uri().toString())
+                .alsoDiscoverFrom(newRegistry.uri().toString())
+                .registryTimeout(AWAIT_TIMEOUT)
                 .drainDelay(Duration.ofMillis(100));
     }
 
     @Test
     void registersInBothRegistriesAndDeduplicates() {
         List<State> states = new CopyOnWriteArrayList<>();
-        try (Rollcall rollcall = both().listener(new RollcallListener() {
+        try (Rollcall rollcall = builderForBothRegistries()
+                .listener(new RollcallListener() {
                     @Override
                     public void onRegistrationStateChanged(RegistrationStateChangedEvent event) {
                         states.add(event.after());
@@ -68,20 +69,20 @@ class SeveralRegistriesTest {
                 })
                 .build()) {
             Registration registration = rollcall.register(instance.instance().build());
-            registration.awaitUp(TIMEOUT);
-            await().atMost(TIMEOUT)
-                    .until(() -> old.instances("user-service").size() == 1
-                            && fresh.instances("user-service").size() == 1);
+            registration.awaitUp(AWAIT_TIMEOUT);
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> oldRegistry.instances("user-service").size() == 1
+                            && newRegistry.instances("user-service").size() == 1);
             assertThat(rollcall.service("user-service")
-                            .awaitInstances(1, TIMEOUT)
+                            .awaitInstances(1, AWAIT_TIMEOUT)
                             .instances())
                     .hasSize(1);
             assertThat(rollcall.services()).containsExactly("user-service");
             assertThat(rollcall.registrations()).containsExactly(registration);
 
             registration.setStatus(InstanceStatus.DOWN);
-            await().atMost(TIMEOUT)
-                    .until(() -> List.of(old, fresh).stream()
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> List.of(oldRegistry, newRegistry).stream()
                             .allMatch(registry -> registry.instances("user-service")
                                     .get(0)
                                     .status()
@@ -90,9 +91,9 @@ class SeveralRegistriesTest {
 
             registration.close();
             assertThat(registration.state()).isEqualTo(State.CLOSED);
-            assertThat(old.instances()).isEmpty();
-            assertThat(fresh.instances()).isEmpty();
-            await().atMost(TIMEOUT)
+            assertThat(oldRegistry.instances()).isEmpty();
+            assertThat(newRegistry.instances()).isEmpty();
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(states).containsExactly(State.REGISTERED, State.DRAINING, State.CLOSED));
         }
@@ -101,82 +102,86 @@ class SeveralRegistriesTest {
     /** docs/guides/routing.md shows this code. */
     @Test
     void usesOtherRegistryWhenRegionIsLost() throws IOException {
-        try (HttpInstance far = HttpInstance.start("user-service", "u-2");
+        try (HttpInstance remoteInstance = HttpInstance.start("user-service", "u-2");
                 Rollcall rollcall = Rollcall.builder()
-                        .registry(wayToOld.uri().toString())
-                        .alsoDiscoverFrom(fresh.uri().toString())
+                        .registry(oldRegistryProxy.uri().toString())
+                        .alsoDiscoverFrom(newRegistry.uri().toString())
                         .defaultPolicy(
                                 policy -> policy.prefer(metadata("region").is("eu")))
                         .build()) {
-            registerIn(old, instance, "eu");
-            registerIn(fresh, far, "us");
-            rollcall.service("user-service").awaitInstances(2, TIMEOUT);
-            assertThat(answers(rollcall)).containsOnly("u-1");
+            registerIn(oldRegistry, instance, "eu");
+            registerIn(newRegistry, remoteInstance, "us");
+            rollcall.service("user-service").awaitInstances(2, AWAIT_TIMEOUT);
+            assertThat(collectResponses(rollcall)).containsOnly("u-1");
 
-            wayToOld.cut();
+            oldRegistryProxy.cut();
             instance.close();
 
-            assertThat(answers(rollcall)).containsOnly("u-2");
+            assertThat(collectResponses(rollcall)).containsOnly("u-2");
         }
     }
 
     private static void registerIn(MockRegistry registry, HttpInstance instance, String region) {
-        ServiceInstance own = instance.instance().build();
-        registry.register(RegistrationRequest.of(own.service(), own.host(), own.port())
-                .id(own.id())
+        ServiceInstance entry = instance.instance().build();
+        registry.register(RegistrationRequest.of(entry.service(), entry.host(), entry.port())
+                .id(entry.id())
                 .metadata("region", region)
                 .build());
     }
 
-    private static List<String> answers(Rollcall rollcall) throws IOException {
-        List<String> answers = new ArrayList<>();
+    private static List<String> collectResponses(Rollcall rollcall) throws IOException {
+        List<String> responses = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             Request request = new Request.Builder().url("http://user-service/").build();
             try (Response response = rollcall.httpClient().newCall(request).execute()) {
                 assertThat(response.code()).isEqualTo(200);
-                answers.add(response.body().string());
+                responses.add(response.body().string());
             }
         }
-        return answers;
+        return responses;
     }
 
     @Test
     void registryThatHangsDelaysNeitherRegisteringNorCalling() {
-        wayToOld.stall();
-        try (Rollcall rollcall = both().registryTimeout(Duration.ofSeconds(1)).build()) {
+        oldRegistryProxy.stall();
+        try (Rollcall rollcall = builderForBothRegistries()
+                .registryTimeout(Duration.ofSeconds(1))
+                .build()) {
             Registration registration = rollcall.register(instance.instance().build());
-            registration.awaitUp(TIMEOUT);
+            registration.awaitUp(AWAIT_TIMEOUT);
 
             assertThat(rollcall.service("user-service")
-                            .awaitInstances(1, TIMEOUT)
+                            .awaitInstances(1, AWAIT_TIMEOUT)
                             .instances())
                     .hasSize(1);
             assertThat(registration.state()).isEqualTo(State.REGISTERED);
-            await().atMost(TIMEOUT)
+            await().atMost(AWAIT_TIMEOUT)
                     .ignoreExceptionsInstanceOf(RegistryException.class)
                     .until(() -> rollcall.services().equals(List.of("user-service")));
 
-            wayToOld.heal();
-            await().atMost(TIMEOUT).until(() -> old.instances("user-service").size() == 1);
+            oldRegistryProxy.heal();
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> oldRegistry.instances("user-service").size() == 1);
         }
     }
 
     @Test
     void reportsWhichRegistriesItReads() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
-        String secret = fresh.uri().toString().replace("//", "//ann:s3cret@");
+        String urlWithPassword = newRegistry.uri().toString().replace("//", "//ann:s3cret@");
         try (Rollcall rollcall = Rollcall.builder()
-                .registry(secret, "http://127.0.0.1:1")
-                .alsoRegisterIn(old.uri().toString())
+                .registry(urlWithPassword, "http://127.0.0.1:1")
+                .alsoRegisterIn(oldRegistry.uri().toString())
                 .alsoDiscoverFrom("static:order-service=10.0.0.1:8080")
                 .listener(RollcallMetrics.of(meters))
                 .build()) {
-            List<String> read = List.of(fresh.uri() + ",http://127.0.0.1:1", "static:order-service=10.0.0.1:8080");
+            List<String> expectedUrls =
+                    List.of(newRegistry.uri() + ",http://127.0.0.1:1", "static:order-service=10.0.0.1:8080");
 
-            assertThat(rollcall.discoveryRegistries()).isEqualTo(read);
+            assertThat(rollcall.discoveryRegistries()).isEqualTo(expectedUrls);
             assertThat(meters.get("rollcall.discovery.registry").gauges())
                     .extracting(gauge -> gauge.getId().getTag("url"))
-                    .containsExactlyInAnyOrderElementsOf(read);
+                    .containsExactlyInAnyOrderElementsOf(expectedUrls);
         }
     }
 
@@ -184,14 +189,16 @@ class SeveralRegistriesTest {
     void combinesStaticListWithRegistryForRegistrations() {
         try (Rollcall rollcall = Rollcall.builder()
                 .registry("static:order-service=10.0.0.1:8080")
-                .alsoRegisterIn(fresh.uri().toString())
+                .alsoRegisterIn(newRegistry.uri().toString())
                 .build()) {
             assertThat(rollcall.capabilities()).contains(Capability.REGISTRATION);
-            rollcall.register(instance.instance().build()).awaitUp(TIMEOUT);
-            assertThat(fresh.instances("user-service")).hasSize(1);
+            rollcall.register(instance.instance().build()).awaitUp(AWAIT_TIMEOUT);
+            assertThat(newRegistry.instances("user-service")).hasSize(1);
             assertThat(rollcall.services()).containsExactly("order-service");
         }
-        assertThatThrownBy(() -> both().alsoRegisterIn("static:a=b:1").build())
+        assertThatThrownBy(() -> builderForBothRegistries()
+                        .alsoRegisterIn("static:a=b:1")
+                        .build())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("alsoRegisterIn: [static:a=b:1] (expected: ");
     }

@@ -1,20 +1,18 @@
 package io.rollcall;
 
 import static com.github.tomakehurst.wiremock.core.WireMockConfiguration.options;
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.tomakehurst.wiremock.junit5.WireMockExtension;
 import io.rollcall.model.ServiceInstance;
-import io.rollcall.testing.Patient;
+import io.rollcall.testing.LongTimeouts;
 import java.net.URI;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Uses the contract kit's mappings as users do, through WireMock's own extension. */
 class StubbedRegistryTest {
-    /** WireMock takes seconds for its first responses on a busy machine. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     static WireMockExtension registry = WireMockExtension.newInstance()
@@ -23,7 +21,8 @@ class StubbedRegistryTest {
 
     @Test
     void findsTheInstancesAndRegisters() {
-        try (Rollcall rollcall = Patient.to(URI.create(registry.baseUrl())).build()) {
+        try (Rollcall rollcall =
+                LongTimeouts.builder(URI.create(registry.baseUrl())).build()) {
             assertThat(rollcall.services()).containsExactly("user-service");
             assertThat(rollcall.service("user-service").instances())
                     .extracting(ServiceInstance::id)
@@ -33,7 +32,7 @@ class StubbedRegistryTest {
                             .host("10.0.0.5")
                             .port(8080)
                             .build())
-                    .awaitUp(TIMEOUT);
+                    .awaitUp(AWAIT_TIMEOUT);
         }
     }
 }

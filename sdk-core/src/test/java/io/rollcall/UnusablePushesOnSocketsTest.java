@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -29,21 +30,20 @@ import org.junit.jupiter.api.Test;
 
 /** Checks over real sockets that unusable events for one service do not affect other services. */
 class UnusablePushesOnSocketsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ExecutorService executor = Executors.newCachedThreadPool();
     private final AtomicInteger revision = new AtomicInteger(1);
     private final AtomicInteger streams = new AtomicInteger();
     private final AtomicInteger fetchesOfGood = new AtomicInteger();
     private final List<WatchFailedEvent> failures = new CopyOnWriteArrayList<>();
-    private final List<Boolean> watched = new CopyOnWriteArrayList<>();
+    private final List<Boolean> watchStates = new CopyOnWriteArrayList<>();
     private HttpServer server;
 
     @BeforeEach
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.setExecutor(threads);
-        server.createContext("/services/events", this::stream);
+        server.setExecutor(executor);
+        server.createContext("/services/events", this::streamEvents);
         server.createContext("/services/good/instances", exchange -> {
             fetchesOfGood.incrementAndGet();
             respond(exchange, list("good"));
@@ -55,19 +55,19 @@ class UnusablePushesOnSocketsTest {
     @AfterEach
     void stop() {
         server.stop(0);
-        threads.shutdownNow();
+        executor.shutdownNow();
     }
 
     /** Every 50 ms, sends an unusable event for one service and a valid event for the other service. */
-    private void stream(HttpExchange exchange) throws IOException {
+    private void streamEvents(HttpExchange exchange) throws IOException {
         streams.incrementAndGet();
         try (exchange) {
             exchange.getResponseHeaders().add("Content-Type", "text/event-stream");
             exchange.sendResponseHeaders(200, 0);
             OutputStream out = exchange.getResponseBody();
             while (true) {
-                event(out, list("bad").substring(0, 60));
-                event(out, list("good"));
+                writeEvent(out, list("bad").substring(0, 60));
+                writeEvent(out, list("good"));
                 out.flush();
                 Thread.sleep(50);
             }
@@ -76,7 +76,7 @@ class UnusablePushesOnSocketsTest {
         }
     }
 
-    private static void event(OutputStream out, String json) throws IOException {
+    private static void writeEvent(OutputStream out, String json) throws IOException {
         out.write(("event: snapshot\ndata: " + json + "\n\n").getBytes(UTF_8));
     }
 
@@ -90,9 +90,9 @@ class UnusablePushesOnSocketsTest {
 
     /** Returns a list with one instance, whose id is the revision. */
     private String list(String service) {
-        int now = revision.get();
-        return "{\"serviceName\":\"" + service + "\",\"incarnation\":\"one\",\"revision\":" + now
-                + ",\"instances\":[{\"instanceId\":\"i-" + now
+        int currentRevision = revision.get();
+        return "{\"serviceName\":\"" + service + "\",\"incarnation\":\"one\",\"revision\":" + currentRevision
+                + ",\"instances\":[{\"instanceId\":\"i-" + currentRevision
                 + "\",\"ip\":\"10.0.0.1\",\"port\":80,\"status\":\"UP\"}]}";
     }
 
@@ -107,7 +107,7 @@ class UnusablePushesOnSocketsTest {
 
             @Override
             public void onWatchChanged(WatchChangedEvent event) {
-                watched.add(event.connected());
+                watchStates.add(event.connected());
             }
         };
         String url = "http://127.0.0.1:" + server.getAddress().getPort();
@@ -117,30 +117,32 @@ class UnusablePushesOnSocketsTest {
                 .discoveryTtl(Duration.ofMinutes(5))
                 .listener(listener)
                 .build()) {
-            DiscoveredService bad = rollcall.service("bad");
-            DiscoveredService good = rollcall.service("good");
-            bad.awaitInstances(1, SOON);
-            good.awaitInstances(1, SOON);
-            await().atMost(SOON).until(() -> good.snapshot().source() == Source.PUSH && !failures.isEmpty());
-            int opened = streams.get();
-            int fetched = fetchesOfGood.get();
+            DiscoveredService badService = rollcall.service("bad");
+            DiscoveredService goodService = rollcall.service("good");
+            badService.awaitInstances(1, AWAIT_TIMEOUT);
+            goodService.awaitInstances(1, AWAIT_TIMEOUT);
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> goodService.snapshot().source() == Source.PUSH && !failures.isEmpty());
+            int initialStreams = streams.get();
+            int initialFetches = fetchesOfGood.get();
 
             for (int change = 2; change <= 4; change++) {
                 revision.set(change);
                 String id = "i-" + change;
-                await().atMost(SOON).until(() -> isAt(good, id) && isAt(bad, id));
-                assertThat(good.snapshot().source()).isEqualTo(Source.PUSH);
-                assertThat(bad.snapshot().source()).isEqualTo(Source.PULL);
+                await().atMost(AWAIT_TIMEOUT)
+                        .until(() -> hasOnlyInstance(goodService, id) && hasOnlyInstance(badService, id));
+                assertThat(goodService.snapshot().source()).isEqualTo(Source.PUSH);
+                assertThat(badService.snapshot().source()).isEqualTo(Source.PULL);
             }
 
-            assertThat(streams).hasValue(opened);
-            assertThat(fetchesOfGood).hasValue(fetched);
-            assertThat(watched).containsExactly(true);
+            assertThat(streams).hasValue(initialStreams);
+            assertThat(fetchesOfGood).hasValue(initialFetches);
+            assertThat(watchStates).containsExactly(true);
             assertThat(failures).extracting(WatchFailedEvent::service).containsOnly("bad");
         }
     }
 
-    private static boolean isAt(DiscoveredService service, String id) {
+    private static boolean hasOnlyInstance(DiscoveredService service, String id) {
         return service.instances().stream().map(ServiceInstance::id).toList().equals(List.of(id));
     }
 }

@@ -44,20 +44,20 @@ public final class Deadline {
     /** The largest accepted header value. A larger value is probably a mistake, such as a timestamp, and is ignored. */
     private static final Duration MAX_DURATION = Duration.ofDays(1);
 
-    private static final Pattern MILLIS = Pattern.compile("[0-9]{1,8}");
+    private static final Pattern MILLIS_PATTERN = Pattern.compile("[0-9]{1,8}");
     private static final Deadline NONE = new Deadline(TimeSource.system(), 0, null);
     private static final ThreadLocal<@Nullable Deadline> CURRENT = new ThreadLocal<>();
 
     private final TimeSource time;
     private final long startNanos;
-    private final @Nullable Duration allowed;
-    private volatile boolean lifted;
+    private final @Nullable Duration timeout;
+    private volatile boolean disabled;
     private volatile @Nullable BooleanSupplier responseCommitted;
 
-    private Deadline(TimeSource time, long startNanos, @Nullable Duration allowed) {
+    private Deadline(TimeSource time, long startNanos, @Nullable Duration timeout) {
         this.time = time;
         this.startNanos = startNanos;
-        this.allowed = allowed;
+        this.timeout = timeout;
     }
 
     /** Returns the deadline that is bound to the current thread, or {@link #none()} if there is none. */
@@ -71,14 +71,14 @@ public final class Deadline {
         return NONE;
     }
 
-    /** Creates a deadline that expires after the duration {@code left}, which may be zero. */
-    public static Deadline after(Duration left) {
-        return after(left, TimeSource.system());
+    /** Creates a deadline that expires after {@code timeout}, which may be zero. */
+    public static Deadline after(Duration timeout) {
+        return after(timeout, TimeSource.system());
     }
 
-    /** Creates a deadline that expires after the duration {@code left}, as measured by the given time source. */
-    public static Deadline after(Duration left, TimeSource time) {
-        return new Deadline(time, time.nanoTime(), left);
+    /** Creates a deadline that expires after {@code timeout}, as measured by the given time source. */
+    public static Deadline after(Duration timeout, TimeSource time) {
+        return new Deadline(time, time.nanoTime(), timeout);
     }
 
     /**
@@ -88,36 +88,36 @@ public final class Deadline {
      *     never expires
      */
     public static Deadline fromHeader(@Nullable String millis) {
-        Duration left = parse(millis);
-        return left == null ? NONE : after(left);
+        Duration timeout = parse(millis);
+        return timeout == null ? NONE : after(timeout);
     }
 
     private static @Nullable Duration parse(@Nullable String millis) {
-        if (millis == null || !MILLIS.matcher(millis).matches()) {
+        if (millis == null || !MILLIS_PATTERN.matcher(millis).matches()) {
             return null;
         }
-        Duration left = Duration.ofMillis(Long.parseLong(millis));
-        return left.compareTo(MAX_DURATION) > 0 ? null : left;
+        Duration timeout = Duration.ofMillis(Long.parseLong(millis));
+        return timeout.compareTo(MAX_DURATION) > 0 ? null : timeout;
     }
 
     /** Returns the remaining time, or zero if the deadline has expired. Returns null if there is no limit. */
     public @Nullable Duration remaining() {
         BooleanSupplier committed = responseCommitted;
         if (committed != null && committed.getAsBoolean()) {
-            lifted = true;
+            disabled = true;
             responseCommitted = null;
         }
-        if (allowed == null || lifted) {
+        if (timeout == null || disabled) {
             return null;
         }
-        Duration left = allowed.minusNanos(time.nanoTime() - startNanos);
-        return left.isNegative() ? Duration.ZERO : left;
+        Duration timeLeft = timeout.minusNanos(time.nanoTime() - startNanos);
+        return timeLeft.isNegative() ? Duration.ZERO : timeLeft;
     }
 
     /** Returns whether the deadline has expired, which means that the caller is no longer waiting for the response. */
     public boolean isExpired() {
-        Duration left = remaining();
-        return left != null && left.isZero();
+        Duration timeLeft = remaining();
+        return timeLeft != null && timeLeft.isZero();
     }
 
     /**
@@ -128,8 +128,8 @@ public final class Deadline {
      * @param failed whether the request ended with a server error or was cancelled
      */
     public void responseCompleted(boolean failed) {
-        if (allowed != null && !(failed && isExpired())) {
-            lifted = true;
+        if (timeout != null && !(failed && isExpired())) {
+            disabled = true;
         }
         responseCommitted = null;
     }
@@ -143,19 +143,19 @@ public final class Deadline {
      *     on any thread that reads this deadline, until {@link #responseCompleted} is called
      */
     public void disableWhen(BooleanSupplier responseCommitted) {
-        if (allowed != null) {
+        if (timeout != null) {
             this.responseCommitted = Objects.requireNonNull(responseCommitted, "responseCommitted");
         }
     }
 
     /** Binds this deadline to the current thread. Closing the returned scope restores the previous deadline. */
     public Scope open() {
-        Deadline before = CURRENT.get();
-        set(this);
-        return () -> set(before);
+        Deadline previousDeadline = CURRENT.get();
+        setCurrent(this);
+        return () -> setCurrent(previousDeadline);
     }
 
-    private static void set(@Nullable Deadline deadline) {
+    private static void setCurrent(@Nullable Deadline deadline) {
         if (deadline == null || deadline == NONE) {
             CURRENT.remove();
         } else {
@@ -171,7 +171,7 @@ public final class Deadline {
 
     @Override
     public String toString() {
-        Duration left = remaining();
-        return left == null ? "no deadline" : left + " left";
+        Duration timeLeft = remaining();
+        return timeLeft == null ? "no deadline" : timeLeft + " left";
     }
 }

@@ -36,32 +36,37 @@ public record ServiceChangedEvent(
     /** Returns an event that describes the differences between two snapshots of a service. */
     @Experimental
     public static ServiceChangedEvent between(ServiceSnapshot before, ServiceSnapshot after) {
-        List<ServiceInstance> old = before.instances();
-        List<ServiceInstance> now = after.instances();
-        int shorter = Math.min(old.size(), now.size());
+        List<ServiceInstance> oldInstances = before.instances();
+        List<ServiceInstance> newInstances = after.instances();
+        int minSize = Math.min(oldInstances.size(), newInstances.size());
         // Most changes affect only one instance. Skip the equal instances at the start and at the end of both lists,
         // and match only the remaining instances by id.
-        int from = 0;
-        while (from < shorter && old.get(from).equals(now.get(from))) {
-            from++;
+        int prefixLength = 0;
+        while (prefixLength < minSize && oldInstances.get(prefixLength).equals(newInstances.get(prefixLength))) {
+            prefixLength++;
         }
-        int end = 0;
-        while (end < shorter - from && old.get(old.size() - 1 - end).equals(now.get(now.size() - 1 - end))) {
-            end++;
+        int suffixLength = 0;
+        while (suffixLength < minSize - prefixLength
+                && oldInstances
+                        .get(oldInstances.size() - 1 - suffixLength)
+                        .equals(newInstances.get(newInstances.size() - 1 - suffixLength))) {
+            suffixLength++;
         }
-        Map<String, ServiceInstance> missing = new HashMap<>();
-        old.subList(from, old.size() - end).forEach(instance -> missing.put(instance.id(), instance));
+        Map<String, ServiceInstance> unmatchedById = new HashMap<>();
+        oldInstances
+                .subList(prefixLength, oldInstances.size() - suffixLength)
+                .forEach(instance -> unmatchedById.put(instance.id(), instance));
         List<ServiceInstance> added = new ArrayList<>();
         List<ServiceInstance> changed = new ArrayList<>();
-        for (ServiceInstance instance : now.subList(from, now.size() - end)) {
-            ServiceInstance known = missing.remove(instance.id());
-            if (known == null) {
+        for (ServiceInstance instance : newInstances.subList(prefixLength, newInstances.size() - suffixLength)) {
+            ServiceInstance oldInstance = unmatchedById.remove(instance.id());
+            if (oldInstance == null) {
                 added.add(instance);
-            } else if (!known.equals(instance)) {
+            } else if (!oldInstance.equals(instance)) {
                 changed.add(instance);
             }
         }
-        return new ServiceChangedEvent(before, after, added, List.copyOf(missing.values()), changed);
+        return new ServiceChangedEvent(before, after, added, List.copyOf(unmatchedById.values()), changed);
     }
 
     /** Returns the name of the service. */

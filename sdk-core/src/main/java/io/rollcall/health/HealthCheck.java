@@ -61,8 +61,8 @@ public interface HealthCheck {
             } else if (value instanceof Future<?> future) {
                 value = future.get();
             }
-            if (value instanceof AutoCloseable opened) {
-                opened.close();
+            if (value instanceof AutoCloseable resource) {
+                resource.close();
             }
             return Result.up();
         };
@@ -83,8 +83,10 @@ public interface HealthCheck {
 
         /** Creates a result, truncating the reason and replacing its control characters with spaces. */
         public Result {
-            String plain = reason.replaceAll("\\p{Cntrl}", " ");
-            reason = plain.length() > MAX_REASON ? plain.substring(0, MAX_REASON - 1) + "…" : plain;
+            String sanitizedReason = reason.replaceAll("\\p{Cntrl}", " ");
+            reason = sanitizedReason.length() > MAX_REASON
+                    ? sanitizedReason.substring(0, MAX_REASON - 1) + "…"
+                    : sanitizedReason;
         }
 
         /** Returns a successful result. */

@@ -120,15 +120,15 @@ public final class ServiceCallException extends IOException {
      */
     public static Optional<ServiceCallException> find(Throwable thrown) {
         Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        Queue<Throwable> open = new ArrayDeque<>(List.of(thrown));
-        while (!open.isEmpty()) {
-            Throwable next = open.remove();
-            if (next instanceof ServiceCallException found) {
-                return Optional.of(found);
+        Queue<Throwable> queue = new ArrayDeque<>(List.of(thrown));
+        while (!queue.isEmpty()) {
+            Throwable candidate = queue.remove();
+            if (candidate instanceof ServiceCallException callException) {
+                return Optional.of(callException);
             }
-            if (seen.add(next)) {
-                Optional.ofNullable(next.getCause()).ifPresent(open::add);
-                Collections.addAll(open, next.getSuppressed());
+            if (seen.add(candidate)) {
+                Optional.ofNullable(candidate.getCause()).ifPresent(queue::add);
+                Collections.addAll(queue, candidate.getSuppressed());
             }
         }
         return Optional.empty();

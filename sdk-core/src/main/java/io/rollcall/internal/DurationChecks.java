@@ -9,7 +9,7 @@ import java.util.Objects;
  * are added as nanoseconds.
  */
 public final class DurationChecks {
-    private static final Duration MAX = Duration.ofDays(365);
+    private static final Duration MAX_DURATION = Duration.ofDays(365);
 
     private DurationChecks() {}
 
@@ -18,7 +18,7 @@ public final class DurationChecks {
      *
      * @throws IllegalArgumentException if the value is out of range. The message starts with {@code name}.
      */
-    public static Duration positive(String name, Duration value) {
+    public static Duration requirePositive(String name, Duration value) {
         Objects.requireNonNull(value, name);
         return requireValid(name, value, "> 0", !value.isNegative() && !value.isZero());
     }
@@ -28,14 +28,14 @@ public final class DurationChecks {
      *
      * @throws IllegalArgumentException if the value is out of range. The message starts with {@code name}.
      */
-    public static Duration notNegative(String name, Duration value) {
+    public static Duration requireNonNegative(String name, Duration value) {
         Objects.requireNonNull(value, name);
         return requireValid(name, value, ">= 0", !value.isNegative());
     }
 
-    private static Duration requireValid(String name, Duration value, String rule, boolean legal) {
-        boolean tooLong = value.compareTo(MAX) > 0;
-        if (!legal || tooLong) {
+    private static Duration requireValid(String name, Duration value, String rule, boolean valid) {
+        boolean tooLong = value.compareTo(MAX_DURATION) > 0;
+        if (!valid || tooLong) {
             throw new IllegalArgumentException(name + ": " + DurationFormat.of(value) + " (expected: "
                     + (tooLong ? "at most 365 days" : rule) + ")");
         }

@@ -21,7 +21,7 @@ public interface Pause {
      * Returns a pause that is timed by {@code scheduler} and ends early if the scheduler shuts down. Do not use the
      * pause on the scheduler's own threads.
      */
-    static Pause by(ScheduledExecutorService scheduler) {
+    static Pause timedBy(ScheduledExecutorService scheduler) {
         return duration -> {
             try {
                 scheduler

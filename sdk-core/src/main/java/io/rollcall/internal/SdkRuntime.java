@@ -38,9 +38,9 @@ public record SdkRuntime(
         this(time, randomness, scheduler, io, callbacks, Runnable::run);
     }
 
-    /** Returns a copy that uses {@code other} for requests to the registry. */
-    public SdkRuntime withIo(Executor other) {
-        return new SdkRuntime(time, randomness, scheduler, other, callbacks, log);
+    /** Returns a copy that uses {@code executor} for requests to the registry. */
+    public SdkRuntime withIo(Executor executor) {
+        return new SdkRuntime(time, randomness, scheduler, executor, callbacks, log);
     }
 
     /**

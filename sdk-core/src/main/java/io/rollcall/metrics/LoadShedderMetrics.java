@@ -39,9 +39,9 @@ public final class LoadShedderMetrics implements MeterBinder {
                 .description("Requests that the server is currently handling")
                 .register(registry);
         for (Priority priority : Priority.values()) {
-            FunctionCounter.builder("rollcall.server.rejected", shedder, own -> own.rejected(priority))
+            FunctionCounter.builder("rollcall.server.rejected", shedder, source -> source.rejected(priority))
                     .description("Requests rejected because the server was at its concurrency limit")
-                    .tag("priority", RollcallMetrics.lower(priority))
+                    .tag("priority", RollcallMetrics.tagValue(priority))
                     .register(registry);
         }
     }

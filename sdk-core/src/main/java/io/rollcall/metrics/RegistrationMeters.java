@@ -9,9 +9,10 @@ final class RegistrationMeters {
     private final Registration registration;
     private volatile boolean healthy = true;
 
-    RegistrationMeters(MeterGroup of, Registration registration) {
+    RegistrationMeters(MeterGroup parentGroup, Registration registration) {
         ServiceInstance instance = registration.instance();
-        this.meters = of.with(RollcallMetrics.SERVICE, instance.service()).with("instance.id", instance.id());
+        this.meters =
+                parentGroup.withTag(RollcallMetrics.SERVICE, instance.service()).withTag("instance.id", instance.id());
         this.registration = registration;
         meters.gauge(
                 "rollcall.registration.registered",
@@ -22,7 +23,7 @@ final class RegistrationMeters {
                 "rollcall.registration.healthy",
                 "1 if all health checks of the instance are up or it has no checks, otherwise 0",
                 this,
-                own -> own.healthy ? 1 : 0);
+                self -> self.healthy ? 1 : 0);
     }
 
     private int registeredGaugeValue() {
@@ -32,12 +33,12 @@ final class RegistrationMeters {
         };
     }
 
-    boolean isOf(Registration other) {
+    boolean belongsTo(Registration other) {
         return registration == other;
     }
 
-    void healthy(boolean now) {
-        healthy = now;
+    void setHealthy(boolean healthy) {
+        this.healthy = healthy;
     }
 
     void remove() {

@@ -41,7 +41,7 @@ public enum Priority {
     }
 
     /** Returns the concurrency limit for requests of this priority. */
-    int places(int limit) {
+    int scaleLimit(int limit) {
         return switch (this) {
             case CRITICAL -> limit + Math.max(2, (limit + 1) / 2);
             case HIGH -> limit + (limit + 3) / 4;

@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Concurrency:</em> all state is guarded by this object's monitor.
  */
 final class ServedLoad {
-    private double began;
-    private double busy;
+    private double windowStart;
+    private double busySeconds;
     private int requests;
     private int errors;
     private @Nullable String report;
 
-    /** Records a completed request that took {@code taken} seconds. */
-    synchronized void recordRequest(double taken, boolean failed) {
-        busy += taken;
+    /** Records a completed request that took {@code latency} seconds. */
+    synchronized void recordRequest(double latency, boolean failed) {
+        busySeconds += latency;
         requests++;
         errors += failed ? 1 : 0;
     }
@@ -30,13 +30,15 @@ final class ServedLoad {
      * unknown.
      */
     synchronized @Nullable String report(double now, int limit) {
-        double seconds = now - began;
+        double seconds = now - windowStart;
         if (seconds >= 1) {
             report = "TEXT rps_fractional=" + roundToThousandths(requests / seconds)
-                    + (limit == 0 ? "" : ", application_utilization=" + roundToThousandths(busy / seconds / limit))
+                    + (limit == 0
+                            ? ""
+                            : ", application_utilization=" + roundToThousandths(busySeconds / seconds / limit))
                     + ", eps=" + roundToThousandths(errors / seconds);
-            began = now;
-            busy = 0;
+            windowStart = now;
+            busySeconds = 0;
             requests = 0;
             errors = 0;
         }

@@ -8,7 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
-import io.rollcall.testing.rules.HouseRules;
+import io.rollcall.testing.rules.ArchitectureRules;
 
 /**
  * Checks project rules that the compiler cannot check. The rules also apply to loadbalancer and registries/spi, whose
@@ -17,10 +17,10 @@ import io.rollcall.testing.rules.HouseRules;
 @AnalyzeClasses(packages = "io.rollcall", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchTests house = ArchTests.in(HouseRules.class);
+    static final ArchTests sharedRules = ArchTests.in(ArchitectureRules.class);
 
     @ArchTest
-    static final ArchRule eventsAndRegistrationsStandBelowTheirUsers = noClasses()
+    static final ArchRule eventAndRegistrationApisDoNotDependOnInternals = noClasses()
             .that()
             .resideInAnyPackage("io.rollcall.event", "io.rollcall.registration", "io.rollcall.health")
             .should()
@@ -31,7 +31,7 @@ class ArchitectureTest {
                     "io.rollcall.internal.registry.."));
 
     @ArchTest
-    static final ArchRule keepingLeasesKnowsNothingOfTheFrontDoor = noClasses()
+    static final ArchRule internalsDoNotDependOnRootPackage = noClasses()
             .that()
             .resideInAPackage("io.rollcall.internal..")
             .should()
@@ -39,14 +39,14 @@ class ArchitectureTest {
             .resideInAPackage("io.rollcall");
 
     @ArchTest
-    static final ArchRule leasesKnowNoTransport = noClasses()
+    static final ArchRule leasesDoNotDependOnTransport = noClasses()
             .that()
             .resideInAPackage("io.rollcall.internal.lease..")
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.rollcall.internal.registry..", "okhttp3..", "tools.jackson.."));
 
     @ArchTest
-    static final ArchRule spiKnowsNoImplementation = noClasses()
+    static final ArchRule spiDoesNotDependOnImplementations = noClasses()
             .that()
             .resideInAPackage("io.rollcall.registry")
             .and()
@@ -60,7 +60,7 @@ class ArchitectureTest {
                     "io.github.resilience4j.."));
 
     @ArchTest
-    static final ArchRule exportedPackagesKnowNoJson = noClasses()
+    static final ArchRule exportedPackagesDoNotDependOnJackson = noClasses()
             .that()
             .resideOutsideOfPackages("..internal..", "io.rollcall.contract..", "io.rollcall.testing..") // on the path
             .should()

@@ -16,9 +16,9 @@ class LinkageTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Rollcall.class, RegistryBackend.class, LoadBalancer.class})
-    void everyReferencedLibraryMemberExists(Class<?> one) throws URISyntaxException {
-        Path classes =
-                Path.of(one.getProtectionDomain().getCodeSource().getLocation().toURI());
+    void everyReferencedLibraryMemberExists(Class<?> moduleClass) throws URISyntaxException {
+        Path classes = Path.of(
+                moduleClass.getProtectionDomain().getCodeSource().getLocation().toURI());
 
         assertThat(new Linkage(getClass().getClassLoader()).missingIn(classes)).isEmpty();
     }

@@ -18,19 +18,19 @@ class LoadBalancerArchitectureTest {
     private static final String BALANCER = "io.rollcall.loadbalancer";
 
     @ArchTest
-    static final ArchRule timeDependsOnRandomnessAlone = only("io.rollcall.time", "io.rollcall.random");
+    static final ArchRule timeDependsOnlyOnRandomness = restrictDependencies("io.rollcall.time", "io.rollcall.random");
 
     @ArchTest
-    static final ArchRule algorithmsDependOnNothingOfOurs = only(BALANCER + ".internal.algorithm");
+    static final ArchRule algorithmsAreSelfContained = restrictDependencies(BALANCER + ".internal.algorithm");
 
     @ArchTest
-    static final ArchRule modelDependsOnTimeAlone = only("io.rollcall.model", "io.rollcall.time");
+    static final ArchRule modelDependsOnlyOnTime = restrictDependencies("io.rollcall.model", "io.rollcall.time");
 
     @ArchTest
-    static final ArchRule routesAreAboutTheModelAlone = only(BALANCER + ".route", "io.rollcall.model");
+    static final ArchRule routesDependOnlyOnModel = restrictDependencies(BALANCER + ".route", "io.rollcall.model");
 
     @ArchTest
-    static final ArchRule strategiesKnowNothingOfPlans = only(
+    static final ArchRule strategiesDoNotDependOnPlans = restrictDependencies(
             BALANCER + ".strategy",
             BALANCER + ".internal.algorithm",
             "io.rollcall.model",
@@ -45,11 +45,11 @@ class LoadBalancerArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("java.util.concurrent.locks..");
 
-    /** Allows package {@code home} to use only itself, the given Rollcall packages, and external packages. */
-    private static ArchRule only(String home, String... others) {
-        DescribedPredicate<JavaClass> allowed = resideInAPackage(home)
-                .or(resideInAnyPackage(others))
+    /** Allows package {@code packageName} to use only itself, the given Rollcall packages, and external packages. */
+    private static ArchRule restrictDependencies(String packageName, String... allowedPackages) {
+        DescribedPredicate<JavaClass> allowed = resideInAPackage(packageName)
+                .or(resideInAnyPackage(allowedPackages))
                 .or(DescribedPredicate.not(resideInAPackage("io.rollcall..")));
-        return classes().that().resideInAPackage(home).should().onlyDependOnClassesThat(allowed);
+        return classes().that().resideInAPackage(packageName).should().onlyDependOnClassesThat(allowed);
     }
 }

@@ -14,7 +14,8 @@ class NamedRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"GET report, GET cart", "GET report:%d, GET cart:%d"})
-    void suppressesRetriesOnlyOfCommandThatFailsEverywhere(String broken, String healthy) throws IOException {
+    void suppressesRetriesOnlyOfCommandThatFailsEverywhere(String brokenCommand, String healthyCommand)
+            throws IOException {
         try (Rollcall rollcall = Rollcall.builder()
                 .registry("static:shop=127.0.0.1:1,127.0.0.1:2,127.0.0.1:3")
                 .lookupTimeout(Duration.ofMinutes(1))
@@ -24,16 +25,16 @@ class NamedRequestsTest {
                 .build()) {
             DiscoveredService shop = rollcall.service("shop");
             for (int i = 0; i < 20; i++) {
-                attempts(shop, broken.formatted(i), 429);
-                attempts(shop, healthy.formatted(i), 200);
+                countAttempts(shop, brokenCommand.formatted(i), 429);
+                countAttempts(shop, healthyCommand.formatted(i), 200);
             }
 
-            assertThat(attempts(shop, broken.formatted(99), 429)).isEqualTo(1);
-            assertThat(attempts(shop, healthy.formatted(99), 429)).isEqualTo(2);
+            assertThat(countAttempts(shop, brokenCommand.formatted(99), 429)).isEqualTo(1);
+            assertThat(countAttempts(shop, healthyCommand.formatted(99), 429)).isEqualTo(2);
         }
     }
 
-    private static int attempts(DiscoveredService service, String name, int status) throws IOException {
+    private static int countAttempts(DiscoveredService service, String name, int status) throws IOException {
         AtomicInteger attempts = new AtomicInteger();
         return service.call(CallRequest.idempotent(name), attempt -> {
             attempt.responded(status);

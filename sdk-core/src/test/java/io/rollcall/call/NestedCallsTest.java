@@ -1,12 +1,12 @@
 package io.rollcall.call;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import okhttp3.Call;
 import okhttp3.Callback;
@@ -18,18 +18,17 @@ import org.junit.jupiter.api.Test;
 
 /** Tests calls that run inside another call to a service whose bulkhead has a single permit. */
 class NestedCallsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Request ME =
+    private static final Request REQUEST =
             new Request.Builder().url("http://accounts/me").build();
 
     private final HttpInstance accounts = HttpInstance.start("accounts", "a-1", exchange -> {
         boolean allowed = exchange.getRequestURI().getPath().equals("/token")
                 || exchange.getRequestHeaders().containsKey("Authorization");
-        HttpInstance.answer(exchange, allowed ? 200 : 401, "ok");
+        HttpInstance.sendResponse(exchange, allowed ? 200 : 401, "ok");
     });
     private final Rollcall rollcall = Rollcall.builder()
             .registry("static:accounts=" + accounts.instance().build().authority())
-            .lookupTimeout(SOON)
+            .lookupTimeout(AWAIT_TIMEOUT)
             .defaultPolicy(
                     policy -> policy.bulkhead(b -> b.maxConcurrentCalls(1).maxQueuedCalls(0)))
             .build();
@@ -46,7 +45,7 @@ class NestedCallsTest {
                 .authenticator((route, response) -> withToken(response.request()))
                 .build());
 
-        try (Response response = client.newCall(ME).execute()) {
+        try (Response response = client.newCall(REQUEST).execute()) {
             assertThat(response.code()).isEqualTo(200);
         }
     }
@@ -58,7 +57,7 @@ class NestedCallsTest {
                 .build());
         CompletableFuture<Integer> status = new CompletableFuture<>();
 
-        client.newCall(ME).enqueue(new Callback() {
+        client.newCall(REQUEST).enqueue(new Callback() {
             @Override
             public void onFailure(Call call, IOException e) {
                 status.completeExceptionally(e);
@@ -71,7 +70,7 @@ class NestedCallsTest {
             }
         });
 
-        assertThat(status).succeedsWithin(SOON).isEqualTo(200);
+        assertThat(status).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(200);
     }
 
     @Test

@@ -13,12 +13,12 @@ class ServiceChangedEventTest {
     @Test
     void addedRemovedAndChangedAreDistinguished() {
         ServiceChangedEvent change = ServiceChangedEvent.between(
-                snapshot(at("stays", 1), at("moves", 2), at("goes", 3)),
-                snapshot(at("stays", 1), at("moves", 20), at("comes", 4)));
+                snapshot(instance("stays", 1), instance("moves", 2), instance("goes", 3)),
+                snapshot(instance("stays", 1), instance("moves", 20), instance("comes", 4)));
 
-        assertThat(change.added()).containsExactly(at("comes", 4));
-        assertThat(change.removed()).containsExactly(at("goes", 3));
-        assertThat(change.changed()).containsExactly(at("moves", 20));
+        assertThat(change.added()).containsExactly(instance("comes", 4));
+        assertThat(change.removed()).containsExactly(instance("goes", 3));
+        assertThat(change.changed()).containsExactly(instance("moves", 20));
         assertThat(change.isEmpty()).isFalse();
         assertThat(change.service()).isEqualTo("users");
     }
@@ -26,16 +26,17 @@ class ServiceChangedEventTest {
     @Test
     @Tag("F27")
     void detectsMetadataChange() {
-        ServiceInstance tagged = at("a", 1).toBuilder().zone("eu-1b").build();
+        ServiceInstance zonedInstance =
+                instance("a", 1).toBuilder().zone("eu-1b").build();
 
-        assertThat(ServiceChangedEvent.between(snapshot(at("a", 1)), snapshot(tagged))
+        assertThat(ServiceChangedEvent.between(snapshot(instance("a", 1)), snapshot(zonedInstance))
                         .changed())
-                .containsExactly(tagged);
+                .containsExactly(zonedInstance);
     }
 
     @Test
     void detectsNoChangeForSameInstances() {
-        assertThat(ServiceChangedEvent.between(snapshot(at("a", 1)), snapshot(at("a", 1)))
+        assertThat(ServiceChangedEvent.between(snapshot(instance("a", 1)), snapshot(instance("a", 1)))
                         .isEmpty())
                 .isTrue();
     }
@@ -44,7 +45,7 @@ class ServiceChangedEventTest {
         return ServiceSnapshot.of("users", List.of(instances));
     }
 
-    private static ServiceInstance at(String id, int port) {
+    private static ServiceInstance instance(String id, int port) {
         return ServiceInstance.named("users").id(id).host("10.0.0.1").port(port).build();
     }
 }

@@ -8,13 +8,13 @@ class NextStepTest {
 
     @Test
     void pointsToClasspathForMissingMember() {
-        assertThat(NextStep.after(new IllegalStateException(new NoSuchMethodError("okio.Buffer.gone()"))))
+        assertThat(NextStep.forFailure(new IllegalStateException(new NoSuchMethodError("okio.Buffer.gone()"))))
                 .contains("mvn dependency:tree")
                 .doesNotContain("report");
     }
 
     @Test
     void asksForBugReportForOtherErrors() {
-        assertThat(NextStep.after(new IllegalStateException())).isEqualTo("report this");
+        assertThat(NextStep.forFailure(new IllegalStateException())).isEqualTo("report this");
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.metrics;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,13 +9,11 @@ import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.call.CallRequest;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BulkheadMetersTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
 
@@ -28,7 +27,7 @@ class BulkheadMetersTest {
             users.setPolicy(ServicePolicy.builder()
                     .bulkhead(b -> b.maxConcurrentCalls(2))
                     .build());
-            users.awaitInstances(1, TIMEOUT);
+            users.awaitInstances(1, AWAIT_TIMEOUT);
             CompletableFuture<String> reply = new CompletableFuture<>();
 
             var calls = Stream.generate(() -> users.callAsync(CallRequest.idempotent("GET"), attempt -> reply))
@@ -38,8 +37,8 @@ class BulkheadMetersTest {
             assertThat(calls("running")).isEqualTo(2);
             assertThat(calls("queued")).isEqualTo(3);
             reply.complete("done");
-            assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(TIMEOUT));
-            await().atMost(TIMEOUT).until(() -> calls("running") + calls("queued") == 0);
+            assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(AWAIT_TIMEOUT));
+            await().atMost(AWAIT_TIMEOUT).until(() -> calls("running") + calls("queued") == 0);
         }
     }
 

@@ -48,8 +48,8 @@ import org.junit.jupiter.api.Test;
 
 /** Which meters exist, and when they are removed. */
 class MeterLifetimesTest {
-    private static final ServiceInstance ONE = instance("u-1");
-    private static final ServiceInstance TWO = instance("u-2");
+    private static final ServiceInstance USER_1 = instance("u-1");
+    private static final ServiceInstance USER_2 = instance("u-2");
 
     private final VirtualScheduler time = new VirtualScheduler();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
@@ -57,11 +57,11 @@ class MeterLifetimesTest {
 
     @Test
     void removesGaugeOfDegradedInstanceWhenItRecovers() {
-        follow("user-service");
-        metrics.onInstanceHealthChanged(new InstanceHealthChangedEvent(ONE, true, "slow"));
+        watchService("user-service");
+        metrics.onInstanceHealthChanged(new InstanceHealthChangedEvent(USER_1, true, "slow"));
         assertThat(meters.find("rollcall.loadbalancer.degraded").gauges()).hasSize(1);
 
-        metrics.onInstanceHealthChanged(new InstanceHealthChangedEvent(ONE, false, "recovered"));
+        metrics.onInstanceHealthChanged(new InstanceHealthChangedEvent(USER_1, false, "recovered"));
         assertThat(meters.find("rollcall.loadbalancer.degraded").gauges()).isEmpty();
     }
 
@@ -69,7 +69,7 @@ class MeterLifetimesTest {
     @Test
     void registersBulkheadGaugesOnlyOnce() {
         BulkheadCreatedEvent event = new BulkheadCreatedEvent("user-service", () -> 1, () -> 0);
-        follow("user-service");
+        watchService("user-service");
         metrics.onBulkheadCreated(event);
         assertThat(meters.find("rollcall.client.bulkhead.calls").gauges()).hasSize(2);
 
@@ -82,14 +82,14 @@ class MeterLifetimesTest {
     @Test
     @Tag("F29")
     void gaugesAreRemovedWithTheInstance() {
-        follow("user-service");
-        metrics.onInstanceEjected(new InstanceEjectedEvent(ONE, "5 failures", Duration.ofMillis(30_000)));
-        metrics.onInstanceEjected(new InstanceEjectedEvent(TWO, "5 failures", Duration.ofMillis(30_000)));
+        watchService("user-service");
+        metrics.onInstanceEjected(new InstanceEjectedEvent(USER_1, "5 failures", Duration.ofMillis(30_000)));
+        metrics.onInstanceEjected(new InstanceEjectedEvent(USER_2, "5 failures", Duration.ofMillis(30_000)));
         assertThat(meters.find("rollcall.loadbalancer.ejected").gauges()).hasSize(2);
 
-        metrics.onInstanceReturned(new InstanceReturnedEvent(ONE));
-        metrics.onServiceChanged(
-                ServiceChangedEvent.between(snapshot("user-service", ONE, TWO), snapshot("user-service", ONE)));
+        metrics.onInstanceReturned(new InstanceReturnedEvent(USER_1));
+        metrics.onServiceChanged(ServiceChangedEvent.between(
+                snapshot("user-service", USER_1, USER_2), snapshot("user-service", USER_1)));
 
         assertThat(meters.find("rollcall.loadbalancer.ejected").gauges()).isEmpty();
     }
@@ -97,36 +97,36 @@ class MeterLifetimesTest {
     @Test
     @Tag("F29")
     void metersAreRemovedWithTheService() {
-        follow("order-service");
-        List<Meter.Id> before = ids();
-        useAll("user-service");
-        assertThat(ids()).hasSizeGreaterThan(before.size());
+        watchService("order-service");
+        List<Meter.Id> initialIds = ids();
+        publishAllEvents("user-service");
+        assertThat(ids()).hasSizeGreaterThan(initialIds.size());
 
         metrics.onServiceEvicted(new ServiceEvictedEvent("user-service"));
 
-        assertThat(ids()).containsExactlyInAnyOrderElementsOf(before);
+        assertThat(ids()).containsExactlyInAnyOrderElementsOf(initialIds);
     }
 
     @Test
     @Tag("F29")
     void lateEventsCreateNoMeter() {
-        follow("user-service");
+        watchService("user-service");
         metrics.onServiceEvicted(new ServiceEvictedEvent("user-service"));
-        List<Meter.Id> before = ids();
+        List<Meter.Id> initialIds = ids();
 
         metrics.onPlanCompiled(new PlanCompiledEvent("user-service", "random", 1, 1, null));
-        metrics.onFinished(ONE, Outcome.SUCCESS);
-        metrics.onInstanceEjected(new InstanceEjectedEvent(ONE, "failures", Duration.ofMillis(1)));
-        metrics.onServiceRefreshed(new ServiceRefreshedEvent(snapshot("user-service", ONE)));
+        metrics.onFinished(USER_1, Outcome.SUCCESS);
+        metrics.onInstanceEjected(new InstanceEjectedEvent(USER_1, "failures", Duration.ofMillis(1)));
+        metrics.onServiceRefreshed(new ServiceRefreshedEvent(snapshot("user-service", USER_1)));
         metrics.onCallAttempt(attempt("user-service"));
 
-        assertThat(ids()).containsExactlyInAnyOrderElementsOf(before);
+        assertThat(ids()).containsExactlyInAnyOrderElementsOf(initialIds);
     }
 
     @Test
     void twoRollcallsOfAProcessAreDistinguishedByTags() {
         RollcallMetrics second = RollcallMetrics.of(meters, Tags.of("registry", "eu"));
-        follow("user-service");
+        watchService("user-service");
         second.onServiceWatched(new ServiceWatchedEvent("user-service"));
 
         second.onWatchChanged(new WatchChangedEvent(true));
@@ -134,12 +134,12 @@ class MeterLifetimesTest {
 
         assertThat(meters.get("rollcall.discovery.watch.connected").gauges())
                 .singleElement()
-                .satisfies(own -> assertThat(own.value()).isEqualTo(1));
+                .satisfies(gauge -> assertThat(gauge.value()).isEqualTo(1));
     }
 
     @Test
-    void aThousandServicesDoNotCreateAThousandTags() {
-        IntStream.range(0, 1_000).forEach(i -> useAll("service-" + i));
+    void limitsNumberOfServiceTags() {
+        IntStream.range(0, 1_000).forEach(i -> publishAllEvents("service-" + i));
 
         assertThat(meters.getMeters().stream()
                         .map(meter -> meter.getId().getTag("service"))
@@ -155,7 +155,7 @@ class MeterLifetimesTest {
 
     @Test
     void removesAllMetersOnClose() {
-        useAll("user-service");
+        publishAllEvents("user-service");
         register("own-service");
 
         metrics.close();
@@ -166,7 +166,7 @@ class MeterLifetimesTest {
     @Test
     void everyMeterIsInTheDocumentation() throws IOException {
         String page = Files.readString(Path.of("..", "docs/reference/metrics.md"));
-        useAll("user-service");
+        publishAllEvents("user-service");
         register("own-service");
         new LoadShedderMetrics(new LoadShedder()).bindTo(meters);
 
@@ -191,34 +191,34 @@ class MeterLifetimesTest {
         assertThat(meters.get("rollcall.server.limit").gauge().value()).isEqualTo(1);
         assertThat(meters.get("rollcall.server.in.progress").gauge().value()).isEqualTo(1);
         assertThat(meters.get("rollcall.server.rejected").functionCounters())
-                .allSatisfy(refused -> assertThat(refused.count())
+                .allSatisfy(counter -> assertThat(counter.count())
                         .isEqualTo(
                                 List.of("normal", "low")
-                                                .contains(refused.getId().getTag("priority"))
+                                                .contains(counter.getId().getTag("priority"))
                                         ? 1
                                         : 0))
                 .hasSize(4);
     }
 
-    private void follow(String service) {
+    private void watchService(String service) {
         metrics.onServiceWatched(new ServiceWatchedEvent(service));
     }
 
-    private void useAll(String service) {
-        ServiceInstance one = attempt(service).instance();
-        follow(service);
+    private void publishAllEvents(String service) {
+        ServiceInstance instance = attempt(service).instance();
+        watchService(service);
         metrics.onBulkheadCreated(new BulkheadCreatedEvent(service, () -> 1, () -> 0));
         metrics.onPlanCompiled(new PlanCompiledEvent(service, "random", 1, 1, null));
-        metrics.onServiceRefreshed(new ServiceRefreshedEvent(snapshot(service, ONE)));
+        metrics.onServiceRefreshed(new ServiceRefreshedEvent(snapshot(service, USER_1)));
         metrics.onServiceChanged(ServiceChangedEvent.between(snapshot(service), snapshot(service)));
         metrics.onInvalidEntries(new InvalidEntriesEvent(service, 1));
         metrics.onWatchFailed(
                 new WatchFailedEvent(service, new RegistryException(RegistryException.Kind.UNAVAILABLE, "")));
         metrics.onCallAttempt(attempt(service));
-        metrics.onSelected(one);
-        metrics.onFinished(one, Outcome.SUCCESS);
-        metrics.onInstanceEjected(new InstanceEjectedEvent(one, "failures", Duration.ofMillis(1)));
-        metrics.onInstanceHealthChanged(new InstanceHealthChangedEvent(one, true, "slow"));
+        metrics.onSelected(instance);
+        metrics.onFinished(instance, Outcome.SUCCESS);
+        metrics.onInstanceEjected(new InstanceEjectedEvent(instance, "failures", Duration.ofMillis(1)));
+        metrics.onInstanceHealthChanged(new InstanceHealthChangedEvent(instance, true, "slow"));
         metrics.onPanic(new PanicEvent(service, "any", 1, 3));
         metrics.onPlanCompiled(new PlanCompiledEvent(service, "random", 1, 3, null));
     }

@@ -1,5 +1,6 @@
 package io.rollcall.metrics;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,7 +18,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RegistrationMetricsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = MockRegistry.start();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
@@ -29,21 +29,21 @@ class RegistrationMetricsTest {
             .build();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         rollcall.close();
         registry.close();
     }
 
     @Test
-    void aRegistrationHasMetersUntilItEnds() {
-        Registration me = register();
-        me.awaitUp(SOON);
+    void removesGaugesWhenRegistrationCloses() {
+        Registration registration = register();
+        registration.awaitUp(AWAIT_TIMEOUT);
         assertThat(gauge("rollcall.registration.registered")).isEqualTo(1);
         assertThat(gauge("rollcall.registration.healthy")).isEqualTo(1);
 
-        me.close();
+        registration.close();
 
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(
                                 meters.find("rollcall.registration.registered").gauges())
                         .isEmpty());
@@ -53,7 +53,7 @@ class RegistrationMetricsTest {
 
     @Test
     @Tag("F34")
-    void aRegistrationThatNeverSucceededHasMetersToo() {
+    void createsMetersBeforeRegistrationSucceeds() {
         registry.stop();
 
         register();
@@ -64,15 +64,15 @@ class RegistrationMetricsTest {
 
     @Test
     @Tag("F29")
-    void theNextRegistrationOfTheSameIdHasMeters() {
-        Registration before = register();
-        before.awaitUp(SOON);
-        before.close();
-        register().awaitUp(SOON);
+    void keepsMetersOfNewRegistrationWithSameId() {
+        Registration previous = register();
+        previous.awaitUp(AWAIT_TIMEOUT);
+        previous.close();
+        register().awaitUp(AWAIT_TIMEOUT);
 
-        metrics.onRegistrationHealthChanged(new RegistrationHealthChangedEvent(before, false, "late"));
+        metrics.onRegistrationHealthChanged(new RegistrationHealthChangedEvent(previous, false, "late"));
         metrics.onRegistrationStateChanged(
-                new RegistrationStateChangedEvent(before, Registration.State.DRAINING, Registration.State.CLOSED));
+                new RegistrationStateChangedEvent(previous, Registration.State.DRAINING, Registration.State.CLOSED));
 
         assertThat(gauge("rollcall.registration.registered")).isEqualTo(1);
         assertThat(gauge("rollcall.registration.healthy")).isEqualTo(1);

@@ -17,7 +17,7 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.HttpInstance;
-import io.rollcall.testing.Patient;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,13 +36,13 @@ import org.junit.jupiter.api.Test;
 
 /** Observations of calls of Rollcall's own client, over real sockets. */
 class RollcallObservationsTest {
-    private final List<Observation.Context> stopped = new CopyOnWriteArrayList<>();
+    private final List<Observation.Context> stoppedContexts = new CopyOnWriteArrayList<>();
     private final List<String> events = new CopyOnWriteArrayList<>();
     private final AtomicInteger spans = new AtomicInteger();
     /** The ids of the observations that have not stopped. */
-    private final Set<String> open = ConcurrentHashMap.newKeySet();
+    private final Set<String> openSpans = ConcurrentHashMap.newKeySet();
 
-    private final List<String> received = new CopyOnWriteArrayList<>();
+    private final List<String> spanStates = new CopyOnWriteArrayList<>();
     private final ObservationRegistry observations = ObservationRegistry.create();
     private final RollcallObservations observer = RollcallObservations.of(observations);
     private final MockRegistry registry =
@@ -52,7 +52,7 @@ class RollcallObservationsTest {
 
     RollcallObservationsTest() {
         observations.observationConfig().observationHandler(new Tracer());
-        rollcall = Patient.to(registry.uri())
+        rollcall = LongTimeouts.builder(registry.uri())
                 .service("users", policy -> policy.strategy("round-robin"))
                 .callObserver(observer)
                 .build();
@@ -76,7 +76,8 @@ class RollcallObservationsTest {
 
         assertThat(calls()).singleElement().satisfies(context -> {
             assertThat(context.getContextualName()).isEqualTo("get users");
-            assertThat(low(context)).isEqualTo(Map.of("service", "users", "method", "GET", "status", "200"));
+            assertThat(lowCardinalityTags(context))
+                    .isEqualTo(Map.of("service", "users", "method", "GET", "status", "200"));
             assertThat(context.getHighCardinalityKeyValues())
                     .contains(
                             KeyValue.of("instance.id", "u-1"),
@@ -89,18 +90,19 @@ class RollcallObservationsTest {
 
     @Test
     @Tag("F64")
-    void aTraceContinuesFromEachRequest() throws IOException {
-        start(exchange -> HttpInstance.answer(exchange, 503, open(exchange)));
-        start(exchange -> HttpInstance.answer(exchange, 503, open(exchange)));
-        start(exchange -> HttpInstance.answer(exchange, 503, open(exchange)));
+    void propagatesSeparateSpanForEachAttempt() throws IOException {
+        start(exchange -> HttpInstance.sendResponse(exchange, 503, recordSpanState(exchange)));
+        start(exchange -> HttpInstance.sendResponse(exchange, 503, recordSpanState(exchange)));
+        start(exchange -> HttpInstance.sendResponse(exchange, 503, recordSpanState(exchange)));
         rollcall.service("users").awaitInstances(3, Duration.ofSeconds(60));
 
         get();
 
-        assertThat(received).containsExactly("1 is open", "2 is open", "3 is open");
+        assertThat(spanStates).containsExactly("1 is open", "2 is open", "3 is open");
         Observation.Context call = calls().get(0);
         assertThat(requests()).hasSize(3).allSatisfy(context -> {
-            assertThat(low(context)).isEqualTo(Map.of("service", "users", "method", "GET", "status", "503"));
+            assertThat(lowCardinalityTags(context))
+                    .isEqualTo(Map.of("service", "users", "method", "GET", "status", "503"));
             assertThat(Objects.requireNonNull(context.getParentObservation()).getContextView())
                     .isSameAs(call);
         });
@@ -116,7 +118,7 @@ class RollcallObservationsTest {
     @Test
     void startsAttemptInScopeOfItsCall() throws IOException {
         start();
-        Map<String, String> current = new ConcurrentHashMap<>();
+        Map<String, String> parentsByName = new ConcurrentHashMap<>();
         observations.observationConfig().observationHandler(new ObservationHandler<>() {
             @Override
             public boolean supportsContext(Observation.Context context) {
@@ -125,23 +127,23 @@ class RollcallObservationsTest {
 
             @Override
             public void onStart(Observation.Context context) {
-                Observation around = observations.getCurrentObservation();
-                current.put(
+                Observation parent = observations.getCurrentObservation();
+                parentsByName.put(
                         context.getName(),
-                        around == null ? "none" : around.getContext().getName());
+                        parent == null ? "none" : parent.getContext().getName());
             }
         });
 
         Observation.createNotStarted("caller", observations).observeChecked(this::get);
 
-        assertThat(current)
+        assertThat(parentsByName)
                 .containsEntry("rollcall.client.calls", "caller")
                 .containsEntry("rollcall.client.requests", "rollcall.client.calls");
     }
 
-    private String open(HttpExchange exchange) {
+    private String recordSpanState(HttpExchange exchange) {
         String span = exchange.getRequestHeaders().getFirst("traceparent");
-        received.add(span + (open.contains(span) ? " is open" : " has ended"));
+        spanStates.add(span + (openSpans.contains(span) ? " is open" : " has ended"));
         return "busy";
     }
 
@@ -166,7 +168,7 @@ class RollcallObservationsTest {
         assertThatThrownBy(this::get).isInstanceOf(IOException.class);
 
         assertThat(calls()).singleElement().satisfies(context -> {
-            assertThat(low(context)).containsEntry("status", "none");
+            assertThat(lowCardinalityTags(context)).containsEntry("status", "none");
             assertThat(context.getError()).isInstanceOf(IOException.class);
         });
     }
@@ -178,7 +180,9 @@ class RollcallObservationsTest {
         }
         observe("service-0", "DELETE", 451);
 
-        assertThat(calls()).extracting(context -> low(context).get("service")).contains("service-0", "other");
+        assertThat(calls())
+                .extracting(context -> lowCardinalityTags(context).get("service"))
+                .contains("service-0", "other");
         assertThat(values("service")).hasSize(RollcallMetrics.MAX_SERVICES + 1);
         assertThat(values("method")).containsExactlyInAnyOrder("_OTHER", "DELETE");
         assertThat(values("status")).contains("204", "4xx", "451").hasSizeLessThan(280);
@@ -186,7 +190,8 @@ class RollcallObservationsTest {
 
     private Set<String> values(String key) {
         return calls().stream()
-                .map(context -> Objects.requireNonNull(low(context).get(key)))
+                .map(context ->
+                        Objects.requireNonNull(lowCardinalityTags(context).get(key)))
                 .collect(Collectors.toSet());
     }
 
@@ -216,27 +221,27 @@ class RollcallObservationsTest {
     }
 
     private List<Observation.Context> calls() {
-        return named(RollcallObservations.NAME);
+        return contextsNamed(RollcallObservations.NAME);
     }
 
     private List<Observation.Context> requests() {
-        return named(RollcallObservations.REQUESTS);
+        return contextsNamed(RollcallObservations.REQUESTS);
     }
 
-    private List<Observation.Context> named(String name) {
-        return stopped.stream()
+    private List<Observation.Context> contextsNamed(String name) {
+        return stoppedContexts.stream()
                 .filter(context -> name.equals(context.getName()))
                 .toList();
     }
 
     private void start() {
-        start(exchange -> HttpInstance.answer(exchange, 200, "served"));
+        start(exchange -> HttpInstance.sendResponse(exchange, 200, "served"));
     }
 
     private void start(HttpHandler handler) {
-        HttpInstance started = HttpInstance.start("users", "u-" + (users.size() + 1), handler);
-        users.add(started);
-        ServiceInstance instance = started.instance().build();
+        HttpInstance server = HttpInstance.start("users", "u-" + (users.size() + 1), handler);
+        users.add(server);
+        ServiceInstance instance = server.instance().build();
         registry.register(RegistrationRequest.of("users", instance.host(), instance.port())
                 .id(instance.id())
                 .build());
@@ -249,7 +254,7 @@ class RollcallObservationsTest {
                 .close();
     }
 
-    private static Map<String, String> low(Observation.Context context) {
+    private static Map<String, String> lowCardinalityTags(Observation.Context context) {
         return context.getLowCardinalityKeyValues().stream()
                 .collect(Collectors.toMap(KeyValue::getKey, KeyValue::getValue));
     }
@@ -265,11 +270,11 @@ class RollcallObservationsTest {
         @SuppressWarnings("unchecked")
         public void onStart(Observation.Context context) {
             if (context instanceof SenderContext<?> sender) {
-                SenderContext<Object> carrying = (SenderContext<Object>) sender;
+                SenderContext<Object> senderContext = (SenderContext<Object>) sender;
                 String span = Integer.toString(spans.incrementAndGet());
-                open.add(span);
+                openSpans.add(span);
                 sender.put(String.class, span);
-                carrying.getSetter().set(carrying.getCarrier(), "traceparent", span);
+                senderContext.getSetter().set(senderContext.getCarrier(), "traceparent", span);
             }
         }
 
@@ -280,8 +285,8 @@ class RollcallObservationsTest {
 
         @Override
         public void onStop(Observation.Context context) {
-            open.remove(context.getOrDefault(String.class, ""));
-            stopped.add(context);
+            openSpans.remove(context.getOrDefault(String.class, ""));
+            stoppedContexts.add(context);
         }
     }
 }

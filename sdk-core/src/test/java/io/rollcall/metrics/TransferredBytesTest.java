@@ -10,7 +10,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.HttpInstance;
-import io.rollcall.testing.Patient;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.time.Duration;
 import okhttp3.Request;
@@ -25,8 +25,8 @@ class TransferredBytesTest {
     private final MockRegistry registry =
             MockRegistry.builder().ttl(Duration.ofHours(1)).start();
     private final HttpInstance user =
-            HttpInstance.start("users", "u-1", exchange -> HttpInstance.answer(exchange, 200, "thirteen char"));
-    private final Rollcall rollcall = Patient.to(registry.uri())
+            HttpInstance.start("users", "u-1", exchange -> HttpInstance.sendResponse(exchange, 200, "thirteen char"));
+    private final Rollcall rollcall = LongTimeouts.builder(registry.uri())
             .defaultPolicy(policy -> policy.locality(Locality.auto("eu-1a")))
             .listener(RollcallMetrics.of(meters))
             .build();

@@ -20,79 +20,79 @@ import java.util.function.Function;
  */
 final class SimulatedServer implements TimeSource {
     private final Random random = new Random(7);
-    private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparingDouble(Event::at));
-    private final Queue<Job> line = new ArrayDeque<>();
+    private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparingDouble(Event::time));
+    private final Queue<Job> queue = new ArrayDeque<>();
     private final double capacity;
-    private Function<Random, Need> requests;
-    private int idle;
+    private Function<Random, RequestCost> requests;
+    private int idleWorkers;
     private double now;
     private Result result = new Result(1);
 
     final LoadShedder shedder = new LoadShedder(20, this);
 
     /** The waiting time and the working time of a request, in seconds. {@code work} is 0 if no worker is needed. */
-    record Need(double waiting, double work) {
+    record RequestCost(double waitSeconds, double work) {
         /** Varies both times randomly by up to 50%. */
-        static Function<Random, Need> about(double wait, double work) {
-            return random -> new Need(wait * (0.5 + random.nextDouble()), work * (0.5 + random.nextDouble()));
+        static Function<Random, RequestCost> withJitter(double wait, double work) {
+            return random -> new RequestCost(wait * (0.5 + random.nextDouble()), work * (0.5 + random.nextDouble()));
         }
     }
 
-    private record Event(double at, Runnable happens) {}
+    private record Event(double time, Runnable action) {}
 
-    private record Job(LoadShedder.Admitted admitted, Priority priority, double arrived, Need need) {}
+    private record Job(LoadShedder.Admitted admission, Priority priority, double arrivalTime, RequestCost cost) {}
 
     /** Creates a server whose {@code capacity} is given in requests per second. */
-    SimulatedServer(int workers, double capacity, Function<Random, Need> requests) {
-        this.idle = workers;
+    SimulatedServer(int workers, double capacity, Function<Random, RequestCost> requests) {
+        this.idleWorkers = workers;
         this.capacity = capacity;
         this.requests = requests;
     }
 
     /** The statistics of one run. */
     static final class Result {
-        private final Map<Priority, Integer> asked = new EnumMap<>(Priority.class);
-        private final Map<Priority, Integer> admitted = new EnumMap<>(Priority.class);
+        private final Map<Priority, Integer> arrivals = new EnumMap<>(Priority.class);
+        private final Map<Priority, Integer> admissions = new EnumMap<>(Priority.class);
         private final List<Double> latencies = new ArrayList<>();
-        private final List<Double> inLine = new ArrayList<>();
-        private final double possible;
+        private final List<Double> workerLatencies = new ArrayList<>();
+        private final double maxRequests;
 
-        private Result(double possible) {
-            this.possible = possible;
+        private Result(double maxRequests) {
+            this.maxRequests = maxRequests;
         }
 
         /** Returns the requests that the workers served, as a fraction of their capacity. */
         double goodput() {
-            return inLine.size() / possible;
+            return workerLatencies.size() / maxRequests;
         }
 
-        double served(Priority priority) {
-            return (double) admitted.getOrDefault(priority, 0) / asked.getOrDefault(priority, 1);
+        double admittedShare(Priority priority) {
+            return (double) admissions.getOrDefault(priority, 0) / arrivals.getOrDefault(priority, 1);
         }
 
-        double refused() {
-            return 1 - served(Priority.NORMAL);
+        double rejectedShare() {
+            return 1 - admittedShare(Priority.NORMAL);
         }
 
         /** Returns the 99th percentile of the total latency of all requests. */
-        double slowestOfAHundred() {
-            return slowestOfAHundred(latencies);
+        double p99() {
+            return p99(latencies);
         }
 
         /** Returns the 99th percentile of the queueing and working time of requests that need a worker. */
-        double slowestOfAHundredInLine() {
-            return slowestOfAHundred(inLine);
+        double workerP99() {
+            return p99(workerLatencies);
         }
 
-        private static double slowestOfAHundred(List<Double> times) {
+        private static double p99(List<Double> times) {
             Collections.sort(times);
             return times.get(times.size() * 99 / 100);
         }
     }
 
     /** Changes the workload of future requests. */
-    void change(Function<Random, Need> next) {
-        requests = next;
+    void setWorkload(Function<Random, RequestCost> workload) {
+        requests = workload;
     }
 
     /** Runs normal-priority requests. {@code demand} is a fraction of the capacity. */
@@ -104,65 +104,65 @@ final class SimulatedServer implements TimeSource {
     Result run(double seconds, Map<Priority, Double> demand) {
         result = new Result(seconds * capacity);
         double end = now + seconds;
-        demand.forEach((priority, share) -> arriveAfterPause(priority, share * capacity, end));
-        while (!events.isEmpty() && events.element().at <= end) {
+        demand.forEach((priority, share) -> scheduleArrival(priority, share * capacity, end));
+        while (!events.isEmpty() && events.element().time <= end) {
             Event next = events.remove();
-            now = next.at;
-            next.happens.run();
+            now = next.time;
+            next.action.run();
         }
         now = end;
         return result;
     }
 
-    private void arriveAfterPause(Priority priority, double perSecond, double end) {
+    private void scheduleArrival(Priority priority, double perSecond, double end) {
         double arrival = now - Math.log(1 - random.nextDouble()) / perSecond;
         if (arrival <= end) {
             events.add(new Event(arrival, () -> {
-                arrive(priority);
-                arriveAfterPause(priority, perSecond, end);
+                onArrival(priority);
+                scheduleArrival(priority, perSecond, end);
             }));
         }
     }
 
-    private void arrive(Priority priority) {
-        result.asked.merge(priority, 1, Integer::sum);
-        Need need = requests.apply(random);
-        Optional<LoadShedder.Admitted> admitted =
+    private void onArrival(Priority priority) {
+        result.arrivals.merge(priority, 1, Integer::sum);
+        RequestCost cost = requests.apply(random);
+        Optional<LoadShedder.Admitted> admission =
                 shedder.admit(name -> name.equals(Priority.HEADER) ? priority.name() : null);
-        admitted.ifPresent(place -> {
-            result.admitted.merge(priority, 1, Integer::sum);
-            Job job = new Job(place, priority, now, need);
-            events.add(new Event(now + need.waiting, () -> ready(job)));
+        admission.ifPresent(permit -> {
+            result.admissions.merge(priority, 1, Integer::sum);
+            Job job = new Job(permit, priority, now, cost);
+            events.add(new Event(now + cost.waitSeconds, () -> dispatchJob(job)));
         });
     }
 
-    private void ready(Job job) {
-        if (job.need.work == 0) {
-            end(job);
-        } else if (idle == 0) {
-            line.add(job);
+    private void dispatchJob(Job job) {
+        if (job.cost.work == 0) {
+            completeJob(job);
+        } else if (idleWorkers == 0) {
+            queue.add(job);
         } else {
-            idle--;
-            work(job);
+            idleWorkers--;
+            runJob(job);
         }
     }
 
-    private void work(Job job) {
-        events.add(new Event(now + job.need.work, () -> {
-            result.inLine.add(now - job.arrived - job.need.waiting);
-            end(job);
-            idle++;
-            if (!line.isEmpty()) {
-                idle--;
-                work(line.remove());
+    private void runJob(Job job) {
+        events.add(new Event(now + job.cost.work, () -> {
+            result.workerLatencies.add(now - job.arrivalTime - job.cost.waitSeconds);
+            completeJob(job);
+            idleWorkers++;
+            if (!queue.isEmpty()) {
+                idleWorkers--;
+                runJob(queue.remove());
             }
         }));
     }
 
     /** Completes a request with a status such as 404, which must count like any other completion. */
-    private void end(Job job) {
-        result.latencies.add(now - job.arrived);
-        job.admitted.end(404);
+    private void completeJob(Job job) {
+        result.latencies.add(now - job.arrivalTime);
+        job.admission.end(404);
     }
 
     @Override

@@ -15,14 +15,14 @@ import okhttp3.tls.HeldCertificate;
 
 /** A self-signed certificate. Immutable. */
 public final class Certificate {
-    private final HeldCertificate own;
+    private final HeldCertificate certificate;
     private final HandshakeCertificates certificates;
 
-    private Certificate(HeldCertificate own) {
-        this.own = own;
+    private Certificate(HeldCertificate certificate) {
+        this.certificate = certificate;
         this.certificates = new HandshakeCertificates.Builder()
-                .heldCertificate(own)
-                .addTrustedCertificate(own.certificate())
+                .heldCertificate(certificate)
+                .addTrustedCertificate(certificate.certificate())
                 .build();
     }
 
@@ -48,13 +48,13 @@ public final class Certificate {
         }
         Signature signer = Signature.getInstance("SHA256withRSA");
         signer.initSign(RsaKey.PAIR.getPrivate());
-        signer.update(parsed(encoded).getTBSCertificate());
+        signer.update(parseCertificate(encoded).getTBSCertificate());
         byte[] signature = signer.sign();
         System.arraycopy(signature, 0, encoded, encoded.length - signature.length, signature.length);
-        return new Certificate(new HeldCertificate(RsaKey.PAIR, parsed(encoded)));
+        return new Certificate(new HeldCertificate(RsaKey.PAIR, parseCertificate(encoded)));
     }
 
-    private static X509Certificate parsed(byte[] encoded) throws GeneralSecurityException {
+    private static X509Certificate parseCertificate(byte[] encoded) throws GeneralSecurityException {
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded.clone()));
     }
@@ -67,7 +67,7 @@ public final class Certificate {
 
     /** Returns the certificate and its key. */
     public HeldCertificate heldCertificate() {
-        return own;
+        return certificate;
     }
 
     /** Returns an SSL context that presents this certificate and trusts no other certificate. */

@@ -26,7 +26,7 @@ import java.util.concurrent.CountDownLatch;
  * It prints {@code state …} for each change of its registration, and {@link ChildProcess#READY} when it is up.
  */
 public final class ChildInstance {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration REGISTRATION_TIMEOUT = Duration.ofSeconds(60);
     /** Long enough for callers on a busy machine to see the drain before the process exits. */
     private static final Duration DRAIN_DELAY = Duration.ofSeconds(3);
 
@@ -49,7 +49,7 @@ public final class ChildInstance {
                         .host(HOST)
                         .port(port)
                         .build())
-                .awaitUp(SOON);
+                .awaitUp(REGISTRATION_TIMEOUT);
         OUT.println(ChildProcess.READY);
         if (actions.contains("exit")) {
             System.exit(3);

@@ -38,7 +38,7 @@ record ClassFile(String name, List<String> supertypes, Set<String> members, Set<
             if (superclass != 0) {
                 supertypes.add(constants.className(superclass));
             }
-            for (int left = in.readUnsignedShort(); left > 0; left--) {
+            for (int remaining = in.readUnsignedShort(); remaining > 0; remaining--) {
                 supertypes.add(constants.className(in.readUnsignedShort()));
             }
             Set<String> members = new HashSet<>();
@@ -50,10 +50,10 @@ record ClassFile(String name, List<String> supertypes, Set<String> members, Set<
         }
     }
 
-    private static void addMembers(DataInputStream in, Constants constants, Set<String> to) throws IOException {
-        for (int left = in.readUnsignedShort(); left > 0; left--) {
+    private static void addMembers(DataInputStream in, Constants constants, Set<String> members) throws IOException {
+        for (int remaining = in.readUnsignedShort(); remaining > 0; remaining--) {
             in.skipNBytes(2);
-            to.add(constants.text(in.readUnsignedShort()) + ":" + constants.text(in.readUnsignedShort()));
+            members.add(constants.text(in.readUnsignedShort()) + ":" + constants.text(in.readUnsignedShort()));
             for (int attributes = in.readUnsignedShort(); attributes > 0; attributes--) {
                 in.skipNBytes(2);
                 in.skipNBytes(Integer.toUnsignedLong(in.readInt()));
@@ -108,23 +108,23 @@ record ClassFile(String name, List<String> supertypes, Set<String> members, Set<
             return null;
         }
 
-        private Object at(int index) {
+        private Object entryAt(int index) {
             return Objects.requireNonNull(entries[index]);
         }
 
         String text(int index) {
-            return (String) at(index);
+            return (String) entryAt(index);
         }
 
         String className(int index) {
-            return text(((ClassEntry) at(index)).name());
+            return text(((ClassEntry) entryAt(index)).name());
         }
 
         Set<String> classes() {
             Set<String> classes = new HashSet<>();
             for (Object entry : entries) {
-                if (entry instanceof ClassEntry named) {
-                    classes.add(text(named.name()));
+                if (entry instanceof ClassEntry classEntry) {
+                    classes.add(text(classEntry.name()));
                 }
             }
             return classes;
@@ -134,8 +134,10 @@ record ClassFile(String name, List<String> supertypes, Set<String> members, Set<
             Set<Use> uses = new HashSet<>();
             for (Object entry : entries) {
                 if (entry instanceof MemberEntry member) {
-                    NameAndType what = (NameAndType) at(member.nameAndType());
-                    uses.add(new Use(className(member.owner()), text(what.name()) + ":" + text(what.descriptor())));
+                    NameAndType nameAndType = (NameAndType) entryAt(member.nameAndType());
+                    uses.add(new Use(
+                            className(member.owner()),
+                            text(nameAndType.name()) + ":" + text(nameAndType.descriptor())));
                 }
             }
             return uses;

@@ -45,13 +45,14 @@ public final class EndingServer implements AutoCloseable {
     private final @Nullable Certificate certificate;
     private final boolean http2;
     private final End end;
-    private final int ending;
-    private final List<Socket> open = new CopyOnWriteArrayList<>();
-    private final AtomicInteger read = new AtomicInteger();
+    private final int endingConnection;
+    private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private final AtomicInteger requestCount = new AtomicInteger();
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final CountDownLatch stopped = new CountDownLatch(1);
 
-    private EndingServer(boolean http2, @Nullable Certificate certificate, End end, int ending) throws IOException {
+    private EndingServer(boolean http2, @Nullable Certificate certificate, End end, int endingConnection)
+            throws IOException {
         ServerSocketFactory sockets = certificate == null
                 ? ServerSocketFactory.getDefault()
                 : certificate.context().getServerSocketFactory();
@@ -59,7 +60,7 @@ public final class EndingServer implements AutoCloseable {
         this.certificate = certificate;
         this.http2 = http2;
         this.end = end;
-        this.ending = ending;
+        this.endingConnection = endingConnection;
         start(this::accept);
     }
 
@@ -68,16 +69,16 @@ public final class EndingServer implements AutoCloseable {
      *
      * @param http2 true for HTTP/2, false for HTTP/1.1
      * @param certificate the TLS certificate, or null for plaintext
-     * @param ending the number of the connection that ends, starting at 1
+     * @param endingConnection the number of the connection that ends, starting at 1
      */
-    public static EndingServer start(boolean http2, @Nullable Certificate certificate, End end, int ending)
+    public static EndingServer start(boolean http2, @Nullable Certificate certificate, End end, int endingConnection)
             throws IOException {
-        return new EndingServer(http2, certificate, end, ending);
+        return new EndingServer(http2, certificate, end, endingConnection);
     }
 
     /** Returns the number of the connection that ends. */
-    public int ending() {
-        return ending;
+    public int endingConnection() {
+        return endingConnection;
     }
 
     /** Returns a builder for registering this server as an instance. */
@@ -89,8 +90,8 @@ public final class EndingServer implements AutoCloseable {
     }
 
     /** Returns the number of fully read requests. */
-    public int read() {
-        return read.get();
+    public int requestCount() {
+        return requestCount.get();
     }
 
     /** Returns a latch that is released when the server has closed the chosen connection. */
@@ -102,36 +103,36 @@ public final class EndingServer implements AutoCloseable {
         try {
             for (int number = 1; ; number++) {
                 Socket socket = server.accept();
-                open.add(socket);
-                End its = number == ending ? end : End.NONE;
-                start(() -> serve(socket, its));
+                sockets.add(socket);
+                End behavior = number == endingConnection ? end : End.NONE;
+                start(() -> serve(socket, behavior));
             }
         } catch (IOException e) {
             // The socket was closed because the test is over.
         }
     }
 
-    private void serve(Socket socket, End its) {
+    private void serve(Socket socket, End behavior) {
         try (socket) {
             socket.setTcpNoDelay(true);
-            if (socket instanceof SSLSocket secure) {
-                SSLParameters parameters = secure.getSSLParameters();
+            if (socket instanceof SSLSocket sslSocket) {
+                SSLParameters parameters = sslSocket.getSSLParameters();
                 parameters.setApplicationProtocols(new String[] {http2 ? "h2" : "http/1.1"});
-                secure.setSSLParameters(parameters);
+                sslSocket.setSSLParameters(parameters);
             }
-            serve(http2 ? new Http2Side(socket) : new Http1Side(socket), socket, its);
+            serve(http2 ? new Http2Side(socket) : new Http1Side(socket), socket, behavior);
         } catch (IOException | InterruptedException e) {
             // The client or the server closed the connection.
         }
-        if (its != End.NONE) {
+        if (behavior != End.NONE) {
             closed.countDown();
         }
     }
 
-    private void serve(ServerSide connection, Socket socket, End its) throws IOException, InterruptedException {
+    private void serve(ServerSide connection, Socket socket, End behavior) throws IOException, InterruptedException {
         for (int number = 1; connection.awaitRequest(); number++) {
-            if (number == 2 && its == End.CLOSED_UNREAD) {
-                connection.leave();
+            if (number == 2 && behavior == End.CLOSED_UNREAD) {
+                connection.sendGoAway();
                 if (http2) {
                     // Closing a socket with unread data sends a reset, which can fail the client's write before the
                     // client has read the GOAWAY. The client then cannot know that its request was rejected.
@@ -141,22 +142,22 @@ public final class EndingServer implements AutoCloseable {
                 return;
             }
             connection.readRequest();
-            read.incrementAndGet();
-            if (number == 2 && its == End.RESET_AFTER_READING) {
+            requestCount.incrementAndGet();
+            if (number == 2 && behavior == End.RESET_AFTER_READING) {
                 socket.setSoLinger(true, 0);
                 return;
             }
-            connection.respond(number == 2 && its == End.REQUEST_TIMEOUT ? 408 : 200, its == End.ANNOUNCED);
-            switch (its) {
+            connection.respond(number == 2 && behavior == End.REQUEST_TIMEOUT ? 408 : 200, behavior == End.ANNOUNCED);
+            switch (behavior) {
                 case CLOSED -> {
-                    connection.leave();
+                    connection.sendGoAway();
                     return;
                 }
                 case ANNOUNCED -> {
                     socket.getInputStream().transferTo(OutputStream.nullOutputStream());
                     return;
                 }
-                case SILENT -> over.await();
+                case SILENT -> stopped.await();
                 default -> {}
             }
         }
@@ -174,7 +175,7 @@ public final class EndingServer implements AutoCloseable {
         void respond(int status, boolean last) throws IOException;
 
         /** Tells the client that no further request was accepted, if the protocol supports that. */
-        void leave() throws IOException;
+        void sendGoAway() throws IOException;
     }
 
     private static void start(Runnable task) {
@@ -185,9 +186,9 @@ public final class EndingServer implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        over.countDown();
+        stopped.countDown();
         server.close();
-        for (Socket socket : open) {
+        for (Socket socket : sockets) {
             socket.close();
         }
     }

@@ -123,9 +123,9 @@ final class FaultyEndpoint implements RegistryBackend {
     }
 
     @Override
-    public boolean holds(ServiceInstance instance) {
+    public boolean isRegistered(ServiceInstance instance) {
         checks++;
-        return backend.holds(instance);
+        return backend.isRegistered(instance);
     }
 
     @Override
@@ -139,8 +139,8 @@ final class FaultyEndpoint implements RegistryBackend {
     }
 
     @Override
-    public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
-        return backend.fetch(service, known);
+    public Optional<ServiceView> fetch(String service, @Nullable ServiceView cachedView) {
+        return backend.fetch(service, cachedView);
     }
 
     @Override

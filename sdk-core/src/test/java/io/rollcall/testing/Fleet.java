@@ -1,5 +1,6 @@
 package io.rollcall.testing;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
@@ -25,42 +26,45 @@ import okhttp3.Response;
  * Used by tests in which the registry fails but no call may fail.
  */
 public final class Fleet implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration BETWEEN_CALLS = Duration.ofMillis(20);
+    private static final Duration CALL_INTERVAL = Duration.ofMillis(20);
 
     private final String service;
-    private final Supplier<RollcallBuilder> connected;
-    private final Supplier<RollcallBuilder> caller;
+    private final Supplier<RollcallBuilder> instanceBuilder;
+    private final Supplier<RollcallBuilder> callerBuilder;
     private final int size;
-    private final List<AutoCloseable> open = new ArrayList<>();
+    private final List<AutoCloseable> closeables = new ArrayList<>();
     private final List<Registration> registrations = new ArrayList<>();
     private final AtomicInteger calls = new AtomicInteger();
-    private final AtomicInteger failed = new AtomicInteger();
-    private final AtomicInteger fewest;
-    private final AtomicInteger known = new AtomicInteger();
+    private final AtomicInteger failures = new AtomicInteger();
+    private final AtomicInteger minKnownInstances;
+    private final AtomicInteger knownInstances = new AtomicInteger();
 
     /** Creates a fleet for the service "orders". */
-    public Fleet(int size, Supplier<RollcallBuilder> connected) {
-        this("orders", size, connected);
+    public Fleet(int size, Supplier<RollcallBuilder> instanceBuilder) {
+        this("orders", size, instanceBuilder);
     }
 
-    /** @param connected supplies a builder that is configured for the registry */
-    public Fleet(String service, int size, Supplier<RollcallBuilder> connected) {
-        this(service, size, connected, connected);
+    /** @param instanceBuilder supplies a builder that is configured for the registry */
+    public Fleet(String service, int size, Supplier<RollcallBuilder> instanceBuilder) {
+        this(service, size, instanceBuilder, instanceBuilder);
     }
 
     /**
      * Creates a fleet whose instances and caller reach the registry by different paths.
      *
-     * @param connected supplies the builder for each instance
-     * @param caller supplies the builder for the caller
+     * @param instanceBuilder supplies the builder for each instance
+     * @param callerBuilder supplies the builder for the caller
      */
-    public Fleet(String service, int size, Supplier<RollcallBuilder> connected, Supplier<RollcallBuilder> caller) {
+    public Fleet(
+            String service,
+            int size,
+            Supplier<RollcallBuilder> instanceBuilder,
+            Supplier<RollcallBuilder> callerBuilder) {
         this.service = service;
         this.size = size;
-        this.connected = connected;
-        this.caller = caller;
-        this.fewest = new AtomicInteger(size);
+        this.instanceBuilder = instanceBuilder;
+        this.callerBuilder = callerBuilder;
+        this.minKnownInstances = new AtomicInteger(size);
     }
 
     /** Returns the name of the service. */
@@ -73,59 +77,59 @@ public final class Fleet implements AutoCloseable {
         List<HttpInstance> instances = IntStream.range(0, size)
                 .mapToObj(i -> HttpInstance.start(service, "o-" + (registrations.size() + i)))
                 .toList();
-        open.addAll(instances);
+        closeables.addAll(instances);
         return instances;
     }
 
     /** Registers all instances. Each further call registers the same number of additional instances. */
     public void register() {
         for (HttpInstance instance : serve()) {
-            Rollcall rollcall = connected.get().build();
-            open.add(rollcall);
+            Rollcall rollcall = instanceBuilder.get().build();
+            closeables.add(rollcall);
             registrations.add(rollcall.register(instance.instance().build()));
         }
-        registrations.forEach(registration -> registration.awaitUp(TIMEOUT));
+        registrations.forEach(registration -> registration.awaitUp(AWAIT_TIMEOUT));
     }
 
     /** Starts making calls continuously. */
-    public void keepCalling() {
-        Rollcall calling = caller.get().build();
-        open.add(calling);
-        calling.service(service).awaitInstances(size, TIMEOUT);
-        OkHttpClient http = calling.httpClient();
+    public void startCalls() {
+        Rollcall caller = callerBuilder.get().build();
+        closeables.add(caller);
+        caller.service(service).awaitInstances(size, AWAIT_TIMEOUT);
+        OkHttpClient http = caller.httpClient();
         Request request = new Request.Builder().url("http://" + service + "/").build();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        open.add(timer::shutdownNow);
+        closeables.add(timer::shutdownNow);
         timer.scheduleWithFixedDelay(
                 () -> {
                     calls.incrementAndGet();
                     try (Response response = http.newCall(request).execute()) {
-                        failed.addAndGet(response.isSuccessful() ? 0 : 1);
+                        failures.addAndGet(response.isSuccessful() ? 0 : 1);
                     } catch (IOException | RuntimeException e) {
-                        failed.incrementAndGet();
+                        failures.incrementAndGet();
                     }
-                    known.set(calling.service(service).instances().size());
-                    fewest.accumulateAndGet(known.get(), Math::min);
+                    knownInstances.set(caller.service(service).instances().size());
+                    minKnownInstances.accumulateAndGet(knownInstances.get(), Math::min);
                 },
                 0,
-                BETWEEN_CALLS.toMillis(),
+                CALL_INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
     }
 
     /** Returns whether every SDK considers its instance registered. */
     public boolean isRegistered() {
-        return registrations.stream().allMatch(one -> one.state() == State.REGISTERED);
+        return registrations.stream().allMatch(registration -> registration.state() == State.REGISTERED);
     }
 
-    /** Waits until {@code more} additional calls have completed. */
-    public void awaitCalls(int more) {
-        int before = calls();
-        await().atMost(TIMEOUT).until(() -> calls() > before + more);
+    /** Waits until {@code count} additional calls have completed. */
+    public void awaitCalls(int count) {
+        int initialCalls = calls();
+        await().atMost(AWAIT_TIMEOUT).until(() -> calls() > initialCalls + count);
     }
 
     /** Returns the number of instances that the caller currently knows. */
-    public int known() {
-        return known.get();
+    public int knownInstances() {
+        return knownInstances.get();
     }
 
     /** Returns the number of calls so far. */
@@ -134,19 +138,19 @@ public final class Fleet implements AutoCloseable {
     }
 
     /** Returns the number of failed calls. */
-    public int failed() {
-        return failed.get();
+    public int failedCalls() {
+        return failures.get();
     }
 
     /** Returns the lowest number of instances that the caller has known. */
-    public int fewestKnown() {
-        return fewest.get();
+    public int minKnownInstances() {
+        return minKnownInstances.get();
     }
 
     @Override
     public void close() throws Exception {
-        for (int i = open.size() - 1; i >= 0; i--) {
-            open.get(i).close();
+        for (int i = closeables.size() - 1; i >= 0; i--) {
+            closeables.get(i).close();
         }
     }
 }

@@ -22,16 +22,16 @@ final class Http1Side implements EndingServer.ServerSide {
     @Override
     public boolean awaitRequest() throws IOException {
         in.mark(1);
-        boolean begins = in.read() >= 0;
+        boolean hasRequest = in.read() >= 0;
         in.reset();
-        return begins;
+        return hasRequest;
     }
 
     @Override
     public void readRequest() throws IOException {
         int length = 0;
         boolean chunked = false;
-        for (String line = line(); !line.isEmpty(); line = line()) {
+        for (String line = readLine(); !line.isEmpty(); line = readLine()) {
             String header = line.toLowerCase(Locale.ROOT);
             if (header.startsWith("content-length:")) {
                 length = Integer.parseInt(
@@ -41,14 +41,14 @@ final class Http1Side implements EndingServer.ServerSide {
         }
         in.skipNBytes(length);
         while (chunked) {
-            int size = Integer.parseInt(line(), 16);
+            int size = Integer.parseInt(readLine(), 16);
             in.skipNBytes(size);
-            line();
+            readLine();
             chunked = size > 0;
         }
     }
 
-    private String line() throws IOException {
+    private String readLine() throws IOException {
         StringBuilder line = new StringBuilder();
         for (int c = in.read(); c != '\n'; c = in.read()) {
             if (c < 0) {
@@ -67,5 +67,5 @@ final class Http1Side implements EndingServer.ServerSide {
 
     /** Does nothing, because HTTP/1.1 has no equivalent of GOAWAY. */
     @Override
-    public void leave() {}
+    public void sendGoAway() {}
 }

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  * thread-safe.
  */
 final class Http2Side implements EndingServer.ServerSide {
-    private static final int PREFACE = 24;
+    private static final int PREFACE_LENGTH = 24;
     private static final int DATA = 0;
     private static final int HEADERS = 1;
     private static final int SETTINGS = 4;
@@ -29,9 +29,9 @@ final class Http2Side implements EndingServer.ServerSide {
 
     private final DataInputStream in;
     private final OutputStream out;
-    private boolean begun;
+    private boolean prefaceRead;
     private int stream;
-    private int lastRead;
+    private int lastReadStream;
     private boolean complete;
 
     Http2Side(Socket socket) throws IOException {
@@ -42,13 +42,13 @@ final class Http2Side implements EndingServer.ServerSide {
     @Override
     public boolean awaitRequest() throws IOException {
         try {
-            if (!begun) {
-                in.skipNBytes(PREFACE);
+            if (!prefaceRead) {
+                in.skipNBytes(PREFACE_LENGTH);
                 write(SETTINGS, 0, 0, new byte[0]);
-                begun = true;
+                prefaceRead = true;
             }
-            int before = stream;
-            while (stream == before) {
+            int previousStream = stream;
+            while (stream == previousStream) {
                 readFrame();
             }
             return true;
@@ -62,7 +62,7 @@ final class Http2Side implements EndingServer.ServerSide {
         while (!complete) {
             readFrame();
         }
-        lastRead = stream;
+        lastReadStream = stream;
     }
 
     private void readFrame() throws IOException {
@@ -89,7 +89,7 @@ final class Http2Side implements EndingServer.ServerSide {
     @Override
     public void respond(int status, boolean last) throws IOException {
         if (last) {
-            leave();
+            sendGoAway();
         }
         // Name 8 of HPACK's static table is :status; the value is a literal that is not indexed.
         byte[] headers = ("\b\3" + status).getBytes(US_ASCII);
@@ -97,8 +97,8 @@ final class Http2Side implements EndingServer.ServerSide {
     }
 
     @Override
-    public void leave() throws IOException {
-        write(GO_AWAY, 0, 0, ByteBuffer.allocate(8).putInt(lastRead).array());
+    public void sendGoAway() throws IOException {
+        write(GO_AWAY, 0, 0, ByteBuffer.allocate(8).putInt(lastReadStream).array());
     }
 
     private void write(int type, int flags, int id, byte[] payload) throws IOException {

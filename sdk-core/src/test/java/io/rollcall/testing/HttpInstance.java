@@ -35,7 +35,7 @@ public final class HttpInstance implements AutoCloseable {
     private final String service;
     private final String id;
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final List<HttpExchange> requests = new Latest<>();
+    private final List<HttpExchange> requests = new BoundedList<>();
     private final HttpServer server;
     /** Keeps the reservation from being garbage collected. */
     private @Nullable HeldPort port;
@@ -56,7 +56,7 @@ public final class HttpInstance implements AutoCloseable {
 
     /** Starts an instance that responds to every request with its id. */
     public static HttpInstance start(String service, String id) {
-        return start(service, id, exchange -> answer(exchange, 200, id));
+        return start(service, id, exchange -> sendResponse(exchange, 200, id));
     }
 
     /** Starts an instance with the given handler. */
@@ -66,7 +66,7 @@ public final class HttpInstance implements AutoCloseable {
 
     /** Starts a TLS-only instance that responds with its id. */
     public static HttpInstance secure(String service, String id, Certificate certificate) {
-        return secure(service, id, certificate, exchange -> answer(exchange, 200, id));
+        return secure(service, id, certificate, exchange -> sendResponse(exchange, 200, id));
     }
 
     /** Starts a TLS-only instance with the given handler. A client certificate is requested but optional. */
@@ -75,9 +75,9 @@ public final class HttpInstance implements AutoCloseable {
         server.setHttpsConfigurator(new HttpsConfigurator(certificate.context()) {
             @Override
             public void configure(HttpsParameters parameters) {
-                SSLParameters wanted = getSSLContext().getDefaultSSLParameters();
-                wanted.setWantClientAuth(true);
-                parameters.setSSLParameters(wanted);
+                SSLParameters sslParameters = getSSLContext().getDefaultSSLParameters();
+                sslParameters.setWantClientAuth(true);
+                parameters.setSSLParameters(sslParameters);
             }
         });
         return new HttpInstance(service, id, server, handler);
@@ -96,7 +96,7 @@ public final class HttpInstance implements AutoCloseable {
     }
 
     /** Sends a complete response. */
-    public static void answer(HttpExchange exchange, int status, String body) throws IOException {
+    public static void sendResponse(HttpExchange exchange, int status, String body) throws IOException {
         exchange.getRequestBody().readAllBytes();
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, bytes.length);
@@ -106,7 +106,7 @@ public final class HttpInstance implements AutoCloseable {
     }
 
     /** Closes the connection after the request was read, without a response. */
-    public static void breakOff(HttpExchange exchange) throws IOException {
+    public static void dropConnection(HttpExchange exchange) throws IOException {
         throw new IOException("aborted on purpose");
     }
 
@@ -137,7 +137,7 @@ public final class HttpInstance implements AutoCloseable {
                     .pollInterval(Duration.ofMillis(5))
                     .atMost(Duration.ofSeconds(10))
                     .ignoreExceptionsInstanceOf(BindException.class)
-                    .until(() -> HeldPort.at(server.getAddress()), held -> true);
+                    .until(() -> HeldPort.at(server.getAddress()), heldPort -> true);
         } catch (ConditionTimeoutException e) {
             // The server of a concurrent test took the port first. Most tests never call a closed instance.
         }

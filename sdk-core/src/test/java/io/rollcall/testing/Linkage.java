@@ -28,7 +28,7 @@ public final class Linkage {
     private static final String METHOD_HANDLES = "java/lang/invoke/";
 
     private final ClassLoader classPath;
-    private final Map<String, Optional<ClassFile>> known = new HashMap<>();
+    private final Map<String, Optional<ClassFile>> classesByName = new HashMap<>();
 
     /** @param classPath the class loader in which referenced classes are looked up */
     public Linkage(ClassLoader classPath) {
@@ -41,44 +41,44 @@ public final class Linkage {
      */
     public SortedSet<String> missingIn(Path jar) {
         List<ClassFile> classes = classesIn(jar);
-        Set<String> used = classes.stream()
+        Set<String> usedClasses = classes.stream()
                 .flatMap(file -> file.classes().stream())
                 .filter(name -> !name.startsWith("["))
                 .collect(Collectors.toSet());
-        Set<String> present = used.stream()
+        Set<String> presentPackages = usedClasses.stream()
                 .filter(name -> find(name).isPresent())
                 .map(Linkage::packageOf)
                 .collect(Collectors.toSet());
-        SortedSet<String> missing = used.stream()
-                .filter(name -> find(name).isEmpty() && present.contains(packageOf(name)))
+        SortedSet<String> missingReferences = usedClasses.stream()
+                .filter(name -> find(name).isEmpty() && presentPackages.contains(packageOf(name)))
                 .collect(Collectors.toCollection(TreeSet::new));
         for (ClassFile file : classes) {
             for (ClassFile.Use use : file.uses()) {
                 if (find(use.owner()).isPresent() && !exists(use)) {
-                    missing.add(use.owner() + "." + use.member());
+                    missingReferences.add(use.owner() + "." + use.member());
                 }
             }
         }
-        return missing;
+        return missingReferences;
     }
 
     private boolean exists(ClassFile.Use use) {
         return use.owner().startsWith(METHOD_HANDLES) || declares(use.owner(), use.member(), new HashSet<>());
     }
 
-    private boolean declares(String owner, String member, Set<String> seen) {
-        if (!seen.add(owner)) {
+    private boolean declares(String owner, String member, Set<String> visitedClasses) {
+        if (!visitedClasses.add(owner)) {
             return false;
         }
         Optional<ClassFile> file = find(owner);
         // A missing supertype could declare any member.
         return file.isEmpty()
                 || file.get().members().contains(member)
-                || file.get().supertypes().stream().anyMatch(supertype -> declares(supertype, member, seen));
+                || file.get().supertypes().stream().anyMatch(supertype -> declares(supertype, member, visitedClasses));
     }
 
     private Optional<ClassFile> find(String name) {
-        return known.computeIfAbsent(name, this::read);
+        return classesByName.computeIfAbsent(name, this::read);
     }
 
     private Optional<ClassFile> read(String name) {

@@ -40,15 +40,15 @@ final class RandomWrites implements AutoCloseable {
     private final Queue<Runnable> requests = new ArrayDeque<>();
     private final List<String> trace = new ArrayList<>();
     private final List<FaultyEndpoint> endpoints = new ArrayList<>();
-    private final List<Registration> running = new ArrayList<>();
-    private final Set<String> overridden = new HashSet<>();
+    private final List<Registration> registrations = new ArrayList<>();
+    private final Set<String> overriddenIds = new HashSet<>();
     /** The endpoint of the last confirmed write, by instance id. */
     private final Map<String, Integer> lastEndpoints = new HashMap<>();
 
     private final RandomWritesContract server;
     private final String service;
     private final Randomness random;
-    private final Duration heartbeat;
+    private final Duration heartbeatInterval;
     private final RegistryBackend observer;
     private final Registrar registrar;
     private int nextPort = 8080;
@@ -57,23 +57,18 @@ final class RandomWrites implements AutoCloseable {
         this.server = server;
         this.service = "seed-" + seed;
         this.random = Randomness.seeded(seed);
-        this.heartbeat = server.ttl().dividedBy(3).multipliedBy(11).dividedBy(10); // Includes the jitter.
+        this.heartbeatInterval = server.ttl().dividedBy(3).multipliedBy(11).dividedBy(10); // Includes the jitter.
         this.observer = FaultyEndpoint.connect(server.url(0), BackendContext.of(TimeSource.system(), TIMEOUT));
         BackendContext context = BackendContext.of(server.usesHttp() ? time : TimeSource.system(), TIMEOUT)
                 .withScope(new RegistryScope());
         for (int i = 0; i < 2; i++) {
             endpoints.add(new FaultyEndpoint(server.url(i), server.usesHttp(), context, this::onWrite));
         }
-        Randomness inGivenOrder = () -> -1L;
+        Randomness noShuffle = () -> -1L;
         Listeners listeners = new Listeners(List.of());
         this.registrar = new Registrar(
                 new GuardedRegistry(
-                        endpoints,
-                        time,
-                        inGivenOrder,
-                        time::advance,
-                        new ReadRetry(null, null, inGivenOrder),
-                        listeners),
+                        endpoints, time, noShuffle, time::advance, new ReadRetry(null, null, noShuffle), listeners),
                 new SdkRuntime(time, Randomness.seeded(~seed), time, requests::add, Runnable::run),
                 RegistrationConfig.defaults(),
                 () -> "127.0.0.1",
@@ -84,7 +79,7 @@ final class RandomWrites implements AutoCloseable {
         try {
             int size = 1 + random.nextInt(3);
             for (int round = 0; round < ROUNDS; round++) {
-                while (running.size() < size) {
+                while (registrations.size() < size) {
                     register();
                 }
                 runRound();
@@ -97,12 +92,15 @@ final class RandomWrites implements AutoCloseable {
 
     /** Keeps to a few changes of one kind, because further writes would repair an error before it is checked. */
     private void runRound() {
-        Registration registration = running.get(random.nextInt(running.size()));
+        Registration registration = registrations.get(random.nextInt(registrations.size()));
         boolean changesWeight = random.nextInt(3) == 0;
         for (int steps = 1 + random.nextInt(2); steps > 0; steps--) {
             changeNetwork();
             toggle(registration, changesWeight);
-            advance(random.nextInt(10) == 0 ? server.ttl().plus(heartbeat) : Duration.ofSeconds(random.nextInt(8)));
+            advance(
+                    random.nextInt(10) == 0
+                            ? server.ttl().plus(heartbeatInterval)
+                            : Duration.ofSeconds(random.nextInt(8)));
         }
         boolean closes = random.nextInt(4) == 0;
         if (closes) {
@@ -113,10 +111,10 @@ final class RandomWrites implements AutoCloseable {
         if (!closes && random.nextInt(4) > 0) {
             toggle(registration, changesWeight);
         }
-        advance(heartbeat.multipliedBy(2));
+        advance(heartbeatInterval.multipliedBy(2));
         checkRunningInstances();
         if (closes) {
-            advance(server.ttl().minus(heartbeat).multipliedBy(2));
+            advance(server.ttl().minus(heartbeatInterval).multipliedBy(2));
             checkClosedInstances();
         } else if (random.nextInt(10) == 0) {
             override(registration.instance());
@@ -132,7 +130,7 @@ final class RandomWrites implements AutoCloseable {
                 .weight(100)
                 .build();
         trace.add("register " + instance.id());
-        running.add(registrar.register(registrar.complete(instance), () -> Health.UNCHECKED));
+        registrations.add(registrar.register(registrar.fillDefaults(instance), () -> Health.UNCHECKED));
     }
 
     private void changeNetwork() {
@@ -155,26 +153,27 @@ final class RandomWrites implements AutoCloseable {
 
     /** Makes a change. Values alternate, because a return to an earlier value is what a backend can overlook. */
     private void toggle(Registration registration, boolean changesWeight) {
-        ServiceInstance before = registration.instance();
+        ServiceInstance previous = registration.instance();
         if (changesWeight) {
-            registration.update(instance -> instance.weight(100 - before.weight()));
+            registration.update(instance -> instance.weight(100 - previous.weight()));
         } else {
-            registration.setStatus(before.status() == InstanceStatus.UP ? InstanceStatus.DRAINING : InstanceStatus.UP);
+            registration.setStatus(
+                    previous.status() == InstanceStatus.UP ? InstanceStatus.DRAINING : InstanceStatus.UP);
         }
         trace.add("set " + describe(registration.instance()));
     }
 
     private void closeRegistration(Registration registration) {
         trace.add("close " + registration.instance().id());
-        running.remove(registration);
-        overridden.remove(registration.instance().id());
+        registrations.remove(registration);
+        overriddenIds.remove(registration.instance().id());
         registration.closeAsync();
     }
 
     private void override(ServiceInstance instance) {
         if (lastEndpoints.get(instance.id()) == 0 && server.override(instance)) {
             trace.add("override " + instance.id());
-            overridden.add(instance.id());
+            overriddenIds.add(instance.id());
         }
     }
 
@@ -199,24 +198,24 @@ final class RandomWrites implements AutoCloseable {
     private void sendRequests() {
         while (!requests.isEmpty()) {
             requests.remove().run();
-            List<String> registered =
+            List<String> registeredIds =
                     runningIds().stream().filter(lastEndpoints::containsKey).toList();
-            awaitList(listed -> assertThat(listed)
+            awaitList(instances -> assertThat(instances)
                     .as("no running instance is deleted")
                     .map(ServiceInstance::id)
-                    .containsAll(registered));
+                    .containsAll(registeredIds));
         }
     }
 
     private void endFaults() {
         // One endpoint may stay down. An override needs endpoint 0, because Consul's maintenance mode does not move.
         int staysDown = random.nextInt(6);
-        setDown(0, staysDown == 0 && overridden.isEmpty());
+        setDown(0, staysDown == 0 && overriddenIds.isEmpty());
         setDown(1, staysDown == 1);
     }
 
     private void checkClosedInstances() {
-        awaitList(listed -> assertThat(listed)
+        awaitList(instances -> assertThat(instances)
                 .as("closed instances are gone")
                 .filteredOn(instance -> instance.status() != InstanceStatus.DOWN) // An expired former entry is DOWN.
                 .map(ServiceInstance::id)
@@ -224,12 +223,12 @@ final class RandomWrites implements AutoCloseable {
     }
 
     private void checkRunningInstances() {
-        List<String> expected = running.stream()
+        List<String> expected = registrations.stream()
                 .map(Registration::instance)
-                .map(instance -> overridden.contains(instance.id()) ? server.withOverride(instance) : instance)
+                .map(instance -> overriddenIds.contains(instance.id()) ? server.withOverride(instance) : instance)
                 .map(RandomWrites::describe)
                 .toList();
-        awaitList(listed -> assertThat(listed)
+        awaitList(instances -> assertThat(instances)
                 .as("running instances are current")
                 .map(RandomWrites::describe)
                 .containsAll(expected));
@@ -238,7 +237,7 @@ final class RandomWrites implements AutoCloseable {
     private void checkQuietRequests() {
         setDown(0, false);
         setDown(1, false);
-        advance(server.ttl().plus(heartbeat));
+        advance(server.ttl().plus(heartbeatInterval));
         checkRunningInstances();
         endpoints.forEach(FaultyEndpoint::resetCounts);
 
@@ -246,7 +245,7 @@ final class RandomWrites implements AutoCloseable {
 
         FaultyEndpoint preferred = endpoints.get(0);
         assertThat(preferred.registrations).as("rewrites").isZero();
-        assertThat(preferred.heartbeats).as("heartbeats in one TTL").isLessThanOrEqualTo(4 * running.size());
+        assertThat(preferred.heartbeats).as("heartbeats in one TTL").isLessThanOrEqualTo(4 * registrations.size());
         assertThat(preferred.requests)
                 .as("requests")
                 .hasValueLessThanOrEqualTo(preferred.heartbeats * server.requestsPerHeartbeat() + preferred.checks);
@@ -266,7 +265,7 @@ final class RandomWrites implements AutoCloseable {
     }
 
     private List<String> runningIds() {
-        return running.stream()
+        return registrations.stream()
                 .map(registration -> registration.instance().id())
                 .toList();
     }

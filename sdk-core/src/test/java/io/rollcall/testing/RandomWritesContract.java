@@ -76,7 +76,7 @@ public abstract class RandomWritesContract {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("fewSeeds")
     @Execution(ExecutionMode.CONCURRENT)
-    void showsWhatTheApplicationLastSaid(long seed) throws IOException {
+    void convergesToLastWrite(long seed) throws IOException {
         concurrentRuns.acquireUninterruptibly();
         try (RandomWrites writes = new RandomWrites(this, seed)) {
             writes.run();
@@ -89,7 +89,7 @@ public abstract class RandomWritesContract {
     @MethodSource("newSeeds")
     @Execution(ExecutionMode.CONCURRENT)
     @Tag("slow")
-    void showsWhatTheApplicationLastSaidWithNewSeeds(long seed) throws IOException {
-        showsWhatTheApplicationLastSaid(seed);
+    void convergesToLastWriteWithNewSeeds(long seed) throws IOException {
+        convergesToLastWrite(seed);
     }
 }

@@ -33,7 +33,7 @@ public final class RecordingObserver implements CallObserver {
     }
 
     /** Returns the outcomes of the calls. */
-    public List<String> ends() {
+    public List<String> callOutcomes() {
         return calls.stream()
                 .filter(call -> call.startsWith("responded") || call.startsWith("failed"))
                 .toList();
@@ -50,10 +50,10 @@ public final class RecordingObserver implements CallObserver {
         if (headers != null) {
             headers.accept(HEADER, thread);
         }
-        return new Noted();
+        return new RecordedCall();
     }
 
-    private final class Noted implements ObservedCall {
+    private final class RecordedCall implements ObservedCall {
         @Override
         public ObservedAttempt attempted(
                 ServiceInstance instance, Kind kind, @Nullable BiConsumer<String, String> headers) {
@@ -61,7 +61,7 @@ public final class RecordingObserver implements CallObserver {
             if (headers != null) {
                 headers.accept(ATTEMPT, instance.id());
             }
-            return new NotedAttempt(instance.id());
+            return new RecordedAttempt(instance.id());
         }
 
         @Override
@@ -75,10 +75,10 @@ public final class RecordingObserver implements CallObserver {
         }
     }
 
-    private final class NotedAttempt implements ObservedAttempt {
+    private final class RecordedAttempt implements ObservedAttempt {
         private final String id;
 
-        private NotedAttempt(String id) {
+        private RecordedAttempt(String id) {
             this.id = id;
         }
 

@@ -47,9 +47,9 @@ import org.junit.jupiter.api.Test;
  */
 public abstract class RegistryCostContract {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration ROUND_TRIP = Duration.ofMillis(100);
+    private static final Duration ROUND_TRIP_TIME = Duration.ofMillis(100);
 
-    private final List<ServiceInstance> registered = new ArrayList<>();
+    private final List<ServiceInstance> registeredInstances = new ArrayList<>();
     private List<TcpProxy> proxies = List.of();
     private RegistryBackend writer;
     private final List<Rollcall> clients = new ArrayList<>();
@@ -88,7 +88,7 @@ public abstract class RegistryCostContract {
     /** Adds a service without using the proxy. */
     protected void addService(String service, List<ServiceInstance> instances) {
         instances.forEach(writer::register);
-        registered.addAll(instances);
+        registeredInstances.addAll(instances);
     }
 
     @BeforeEach
@@ -115,47 +115,48 @@ public abstract class RegistryCostContract {
     @Test
     final void unusedServicesCostNothingAfterFirstWatch() {
         // With more than 8 services, etcd watches one range. The unused names sort between the used names.
-        List<String> used = addServices("used", 12, 1);
-        Cost alone = measureClient(used, () -> {});
+        List<String> usedServices = addServices("used", 12, 1);
+        Cost baselineCost = measureClient(usedServices, () -> {});
 
         addServices("unused", 100, 2);
-        Cost crowded = measureClient(used, () -> addServices("changing", sendsAllChanges() ? 0 : 50, 2));
+        Cost crowdedCost = measureClient(usedServices, () -> addServices("changing", sendsAllChanges() ? 0 : 50, 2));
 
-        System.out.printf("%s: %s alone, %s with unused services%n", getClass().getSimpleName(), alone, crowded);
+        System.out.printf(
+                "%s: %s alone, %s with unused services%n", getClass().getSimpleName(), baselineCost, crowdedCost);
         // The margins allow for keep-alives, for requests that race with close(), and for the splitting of TCP reads.
-        assertThat(crowded.bytes()).isLessThan(alone.bytes() * 3 / 2);
-        assertThat(crowded.requests()).isLessThan(alone.requests() + 75);
+        assertThat(crowdedCost.bytes()).isLessThan(baselineCost.bytes() * 3 / 2);
+        assertThat(crowdedCost.requests()).isLessThan(baselineCost.requests() + 75);
     }
 
     /** Returns the cost of late lookups, a registration and a reconnect. No step waits for a time. */
-    private Cost measureClient(List<String> used, Runnable whileWatching) {
+    private Cost measureClient(List<String> usedServices, Runnable whileWatching) {
         expireRecentChanges();
         URI uri = proxiedUri();
         String separator = uri.getQuery() == null ? "?" : "&";
         try (RegistryBackend client = createBackend(polls() ? URI.create(uri + separator + "poll=60m") : uri)) {
-            openWatch(client, used.subList(0, 1)).close();
+            openWatch(client, usedServices.subList(0, 1)).close();
             Cost firstWatch = totalCost();
 
-            used.forEach(service -> client.fetch(service, null));
-            openWatch(client, used.subList(0, 4)).close();
-            Watch watch = openWatch(client, used);
+            usedServices.forEach(service -> client.fetch(service, null));
+            openWatch(client, usedServices.subList(0, 4)).close();
+            Watch watch = openWatch(client, usedServices);
             whileWatching.run();
             client.fetch("unknown", null);
-            ServiceView known = client.fetch(used.get(0), null).orElseThrow();
-            client.fetch(known.service(), known);
+            ServiceView cachedView = client.fetch(usedServices.get(0), null).orElseThrow();
+            client.fetch(cachedView.service(), cachedView);
             if (client.capabilities().contains(Capability.REGISTRATION)) {
-                ServiceInstance own = instance("own", 1);
-                client.register(own);
-                client.renew(own);
-                client.deregister(own);
+                ServiceInstance localInstance = instance("own", 1);
+                client.register(localInstance);
+                client.renew(localInstance);
+                client.deregister(localInstance);
             }
             watch.close();
 
             proxies.forEach(TcpProxy::cut);
             await().atMost(TIMEOUT)
                     .ignoreExceptions()
-                    .until(() -> client.fetch(used.get(0), null).isPresent());
-            openWatch(client, used).close();
+                    .until(() -> client.fetch(usedServices.get(0), null).isPresent());
+            openWatch(client, usedServices).close();
             return totalCost().minus(firstWatch);
         }
     }
@@ -166,7 +167,7 @@ public abstract class RegistryCostContract {
     final void idleClientWith20ServicesCostsLittle() {
         List<String> names = addServices("idle", 20, 10);
         expireRecentChanges();
-        try (Rollcall client = Patient.to(proxiedUri()).build()) {
+        try (Rollcall client = LongTimeouts.builder(proxiedUri()).build()) {
             List<DiscoveredService> services =
                     names.stream().map(client::service).toList();
             services.forEach(service -> service.awaitInstances(10, TIMEOUT));
@@ -176,9 +177,10 @@ public abstract class RegistryCostContract {
 
             stayIdle(services, Duration.ofMinutes(2));
 
-            Cost idle = totalCost().minus(startup);
+            Cost idleCost = totalCost().minus(startup);
             double minutes = (System.nanoTime() - start) / 60e9;
-            Cost perMinute = new Cost(Math.round(idle.requests() / minutes), Math.round(idle.bytes() / minutes));
+            Cost perMinute =
+                    new Cost(Math.round(idleCost.requests() / minutes), Math.round(idleCost.bytes() / minutes));
             System.out.printf("%s: %s per idle minute%n", getClass().getSimpleName(), perMinute);
             assertThat(perMinute.bytes()).isLessThan(maxIdleKilobytes() * 1_000L);
         }
@@ -283,7 +285,7 @@ public abstract class RegistryCostContract {
 
     private void awaitWhileRenewing(Duration timeout, BooleanSupplier condition) {
         await().pollInterval(Duration.ofSeconds(2)).atMost(timeout).until(() -> {
-            keepRegistered(writer, registered);
+            keepRegistered(writer, registeredInstances);
             return condition.getAsBoolean();
         });
     }
@@ -293,7 +295,7 @@ public abstract class RegistryCostContract {
     @Tag("slow")
     final void distantClientFinds200Services() throws Exception {
         OverloadProxy proxy = startOverloadProxy();
-        proxy.delayResponses(ROUND_TRIP);
+        proxy.delayResponses(ROUND_TRIP_TIME);
         measureDistantClients(proxy.port());
     }
 
@@ -305,13 +307,13 @@ public abstract class RegistryCostContract {
     /** Measures Rollcall through the proxy at {@code port}. */
     protected void measureDistantClients(int port) throws Exception {
         Duration lookupTime = measureDistance("Rollcall", () -> {
-            Rollcall client = Patient.to(uriWithPort(port)).build();
+            Rollcall client = LongTimeouts.builder(uriWithPort(port)).build();
             return new DistantClient(
                     service -> client.service(service).instances().size(), client::close);
         });
         if (!addsUpRoundTrips()) {
             // Two sequential readers would need 100 round trips. The limit is generous, for a busy machine.
-            assertThat(lookupTime).isLessThan(ROUND_TRIP.multipliedBy(70));
+            assertThat(lookupTime).isLessThan(ROUND_TRIP_TIME.multipliedBy(70));
         }
     }
 
@@ -386,7 +388,7 @@ public abstract class RegistryCostContract {
                 .during(duration)
                 .atMost(duration.plus(TIMEOUT))
                 .until(() -> {
-                    keepRegistered(writer, registered);
+                    keepRegistered(writer, registeredInstances);
                     return services.stream()
                             .noneMatch(service -> service.instances().isEmpty());
                 });

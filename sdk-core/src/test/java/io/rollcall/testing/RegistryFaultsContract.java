@@ -1,5 +1,6 @@
 package io.rollcall.testing;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
@@ -43,13 +44,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("process")
 public abstract class RegistryFaultsContract {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** How long callers may miss changes, plus a margin for a busy machine. */
-    private static final Duration SILENCE = Duration.ofSeconds(30 + 5);
+    private static final Duration WATCH_RECOVERY_TIMEOUT = Duration.ofSeconds(30 + 5);
 
-    private static final int FLEET = 3;
+    private static final int FLEET_SIZE = 3;
 
-    private final List<AutoCloseable> open = new ArrayList<>();
+    private final List<AutoCloseable> closeables = new ArrayList<>();
     private @Nullable RegistryServer server;
 
     /** For subclasses. */
@@ -72,10 +72,10 @@ public abstract class RegistryFaultsContract {
 
     @AfterEach
     final void closeClients() throws Exception {
-        for (int i = open.size() - 1; i >= 0; i--) {
-            open.get(i).close();
+        for (int i = closeables.size() - 1; i >= 0; i--) {
+            closeables.get(i).close();
         }
-        open.clear();
+        closeables.clear();
     }
 
     /** Returns the shared server. */
@@ -83,32 +83,31 @@ public abstract class RegistryFaultsContract {
         return Objects.requireNonNull(server);
     }
 
-    private <T extends AutoCloseable> T opened(T closeable) {
-        open.add(closeable);
+    private <T extends AutoCloseable> T closeAfterTest(T closeable) {
+        closeables.add(closeable);
         return closeable;
     }
 
-    private RollcallBuilder to(URI registry) {
+    private RollcallBuilder builderFor(URI registry) {
         return Rollcall.builder().registry(registry.toString()).drainDelay(Duration.ofMillis(500));
     }
 
-    private Rollcall connected() {
-        return opened(to(server().uri()).build());
+    private Rollcall connectClient() {
+        return closeAfterTest(builderFor(server().uri()).build());
     }
 
-    private TcpProxy network() {
-        return opened(TcpProxy.to(server().uri()));
+    private TcpProxy startProxy() {
+        return closeAfterTest(TcpProxy.to(server().uri()));
     }
 
-    private URI through(TcpProxy network) {
+    private URI uriThrough(TcpProxy proxy) {
         URI direct = server().uri();
         return URI.create(direct.toString()
                 .replace(
-                        direct.getRawAuthority(),
-                        "127.0.0.1:" + network.address().getPort()));
+                        direct.getRawAuthority(), "127.0.0.1:" + proxy.address().getPort()));
     }
 
-    private void needsItsServer() {
+    private void assumeServerIsNeeded() {
         assumeTrue(server().isNeeded(), "no client needs it");
     }
 
@@ -120,9 +119,10 @@ public abstract class RegistryFaultsContract {
                 .build();
     }
 
-    private static void awaitNone(DiscoveredService service) {
-        await().atMost(TIMEOUT)
-                .until(() -> service.instances().stream().noneMatch(one -> one.status() == InstanceStatus.UP));
+    private static void awaitNoInstanceUp(DiscoveredService service) {
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() ->
+                        service.instances().stream().noneMatch(instance -> instance.status() == InstanceStatus.UP));
     }
 
     @Test
@@ -131,46 +131,48 @@ public abstract class RegistryFaultsContract {
     @Tag("F04")
     @Tag("F07")
     void closedInstanceIsRemovedPermanently() {
-        TcpProxy network = network();
+        TcpProxy proxy = startProxy();
         // On a busy machine, a caller may see a change one second late.
-        Rollcall provider =
-                opened(to(through(network)).drainDelay(Duration.ofSeconds(3)).build());
-        DiscoveredService closing = connected().service("closing");
-        List<InstanceStatus> seen = new CopyOnWriteArrayList<>();
+        Rollcall provider = closeAfterTest(
+                builderFor(uriThrough(proxy)).drainDelay(Duration.ofSeconds(3)).build());
+        DiscoveredService service = connectClient().service("closing");
+        List<InstanceStatus> statuses = new CopyOnWriteArrayList<>();
         Registration registration = provider.register(instance("closing", 8080));
-        closing.awaitInstances(1, TIMEOUT);
-        closing.onChange(change -> change.after().instances().forEach(one -> seen.add(one.status())));
+        service.awaitInstances(1, AWAIT_TIMEOUT);
+        service.onChange(change -> change.after().instances().forEach(instance -> statuses.add(instance.status())));
 
         registration.close();
-        awaitNone(closing);
-        network.cut();
+        awaitNoInstanceUp(service);
+        proxy.cut();
 
         await().during(Duration.ofSeconds(2))
-                .atMost(TIMEOUT)
-                .until(() -> closing.instances().stream().noneMatch(one -> one.status() == InstanceStatus.UP));
+                .atMost(AWAIT_TIMEOUT)
+                .until(() ->
+                        service.instances().stream().noneMatch(instance -> instance.status() == InstanceStatus.UP));
         assertThat(registration.state()).isEqualTo(State.CLOSED);
         if (provider.capabilities().containsAll(Set.of(Capability.STATUS, Capability.PUSH))) {
-            assertThat(seen).contains(InstanceStatus.DRAINING);
+            assertThat(statuses).contains(InstanceStatus.DRAINING);
         }
     }
 
     @Test
     @Tag("F05")
     void retriesRemovalUntilRegistryReturns() {
-        needsItsServer();
-        TcpProxy network = network();
-        Registration registration = opened(to(through(network)).build()).register(instance("removed", 8080));
-        DiscoveredService removed = connected().service("removed");
-        removed.awaitInstances(1, TIMEOUT);
+        assumeServerIsNeeded();
+        TcpProxy proxy = startProxy();
+        Registration registration =
+                closeAfterTest(builderFor(uriThrough(proxy)).build()).register(instance("removed", 8080));
+        DiscoveredService service = connectClient().service("removed");
+        service.awaitInstances(1, AWAIT_TIMEOUT);
 
-        network.refuse();
-        CompletableFuture<Void> closed = CompletableFuture.runAsync(registration::close);
-        await().atMost(TIMEOUT).until(() -> registration.lastError() != null);
-        network.heal();
+        proxy.refuse();
+        CompletableFuture<Void> closeFuture = CompletableFuture.runAsync(registration::close);
+        await().atMost(AWAIT_TIMEOUT).until(() -> registration.lastError() != null);
+        proxy.heal();
 
-        closed.join();
+        closeFuture.join();
         assertThat(registration.state()).isEqualTo(State.CLOSED);
-        awaitNone(removed);
+        awaitNoInstanceUp(service);
     }
 
     @Test
@@ -179,23 +181,24 @@ public abstract class RegistryFaultsContract {
     @Tag("F27")
     @Tag("F28")
     void callersUseNewestInstance() {
-        DiscoveredService changing = connected().service("changing");
-        Registration before = connected()
+        DiscoveredService service = connectClient().service("changing");
+        Registration predecessor = connectClient()
                 .register(
                         instance("changing", 8080).toBuilder().version("1.4.0").build());
-        changing.awaitInstances(1, TIMEOUT);
+        service.awaitInstances(1, AWAIT_TIMEOUT);
 
-        before.update(change -> change.version("1.5.0"));
-        before.update(change -> change.version("1.6.0"));
-        await().atMost(TIMEOUT).until(() -> "1.6.0".equals(only(changing).version()));
+        predecessor.update(change -> change.version("1.5.0"));
+        predecessor.update(change -> change.version("1.6.0"));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> "1.6.0".equals(onlyInstance(service).version()));
 
-        Registration after = connected().register(instance("changing", 8081));
-        await().atMost(TIMEOUT).until(() -> ports(changing).equals(List.of(8081)));
-        await().atMost(TIMEOUT).until(() -> before.state() == State.SUPERSEDED);
-        before.close();
+        Registration successor = connectClient().register(instance("changing", 8081));
+        await().atMost(AWAIT_TIMEOUT).until(() -> ports(service).equals(List.of(8081)));
+        await().atMost(AWAIT_TIMEOUT).until(() -> predecessor.state() == State.SUPERSEDED);
+        predecessor.close();
 
-        assertThat(after.state()).isEqualTo(State.REGISTERED);
-        assertThat(only(changing).port()).isEqualTo(8081);
+        assertThat(successor.state()).isEqualTo(State.REGISTERED);
+        assertThat(onlyInstance(service).port()).isEqualTo(8081);
     }
 
     @Test
@@ -203,19 +206,19 @@ public abstract class RegistryFaultsContract {
     void replicasWithOneDefaultIdOutliveTheNewest() {
         ServiceInstance replica =
                 ServiceInstance.named("replicated").host("127.0.0.1").port(8080).build();
-        Registration older = withFrequentHeartbeats().register(replica);
-        older.awaitUp(TIMEOUT);
-        DiscoveredService replicated = connected().service("replicated");
-        replicated.awaitInstances(1, TIMEOUT);
-        Registration newer = connected().register(replica);
-        newer.awaitUp(TIMEOUT);
+        Registration older = connectWithFrequentHeartbeats().register(replica);
+        older.awaitUp(AWAIT_TIMEOUT);
+        DiscoveredService service = connectClient().service("replicated");
+        service.awaitInstances(1, AWAIT_TIMEOUT);
+        Registration newer = connectClient().register(replica);
+        newer.awaitUp(AWAIT_TIMEOUT);
 
-        await().atMost(TIMEOUT).until(() -> !older.instance().id().equals(replica.id()));
-        older.awaitUp(TIMEOUT);
-        awaitOnly(replicated, newer);
+        await().atMost(AWAIT_TIMEOUT).until(() -> !older.instance().id().equals(replica.id()));
+        older.awaitUp(AWAIT_TIMEOUT);
+        awaitOnly(service, newer);
         newer.close();
 
-        awaitOnly(replicated, older);
+        awaitOnly(service, older);
         assertThat(older.instance().generation()).isLessThan(newer.instance().generation());
     }
 
@@ -223,29 +226,31 @@ public abstract class RegistryFaultsContract {
     @Tag("F79")
     void startingReplicaLeavesTheAddressInUse() {
         assumeTrue(server().holdsSeveralEntriesPerAddress(), "a newer replica replaces the entry");
-        assumeTrue(connected().capabilities().contains(Capability.STATUS), "it lists only instances that are UP");
-        Registration older = connected().register(instance("scaled", 8080));
-        DiscoveredService scaled = connected().service("scaled");
-        scaled.awaitInstances(1, TIMEOUT);
+        assumeTrue(connectClient().capabilities().contains(Capability.STATUS), "it lists only instances that are UP");
+        Registration older = connectClient().register(instance("scaled", 8080));
+        DiscoveredService service = connectClient().service("scaled");
+        service.awaitInstances(1, AWAIT_TIMEOUT);
 
-        connected()
+        connectClient()
                 .register(instance("scaled", 8080).toBuilder()
                         .id("scaled-2")
                         .status(InstanceStatus.STARTING)
                         .build());
 
-        await().atMost(TIMEOUT).until(() -> !scaled.snapshot().invalidEntries().isEmpty()); // Both are listed.
-        awaitOnly(scaled, older);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> !service.snapshot().invalidEntries().isEmpty()); // Both are listed.
+        awaitOnly(service, older);
     }
 
     /** Some backends detect a newer process only on every tenth heartbeat. */
-    private Rollcall withFrequentHeartbeats() {
-        return opened(
-                to(server().uri()).heartbeatInterval(Duration.ofMillis(200)).build());
+    private Rollcall connectWithFrequentHeartbeats() {
+        return closeAfterTest(builderFor(server().uri())
+                .heartbeatInterval(Duration.ofMillis(200))
+                .build());
     }
 
     private static void awaitOnly(DiscoveredService service, Registration registration) {
-        await().atMost(TIMEOUT)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(service.instances())
                         .extracting(ServiceInstance::id, ServiceInstance::status)
                         .containsExactly(tuple(registration.instance().id(), InstanceStatus.UP)));
@@ -255,7 +260,7 @@ public abstract class RegistryFaultsContract {
         return service.instances().stream().map(ServiceInstance::port).toList();
     }
 
-    private static ServiceInstance only(DiscoveredService service) {
+    private static ServiceInstance onlyInstance(DiscoveredService service) {
         assertThat(service.instances()).hasSize(1);
         return service.instances().get(0);
     }
@@ -269,9 +274,10 @@ public abstract class RegistryFaultsContract {
     @Tag("F26")
     void recoversAfterRegistryIsKilled(boolean withData) {
         assumeTrue(server().keepsData() || !withData, "it keeps no data");
-        Fleet fleet = opened(new Fleet(withData ? "kept" : "emptied", FLEET, () -> to(server().uri())));
+        Fleet fleet =
+                closeAfterTest(new Fleet(withData ? "kept" : "emptied", FLEET_SIZE, () -> builderFor(server().uri())));
         fleet.register();
-        fleet.keepCalling();
+        fleet.startCalls();
 
         server().kill();
         fleet.awaitCalls(75); // 1.5 s is long enough for a client that polls every second to notice.
@@ -281,64 +287,65 @@ public abstract class RegistryFaultsContract {
             server().restartEmpty();
         }
 
-        connected().service(fleet.service()).awaitInstances(FLEET, TIMEOUT);
-        await().atMost(TIMEOUT).until(fleet::isRegistered);
+        connectClient().service(fleet.service()).awaitInstances(FLEET_SIZE, AWAIT_TIMEOUT);
+        await().atMost(AWAIT_TIMEOUT).until(fleet::isRegistered);
         fleet.register(); // Callers must see new instances again.
-        await().atMost(TIMEOUT).until(() -> fleet.known() == 2 * FLEET);
-        assertThat(fleet.failed()).as("of %d calls", fleet.calls()).isZero();
-        assertThat(fleet.fewestKnown()).isEqualTo(FLEET);
+        await().atMost(AWAIT_TIMEOUT).until(() -> fleet.knownInstances() == 2 * FLEET_SIZE);
+        assertThat(fleet.failedCalls()).as("of %d calls", fleet.calls()).isZero();
+        assertThat(fleet.minKnownInstances()).isEqualTo(FLEET_SIZE);
     }
 
     @Test
     @Tag("F08")
     @Tag("F12")
     void emptiedRegistryLosesNoInstance() {
-        needsItsServer();
-        DiscoveredService returning = connected().service("returning");
-        List<TcpProxy> ways = new ArrayList<>();
-        for (int i = 0; i < FLEET; i++) {
-            TcpProxy way = network();
-            ways.add(way);
-            opened(to(through(way)).build())
+        assumeServerIsNeeded();
+        DiscoveredService service = connectClient().service("returning");
+        List<TcpProxy> proxies = new ArrayList<>();
+        for (int i = 0; i < FLEET_SIZE; i++) {
+            TcpProxy proxy = startProxy();
+            proxies.add(proxy);
+            closeAfterTest(builderFor(uriThrough(proxy)).build())
                     .register(instance("returning", 8080 + i).toBuilder()
                             .id("returning-" + i)
                             .build());
         }
-        returning.awaitInstances(FLEET, TIMEOUT);
-        List<Integer> known = new CopyOnWriteArrayList<>();
-        returning.onChange(change -> known.add(change.after().instances().size()));
+        service.awaitInstances(FLEET_SIZE, AWAIT_TIMEOUT);
+        List<Integer> instanceCounts = new CopyOnWriteArrayList<>();
+        service.onChange(change -> instanceCounts.add(change.after().instances().size()));
 
-        ways.forEach(TcpProxy::refuse);
+        proxies.forEach(TcpProxy::refuse);
         server().kill();
         server().restartEmpty();
-        awaitListed(returning, 0);
-        for (int i = 0; i < FLEET; i++) {
-            ways.get(i).heal();
-            awaitListed(returning, i + 1);
+        awaitListed(service, 0);
+        for (int i = 0; i < FLEET_SIZE; i++) {
+            proxies.get(i).heal();
+            awaitListed(service, i + 1);
         }
 
-        assertThat(known).allMatch(size -> size == FLEET);
+        assertThat(instanceCounts).allMatch(size -> size == FLEET_SIZE);
     }
 
     @Test
     @Tag("F12")
     @Tag("F14")
     void twoEndpointsShareOneHistory() {
-        needsItsServer();
-        Rollcall provider = opened(to(server().uri()).drainDelay(Duration.ZERO).build());
-        List<Registration> running = new ArrayList<>();
-        TwoEndpoints endpoints = opened(new TwoEndpoints(server().uri(), port -> {
+        assumeServerIsNeeded();
+        Rollcall provider = closeAfterTest(
+                builderFor(server().uri()).drainDelay(Duration.ZERO).build());
+        List<Registration> registrations = new ArrayList<>();
+        TwoEndpoints endpoints = closeAfterTest(new TwoEndpoints(server().uri(), port -> {
             Registration next = provider.register(ServiceInstance.named(TwoEndpoints.SERVICE)
                     .host("127.0.0.1")
                     .port(port)
                     .build());
-            next.awaitUp(TIMEOUT);
-            running.forEach(Registration::close);
-            running.add(next);
+            next.awaitUp(AWAIT_TIMEOUT);
+            registrations.forEach(Registration::close);
+            registrations.add(next);
         }));
 
         endpoints.verifyContract(() -> {
-            running.forEach(Registration::close);
+            registrations.forEach(Registration::close);
             server().kill();
             server().restartEmpty();
         });
@@ -346,29 +353,30 @@ public abstract class RegistryFaultsContract {
 
     /** Waits until the registry lists this many instances, ignoring instances that callers only retain. */
     private static void awaitListed(DiscoveredService service, int count) {
-        await().atMost(TIMEOUT)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> service.instances().size() - service.retained().size() == count);
     }
 
     @Test
     @Tag("F15")
     @Tag("F18")
-    void silentInstanceIsGone() {
-        needsItsServer();
-        TcpProxy network = network();
-        DiscoveredService silent = connected().service("silent");
-        Rollcall ahead = opened(to(through(network)).build());
-        long future = System.currentTimeMillis() + Duration.ofHours(1).toMillis();
-        ahead.register(instance("silent", 8080).toBuilder().generation(future).build());
-        silent.awaitInstances(1, TIMEOUT);
+    void expiresUnresponsiveInstance() {
+        assumeServerIsNeeded();
+        TcpProxy proxy = startProxy();
+        DiscoveredService service = connectClient().service("silent");
+        Rollcall provider = closeAfterTest(builderFor(uriThrough(proxy)).build());
+        long futureMillis = System.currentTimeMillis() + Duration.ofHours(1).toMillis();
+        provider.register(
+                instance("silent", 8080).toBuilder().generation(futureMillis).build());
+        service.awaitInstances(1, AWAIT_TIMEOUT);
 
-        network.stall();
-        awaitNone(silent);
-        Registration successor = connected().register(instance("silent", 8081));
+        proxy.stall();
+        awaitNoInstanceUp(service);
+        Registration successor = connectClient().register(instance("silent", 8081));
 
-        successor.awaitUp(TIMEOUT);
-        await().atMost(TIMEOUT).until(() -> ports(silent).equals(List.of(8081)));
-        network.refuse(); // It stays dead.
+        successor.awaitUp(AWAIT_TIMEOUT);
+        await().atMost(AWAIT_TIMEOUT).until(() -> ports(service).equals(List.of(8081)));
+        proxy.refuse(); // It stays dead.
     }
 
     @Test
@@ -377,47 +385,50 @@ public abstract class RegistryFaultsContract {
     @Tag("F17")
     @Tag("F36")
     void keepsCallingInstancesCutOffFromRegistry() {
-        needsItsServer();
-        TcpProxy network = network();
-        Fleet fleet = opened(new Fleet("still", FLEET, () -> to(through(network)), () -> to(server().uri())));
+        assumeServerIsNeeded();
+        TcpProxy proxy = startProxy();
+        Fleet fleet = closeAfterTest(
+                new Fleet("still", FLEET_SIZE, () -> builderFor(uriThrough(proxy)), () -> builderFor(server().uri())));
         fleet.register();
-        fleet.keepCalling();
+        fleet.startCalls();
 
-        network.stall();
-        await().atMost(TIMEOUT).until(() -> !fleet.isRegistered());
+        proxy.stall();
+        await().atMost(AWAIT_TIMEOUT).until(() -> !fleet.isRegistered());
         fleet.awaitCalls(100);
-        network.heal();
+        proxy.heal();
 
-        await().atMost(TIMEOUT).until(fleet::isRegistered);
-        connected().service(fleet.service()).awaitInstances(FLEET, TIMEOUT);
-        assertThat(fleet.failed()).as("of %d calls", fleet.calls()).isZero();
+        await().atMost(AWAIT_TIMEOUT).until(fleet::isRegistered);
+        connectClient().service(fleet.service()).awaitInstances(FLEET_SIZE, AWAIT_TIMEOUT);
+        assertThat(fleet.failedCalls()).as("of %d calls", fleet.calls()).isZero();
     }
 
     @Test
     @Tag("F80")
     void replacesWatchWithHalfOpenConnection() {
-        TcpProxy network = network();
-        DiscoveredService followed = opened(to(through(network)).build()).service("stranded");
-        Rollcall provider = connected();
+        TcpProxy proxy = startProxy();
+        DiscoveredService service =
+                closeAfterTest(builderFor(uriThrough(proxy)).build()).service("stranded");
+        Rollcall provider = connectClient();
         provider.register(instance("stranded", 8080));
-        followed.awaitInstances(1, TIMEOUT);
+        service.awaitInstances(1, AWAIT_TIMEOUT);
 
-        network.stallOpenConnections();
+        proxy.stallOpenConnections();
         provider.register(
                 instance("stranded", 8081).toBuilder().id("stranded-2").build());
 
-        followed.awaitInstances(2, SILENCE);
+        service.awaitInstances(2, WATCH_RECOVERY_TIMEOUT);
     }
 
     @Test
-    void requestThatIsNeverAnsweredEndsInTime() {
-        needsItsServer();
-        TcpProxy network = network();
-        Rollcall caller = opened(
-                to(through(network)).registryTimeout(Duration.ofSeconds(1)).build());
+    void timesOutRequestWithoutResponse() {
+        assumeServerIsNeeded();
+        TcpProxy proxy = startProxy();
+        Rollcall caller = closeAfterTest(builderFor(uriThrough(proxy))
+                .registryTimeout(Duration.ofSeconds(1))
+                .build());
         caller.services();
 
-        network.stall();
+        proxy.stall();
 
         assertThat(CompletableFuture.supplyAsync(caller::services))
                 .failsWithin(Duration.ofSeconds(20))
@@ -429,17 +440,17 @@ public abstract class RegistryFaultsContract {
     @Test
     @Tag("F37")
     void skipsOnlyInvalidEntry() {
-        Rollcall caller = connected();
+        Rollcall caller = connectClient();
         caller.service("other").ready();
         server().addIllegalEntry("mixed");
-        Rollcall provider = connected();
+        Rollcall provider = connectClient();
 
         provider.register(instance("mixed", 8080));
         provider.register(instance("other", 8081));
 
-        caller.service("mixed").awaitInstances(1, TIMEOUT);
-        caller.service("other").awaitInstances(1, TIMEOUT);
-        assertThat(only(caller.service("mixed")).port()).isEqualTo(8080);
-        await().atMost(TIMEOUT).until(() -> caller.services().containsAll(List.of("mixed", "other")));
+        caller.service("mixed").awaitInstances(1, AWAIT_TIMEOUT);
+        caller.service("other").awaitInstances(1, AWAIT_TIMEOUT);
+        assertThat(onlyInstance(caller.service("mixed")).port()).isEqualTo(8080);
+        await().atMost(AWAIT_TIMEOUT).until(() -> caller.services().containsAll(List.of("mixed", "other")));
     }
 }

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** A fake registry endpoint without data. Counts calls, which succeed or fail as scripted. Not thread-safe. */
 public final class ScriptedEndpoint implements RegistryBackend {
     private final String name;
-    private final Set<String> unreadable = new HashSet<>();
+    private final Set<String> unreadableServices = new HashSet<>();
     private @Nullable Kind failure;
-    private boolean once;
+    private boolean healsAfterFailure;
     private int calls;
     private int watches;
     private @Nullable WatchListener listener;
@@ -35,24 +35,24 @@ public final class ScriptedEndpoint implements RegistryBackend {
     }
 
     /** Makes every call fail with {@code kind}. */
-    public void fails(Kind kind) {
+    public void failWith(Kind kind) {
         failure = kind;
-        once = false;
+        healsAfterFailure = false;
     }
 
     /** Makes the next call fail with {@code kind}. */
-    public void failsOnce(Kind kind) {
+    public void failOnceWith(Kind kind) {
         failure = kind;
-        once = true;
+        healsAfterFailure = true;
     }
 
     /** Makes the responses for {@code service} unreadable. */
-    public void isUnreadableFor(String service) {
-        unreadable.add(service);
+    public void makeUnreadable(String service) {
+        unreadableServices.add(service);
     }
 
     /** Makes every call succeed. */
-    public void heals() {
+    public void heal() {
         failure = null;
     }
 
@@ -71,11 +71,11 @@ public final class ScriptedEndpoint implements RegistryBackend {
         return Objects.requireNonNull(listener);
     }
 
-    private void called() {
+    private void onCall() {
         calls++;
         Kind kind = failure;
         if (kind != null) {
-            failure = once ? null : kind;
+            failure = healsAfterFailure ? null : kind;
             throw new RegistryException(kind, name + " fails as ordered");
         }
     }
@@ -87,25 +87,25 @@ public final class ScriptedEndpoint implements RegistryBackend {
 
     @Override
     public Lease register(ServiceInstance instance) {
-        called();
+        onCall();
         return new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
     }
 
     @Override
     public Optional<Lease> renew(ServiceInstance instance) {
-        called();
+        onCall();
         return Optional.empty();
     }
 
     @Override
     public void deregister(ServiceInstance instance) {
-        called();
+        onCall();
     }
 
     @Override
-    public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
-        called();
-        if (unreadable.contains(service)) {
+    public Optional<ServiceView> fetch(String service, @Nullable ServiceView cachedView) {
+        onCall();
+        if (unreadableServices.contains(service)) {
             throw new RegistryException(
                     Kind.UNAVAILABLE, name + ": " + service + " is unreadable", new UnreadableException("too large"));
         }
@@ -114,14 +114,14 @@ public final class ScriptedEndpoint implements RegistryBackend {
     }
 
     @Override
-    public Set<String> unchanged(List<ServiceView> known) {
-        called();
+    public Set<String> findUnchanged(List<ServiceView> cachedViews) {
+        onCall();
         return Set.of(name);
     }
 
     @Override
     public List<String> services() {
-        called();
+        onCall();
         return List.of();
     }
 

@@ -38,17 +38,17 @@ public final class ScriptedRegistry implements RegistryBackend {
     }
 
     /** A request, and when it was received. */
-    public record Received(RequestKind kind, ServiceInstance instance, Duration at) {}
+    public record RecordedRequest(RequestKind kind, ServiceInstance instance, Duration time) {}
 
-    private final List<ServiceInstance> released = new CopyOnWriteArrayList<>();
+    private final List<ServiceInstance> releasedInstances = new CopyOnWriteArrayList<>();
     private final VirtualScheduler time;
-    private final Map<String, ServiceInstance> registered = new LinkedHashMap<>();
+    private final Map<String, ServiceInstance> instancesByKey = new LinkedHashMap<>();
     private final Map<String, Duration> deadlines = new LinkedHashMap<>();
-    private final Map<String, Duration> since = new LinkedHashMap<>();
-    private final List<Received> received = new ArrayList<>();
+    private final Map<String, Duration> registrationTimes = new LinkedHashMap<>();
+    private final List<RecordedRequest> requests = new ArrayList<>();
     private Lease lease = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
-    private Consumer<Received> before = request -> {};
-    private Consumer<Received> after = request -> {};
+    private Consumer<RecordedRequest> beforeAction = request -> {};
+    private Consumer<RecordedRequest> afterAction = request -> {};
     private boolean listsWhatItAcknowledges = true;
     private final Set<Capability> capabilities = EnumSet.allOf(Capability.class);
     private boolean closed;
@@ -59,83 +59,83 @@ public final class ScriptedRegistry implements RegistryBackend {
     }
 
     /** Removes {@code capability} from this registry. */
-    public void lacks(Capability capability) {
+    public void removeCapability(Capability capability) {
         capabilities.remove(capability);
     }
 
     /** Sets the lease that the registry grants from now on. */
-    public void grants(Duration ttl, Duration heartbeat) {
+    public void setLease(Duration ttl, Duration heartbeat) {
         lease = new Lease(ttl, heartbeat);
     }
 
     /** Runs {@code action} before each request takes effect. If the action throws, the request fails. */
-    public void before(Consumer<Received> action) {
-        before = action;
+    public void beforeRequest(Consumer<RecordedRequest> action) {
+        beforeAction = action;
     }
 
     /** Runs {@code action} after each request has taken effect. If the action throws, the request fails. */
-    public void after(Consumer<Received> action) {
-        after = action;
+    public void afterRequest(Consumer<RecordedRequest> action) {
+        afterAction = action;
     }
 
     /** Makes every request fail with {@code kind}. */
-    public void fails(Kind kind) {
-        before = request -> {
+    public void failWith(Kind kind) {
+        beforeAction = request -> {
             throw new RegistryException(kind, "scripted " + kind);
         };
     }
 
     /** Makes requests succeed again. */
-    public void heals() {
-        before = request -> {};
-        after = request -> {};
+    public void heal() {
+        beforeAction = request -> {};
+        afterAction = request -> {};
     }
 
     /** Loses all instances, as a restart does. */
-    public void forgetsAll() {
-        registered.clear();
+    public void loseData() {
+        instancesByKey.clear();
     }
 
     /** Loses all instances, but keeps acknowledging renewals. */
-    public void losesSilently() {
+    public void loseDataSilently() {
         listsWhatItAcknowledges = false;
     }
 
     /** Registers {@code instance} as another process would. */
-    public void holdsFromElsewhere(ServiceInstance instance) {
-        ServiceInstance before = registered.put(key(instance), instance);
-        if (before == null || before.generation() != instance.generation()) {
-            since.put(key(instance), time.elapsed());
+    public void putEntry(ServiceInstance instance) {
+        ServiceInstance previous = instancesByKey.put(key(instance), instance);
+        if (previous == null || previous.generation() != instance.generation()) {
+            registrationTimes.put(key(instance), time.elapsed());
         }
         deadlines.put(key(instance), time.elapsed().plus(lease.ttl()));
     }
 
     /** Sets for how long {@code instance} has been registered. */
-    public void heldFor(ServiceInstance instance, Duration age) {
-        since.put(key(instance), time.elapsed().minus(age));
+    public void setEntryAge(ServiceInstance instance, Duration age) {
+        registrationTimes.put(key(instance), time.elapsed().minus(age));
     }
 
     /** Returns the registered instances whose lease has not expired. */
     public List<ServiceInstance> registered() {
-        registered
+        instancesByKey
                 .keySet()
                 .removeIf(key -> deadlines.getOrDefault(key, Duration.ZERO).compareTo(time.elapsed()) < 0);
-        return List.copyOf(registered.values());
+        return List.copyOf(instancesByKey.values());
     }
 
     /** Returns all requests in the order of arrival. */
-    public List<Received> received() {
-        return List.copyOf(received);
+    public List<RecordedRequest> requests() {
+        return List.copyOf(requests);
     }
 
     /** Returns the kinds of all requests in the order of arrival. */
     public List<RequestKind> requestKinds() {
-        return received.stream().map(Received::kind).toList();
+        return requests.stream().map(RecordedRequest::kind).toList();
     }
 
     /** Returns the arrival times of all requests. */
-    public List<Duration> moments() {
-        return received.stream().map(Received::at).toList();
+    public List<Duration> requestTimes() {
+        return requests.stream().map(RecordedRequest::time).toList();
     }
 
     @Override
@@ -146,8 +146,8 @@ public final class ScriptedRegistry implements RegistryBackend {
     @Override
     public Lease register(ServiceInstance instance) {
         return handle(RequestKind.REGISTER, instance, () -> {
-            refuseOlder(instance);
-            holdsFromElsewhere(instance);
+            rejectOlderGeneration(instance);
+            putEntry(instance);
             listsWhatItAcknowledges = true;
         });
     }
@@ -155,11 +155,11 @@ public final class ScriptedRegistry implements RegistryBackend {
     @Override
     public Optional<Lease> renew(ServiceInstance instance) {
         handle(RequestKind.RENEW, instance, () -> {
-            refuseOlder(instance);
+            rejectOlderGeneration(instance);
             if (registered().stream().noneMatch(other -> key(other).equals(key(instance)))) {
                 throw new RegistryException(Kind.NOT_FOUND, "scripted: unknown instance");
             }
-            registered.computeIfPresent(
+            instancesByKey.computeIfPresent(
                     key(instance),
                     (key, current) ->
                             current.toBuilder().status(instance.status()).build());
@@ -171,21 +171,21 @@ public final class ScriptedRegistry implements RegistryBackend {
     @Override
     public void deregister(ServiceInstance instance) {
         handle(RequestKind.DEREGISTER, instance, () -> {
-            refuseOlder(instance);
-            registered.remove(key(instance));
+            rejectOlderGeneration(instance);
+            instancesByKey.remove(key(instance));
         });
     }
 
     private Lease handle(RequestKind kind, ServiceInstance instance, Runnable effect) {
-        Received request = new Received(kind, instance, time.elapsed());
-        received.add(request);
-        before.accept(request);
+        RecordedRequest request = new RecordedRequest(kind, instance, time.elapsed());
+        requests.add(request);
+        beforeAction.accept(request);
         effect.run();
-        after.accept(request);
+        afterAction.accept(request);
         return lease;
     }
 
-    private void refuseOlder(ServiceInstance instance) {
+    private void rejectOlderGeneration(ServiceInstance instance) {
         registered().stream()
                 .filter(current -> key(current).equals(key(instance)) && current.generation() > instance.generation())
                 .findAny()
@@ -195,7 +195,7 @@ public final class ScriptedRegistry implements RegistryBackend {
                             "scripted: generation " + newer.generation() + " is registered",
                             new NewerGeneration(
                                     newer.generation(),
-                                    now.minus(since.getOrDefault(key(newer), now)),
+                                    now.minus(registrationTimes.getOrDefault(key(newer), now)),
                                     deadlines.getOrDefault(key(newer), now).minus(now)));
                 });
     }
@@ -206,16 +206,16 @@ public final class ScriptedRegistry implements RegistryBackend {
 
     @Override
     public void release(ServiceInstance instance) {
-        released.add(instance);
+        releasedInstances.add(instance);
     }
 
     /** Returns the instances that the SDK has released. */
     public List<ServiceInstance> released() {
-        return List.copyOf(released);
+        return List.copyOf(releasedInstances);
     }
 
     @Override
-    public boolean holds(ServiceInstance instance) {
+    public boolean isRegistered(ServiceInstance instance) {
         return listsWhatItAcknowledges;
     }
 
@@ -226,7 +226,7 @@ public final class ScriptedRegistry implements RegistryBackend {
                 .toList();
         return Optional.of(ServiceView.builder(service)
                 .incarnation("scripted")
-                .revision(received.size())
+                .revision(requests.size())
                 .instances(instances)
                 .build());
     }

@@ -9,16 +9,16 @@ public final class StartedThreads {
     private final ThreadGroup group = new ThreadGroup("test");
 
     /** Runs {@code code} to completion, and tracks the threads that it starts directly or indirectly. */
-    public void by(Runnable code) {
+    public void runTracked(Runnable code) {
         CompletableFuture.runAsync(code, task -> new Thread(group, task).start())
                 .join();
     }
 
     /** Returns the names of the live tracked threads that start with {@code prefix}. */
-    public List<String> named(String prefix) {
-        Thread[] all = new Thread[group.activeCount() + 100];
-        return Stream.of(all)
-                .limit(group.enumerate(all))
+    public List<String> namesStartingWith(String prefix) {
+        Thread[] threads = new Thread[group.activeCount() + 100];
+        return Stream.of(threads)
+                .limit(group.enumerate(threads))
                 .map(Thread::getName)
                 .filter(name -> name.startsWith(prefix))
                 .toList();

@@ -17,7 +17,7 @@ import okhttp3.Response;
 public final class SteadyCaller implements AutoCloseable {
     private final OkHttpClient http;
     private final Request request;
-    private final Set<String> served = ConcurrentHashMap.newKeySet();
+    private final Set<String> respondingIds = ConcurrentHashMap.newKeySet();
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
 
@@ -30,7 +30,7 @@ public final class SteadyCaller implements AutoCloseable {
 
     private void call() {
         try (Response response = http.newCall(request).execute()) {
-            served.add(response.body().string());
+            respondingIds.add(response.body().string());
         } catch (IOException | RuntimeException e) {
             failures.add(e);
         }
@@ -38,8 +38,8 @@ public final class SteadyCaller implements AutoCloseable {
 
     /** Returns a live set of the ids of the instances that respond from now on. */
     public Set<String> servedFromNow() {
-        served.clear();
-        return served;
+        respondingIds.clear();
+        return respondingIds;
     }
 
     /** Returns the exceptions of the failed calls. */

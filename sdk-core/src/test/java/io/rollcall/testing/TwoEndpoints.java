@@ -1,5 +1,6 @@
 package io.rollcall.testing;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,7 +17,6 @@ import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.time.TimeSource;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +30,6 @@ import java.util.stream.Stream;
 public final class TwoEndpoints implements AutoCloseable {
     /** The service that the contract discovers. */
     public static final String SERVICE = "failover";
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final IntConsumer deployment;
     private final TcpProxy firstProxy;
@@ -51,7 +49,7 @@ public final class TwoEndpoints implements AutoCloseable {
                                 server.getRawAuthority(),
                                 "127.0.0.1:" + proxy.address().getPort()))
                 .toList();
-        List<RegistryBackend> backends = Backends.of(urls, BackendContext.of(TimeSource.system(), TIMEOUT));
+        List<RegistryBackend> backends = Backends.create(urls, BackendContext.of(TimeSource.system(), AWAIT_TIMEOUT));
         this.first = backends.get(0);
         this.second = backends.get(1);
     }
@@ -63,10 +61,10 @@ public final class TwoEndpoints implements AutoCloseable {
      */
     public void verifyContract(Runnable dataLoss) {
         verifyLateResponse();
-        Randomness inGivenOrder = () -> -1L;
+        Randomness noShuffle = () -> -1L;
         try (Rollcall caller = Rollcall.builder()
                 .registry(urls.get(0), urls.get(1))
-                .randomness(inGivenOrder)
+                .randomness(noShuffle)
                 .build()) {
             DiscoveredService service = caller.service(SERVICE);
             awaitCaller(service, 8081);
@@ -87,23 +85,24 @@ public final class TwoEndpoints implements AutoCloseable {
 
     private void verifyLateResponse() {
         deployment.accept(8080);
-        ServiceView before = awaitList(first, 8080);
+        ServiceView initialView = awaitList(first, 8080);
         firstProxy.stallResponses();
         long requests = firstProxy.requests();
-        CompletableFuture<ServiceView> late =
+        CompletableFuture<ServiceView> lateResponse =
                 CompletableFuture.supplyAsync(() -> fetchList(first), task -> new Thread(task).start());
-        await().atMost(TIMEOUT).until(() -> firstProxy.requests() > requests);
+        await().atMost(AWAIT_TIMEOUT).until(() -> firstProxy.requests() > requests);
 
         deployment.accept(8081);
-        ServiceView newer = awaitList(second, 8081);
+        ServiceView newerView = awaitList(second, 8081);
         firstProxy.heal();
 
         // A backend with a shorter timeout of its own, such as ZooKeeper's session, may have given up on the response.
-        ServiceView received = late.exceptionally(timeout -> before).join();
-        assertThat(received.incarnation()).isEqualTo(before.incarnation());
-        assertThat(ports(received.supersedes(newer) ? received.instances() : newer.instances()))
+        ServiceView lateView =
+                lateResponse.exceptionally(timeout -> initialView).join();
+        assertThat(lateView.incarnation()).isEqualTo(initialView.incarnation());
+        assertThat(ports(lateView.supersedes(newerView) ? lateView.instances() : newerView.instances()))
                 .containsExactly(8081);
-        assertThat(awaitList(first, 8081).incarnation()).isEqualTo(before.incarnation());
+        assertThat(awaitList(first, 8081).incarnation()).isEqualTo(initialView.incarnation());
     }
 
     private void verifyDataLoss(ServiceView before, Runnable dataLoss) {
@@ -130,16 +129,16 @@ public final class TwoEndpoints implements AutoCloseable {
     }
 
     private static ServiceView awaitList(RegistryBackend backend, Integer... ports) {
-        return await().atMost(TIMEOUT)
+        return await().atMost(AWAIT_TIMEOUT)
                 .ignoreException(RegistryException.class)
                 .until(() -> fetchList(backend), view -> ports(view.instances()).equals(List.of(ports)));
     }
 
     private static void awaitCaller(DiscoveredService service, int port) {
-        await().atMost(TIMEOUT).ignoreException(RegistryException.class).untilAsserted(() -> {
-            List<ServiceInstance> listed = new ArrayList<>(service.instances());
-            listed.removeAll(service.retained());
-            assertThat(ports(listed)).containsExactly(port);
+        await().atMost(AWAIT_TIMEOUT).ignoreException(RegistryException.class).untilAsserted(() -> {
+            List<ServiceInstance> instances = new ArrayList<>(service.instances());
+            instances.removeAll(service.retained());
+            assertThat(ports(instances)).containsExactly(port);
         });
     }
 

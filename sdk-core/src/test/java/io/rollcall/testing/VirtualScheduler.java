@@ -40,34 +40,34 @@ public final class VirtualScheduler extends AbstractExecutorService implements S
     private static final long FIRST_MILLIS = 1_767_225_600_000L;
 
     private final PriorityQueue<Task<?>> queue = new PriorityQueue<>(
-            Comparator.<Task<?>>comparingLong(task -> task.dueAfter).thenComparing(t -> t.order));
-    private long elapsed;
+            Comparator.<Task<?>>comparingLong(task -> task.dueNanos).thenComparing(t -> t.order));
+    private long elapsedNanos;
     private long wallOffsetMillis;
     private long nextOrder;
     private boolean shutdown;
 
     @Override
     public synchronized long nanoTime() {
-        return FIRST_NANOS + elapsed;
+        return FIRST_NANOS + elapsedNanos;
     }
 
     @Override
     public synchronized long currentTimeMillis() {
-        return FIRST_MILLIS + wallOffsetMillis + TimeUnit.NANOSECONDS.toMillis(elapsed);
+        return FIRST_MILLIS + wallOffsetMillis + TimeUnit.NANOSECONDS.toMillis(elapsedNanos);
     }
 
     /** Returns the virtual time that has elapsed since this scheduler was created. */
     public synchronized Duration elapsed() {
-        return Duration.ofNanos(elapsed);
+        return Duration.ofNanos(elapsedNanos);
     }
 
     /** Advances time by {@code duration}, and runs each due task at its deadline. */
     public void advance(Duration duration) {
-        long end = elapsed().plus(duration).toNanos();
-        for (Task<?> task = pollUntil(end); task != null; task = pollUntil(end)) {
+        long endNanos = elapsed().plus(duration).toNanos();
+        for (Task<?> task = pollUntil(endNanos); task != null; task = pollUntil(endNanos)) {
             task.run();
         }
-        moveTo(end);
+        moveTo(endNanos);
     }
 
     /** Runs the tasks that are due now, including due tasks that they add. */
@@ -92,33 +92,33 @@ public final class VirtualScheduler extends AbstractExecutorService implements S
         return queue.size();
     }
 
-    private synchronized @Nullable Task<?> pollUntil(long end) {
+    private synchronized @Nullable Task<?> pollUntil(long endNanos) {
         Task<?> next = queue.peek();
-        if (next == null || next.dueAfter > end) {
+        if (next == null || next.dueNanos > endNanos) {
             return null;
         }
         queue.remove();
-        elapsed = Math.max(elapsed, next.dueAfter);
+        elapsedNanos = Math.max(elapsedNanos, next.dueNanos);
         return next;
     }
 
-    private synchronized void moveTo(long end) {
-        elapsed = Math.max(elapsed, end);
+    private synchronized void moveTo(long endNanos) {
+        elapsedNanos = Math.max(elapsedNanos, endNanos);
     }
 
     private synchronized <T> Task<T> enqueue(Callable<T> work, long delay, long period, TimeUnit unit) {
         if (shutdown) {
             throw new RejectedExecutionException("The scheduler is shut down.");
         }
-        long due = elapsed + Math.max(0, unit.toNanos(delay));
-        Task<T> task = new Task<>(work, due, unit.toNanos(period), nextOrder++);
+        long dueNanos = elapsedNanos + Math.max(0, unit.toNanos(delay));
+        Task<T> task = new Task<>(work, dueNanos, unit.toNanos(period), nextOrder++);
         queue.add(task);
         return task;
     }
 
-    private synchronized void again(Task<?> task) {
+    private synchronized void reschedule(Task<?> task) {
         if (!shutdown) {
-            task.dueAfter = task.period > 0 ? task.dueAfter + task.period : elapsed - task.period;
+            task.dueNanos = task.period > 0 ? task.dueNanos + task.period : elapsedNanos - task.period;
             task.order = nextOrder++;
             queue.add(task);
         }
@@ -165,9 +165,9 @@ public final class VirtualScheduler extends AbstractExecutorService implements S
     @Override
     public synchronized List<Runnable> shutdownNow() {
         shutdown = true;
-        List<Runnable> left = new ArrayList<>(queue);
+        List<Runnable> pendingTasks = new ArrayList<>(queue);
         queue.clear();
-        return left;
+        return pendingTasks;
     }
 
     @Override
@@ -190,12 +190,12 @@ public final class VirtualScheduler extends AbstractExecutorService implements S
     /** A waiting task; its deadline and order are guarded by the scheduler. */
     private final class Task<T> extends FutureTask<T> implements RunnableScheduledFuture<T> {
         private final long period;
-        private long dueAfter;
+        private long dueNanos;
         private long order;
 
-        Task(Callable<T> work, long dueAfter, long period, long order) {
+        Task(Callable<T> work, long dueNanos, long period, long order) {
             super(work);
-            this.dueAfter = dueAfter;
+            this.dueNanos = dueNanos;
             this.period = period;
             this.order = order;
         }
@@ -205,7 +205,7 @@ public final class VirtualScheduler extends AbstractExecutorService implements S
             if (period == 0) {
                 super.run();
             } else if (runAndReset()) {
-                again(this);
+                reschedule(this);
             }
         }
 
@@ -217,7 +217,7 @@ public final class VirtualScheduler extends AbstractExecutorService implements S
         @Override
         public long getDelay(TimeUnit unit) {
             synchronized (VirtualScheduler.this) {
-                return unit.convert(dueAfter - elapsed, TimeUnit.NANOSECONDS);
+                return unit.convert(dueNanos - elapsedNanos, TimeUnit.NANOSECONDS);
             }
         }
 

@@ -15,45 +15,45 @@ import org.junit.jupiter.api.Test;
 
 class VirtualSchedulerTest {
     private final VirtualScheduler time = new VirtualScheduler();
-    private final List<Duration> ran = new ArrayList<>();
+    private final List<Duration> runTimes = new ArrayList<>();
 
-    private void note() {
-        ran.add(time.elapsed());
+    private void recordRun() {
+        runTimes.add(time.elapsed());
     }
 
     @Test
     void runsTasksInOrderAtScheduledTimes() {
-        time.schedule(this::note, 2, SECONDS);
-        time.schedule(() -> time.schedule(this::note, 3, SECONDS), 1, SECONDS);
-        assertThat(ran).isEmpty();
+        time.schedule(this::recordRun, 2, SECONDS);
+        time.schedule(() -> time.schedule(this::recordRun, 3, SECONDS), 1, SECONDS);
+        assertThat(runTimes).isEmpty();
 
         time.advance(ofSeconds(4));
 
-        assertThat(ran).containsExactly(ofSeconds(2), ofSeconds(4));
+        assertThat(runTimes).containsExactly(ofSeconds(2), ofSeconds(4));
     }
 
     @Test
     void fixedRateCatchesUpAfterALeapAndFixedDelayDoesNot() {
-        time.scheduleAtFixedRate(this::note, 1, 1, SECONDS);
+        time.scheduleAtFixedRate(this::recordRun, 1, 1, SECONDS);
         time.leap(ofSeconds(3));
-        assertThat(ran).containsExactly(ofSeconds(3), ofSeconds(3), ofSeconds(3));
+        assertThat(runTimes).containsExactly(ofSeconds(3), ofSeconds(3), ofSeconds(3));
 
         time.shutdownNow();
         VirtualScheduler other = new VirtualScheduler();
-        other.scheduleWithFixedDelay(() -> ran.add(other.elapsed()), 1, 1, SECONDS);
+        other.scheduleWithFixedDelay(() -> runTimes.add(other.elapsed()), 1, 1, SECONDS);
         other.leap(ofSeconds(3));
         other.advance(ofSeconds(1));
-        assertThat(ran).hasSize(5).endsWith(ofSeconds(3), ofSeconds(4));
+        assertThat(runTimes).hasSize(5).endsWith(ofSeconds(3), ofSeconds(4));
     }
 
     @Test
     void cancelledTaskDoesNotRun() {
-        ScheduledFuture<?> task = time.schedule(this::note, 1, SECONDS);
+        ScheduledFuture<?> task = time.schedule(this::recordRun, 1, SECONDS);
         task.cancel(false);
 
         time.advance(ofSeconds(2));
 
-        assertThat(ran).isEmpty();
+        assertThat(runTimes).isEmpty();
         assertThat(time.pending()).isZero();
     }
 
@@ -61,7 +61,7 @@ class VirtualSchedulerTest {
     void stopsPeriodicTaskThatThrows() {
         time.scheduleAtFixedRate(
                 () -> {
-                    note();
+                    recordRun();
                     throw new IllegalStateException("once");
                 },
                 1,
@@ -70,7 +70,7 @@ class VirtualSchedulerTest {
 
         time.advance(ofSeconds(5));
 
-        assertThat(ran).hasSize(1);
+        assertThat(runTimes).hasSize(1);
     }
 
     @Test
@@ -88,6 +88,6 @@ class VirtualSchedulerTest {
     void rejectsTasksAfterShutdown() {
         time.shutdown();
 
-        assertThatThrownBy(() -> time.execute(this::note)).isInstanceOf(RejectedExecutionException.class);
+        assertThatThrownBy(() -> time.execute(this::recordRun)).isInstanceOf(RejectedExecutionException.class);
     }
 }

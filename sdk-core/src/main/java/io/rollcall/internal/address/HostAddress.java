@@ -15,12 +15,12 @@ public interface HostAddress {
     String get();
 
     /** Returns whether this machine has lost {@code address}, which this object supplied earlier. */
-    default boolean isGone(String address) {
+    default boolean isLost(String address) {
         return false;
     }
 
-    /** Returns the address to register instead of {@code gone}, or null if there is no suitable address. */
-    default @Nullable String replacementFor(String gone) {
+    /** Returns the address to register instead of {@code lostAddress}, or null if there is no suitable address. */
+    default @Nullable String replacementFor(String lostAddress) {
         return null;
     }
 }

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /** Parses IP address literals without ever querying DNS. All methods are pure functions and are thread-safe. */
 public final class IpLiteral {
-    private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
+    private static final Pattern DIGITS_AND_DOTS = Pattern.compile("[0-9.]+");
     /**
      * Matches an IPv4 address of four decimal numbers. Short forms such as 127.1 and leading zeros do not match,
      * because different parsers read them differently.
@@ -22,8 +22,8 @@ public final class IpLiteral {
      * Returns whether {@code host} looks like an IP address, which means that it has a colon or consists of digits and
      * dots. Invalid addresses such as {@code 999.1.1.1} also match.
      */
-    public static boolean hasForm(String host) {
-        return host.indexOf(':') >= 0 || NUMBERS.matcher(host).matches();
+    public static boolean looksLikeAddress(String host) {
+        return host.indexOf(':') >= 0 || DIGITS_AND_DOTS.matcher(host).matches();
     }
 
     /** Parses an IP address without brackets or scope. Returns empty if {@code text} is not a valid address. */

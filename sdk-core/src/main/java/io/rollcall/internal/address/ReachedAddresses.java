@@ -11,10 +11,10 @@ import java.util.List;
  * routed to the embedded address.
  */
 final class ReachedAddresses {
-    private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, (byte) 0xFF, (byte) 0xFF};
-    private static final byte[] COMPATIBLE = new byte[12];
-    private static final byte[] NAT64 = {0, 0x64, (byte) 0xFF, (byte) 0x9B, 0, 0, 0, 0, 0, 0, 0, 0};
-    private static final byte[] SIX_TO_FOUR = {0x20, 0x02};
+    private static final byte[] MAPPED_PREFIX = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, (byte) 0xFF, (byte) 0xFF};
+    private static final byte[] COMPATIBLE_PREFIX = new byte[12];
+    private static final byte[] NAT64_PREFIX = {0, 0x64, (byte) 0xFF, (byte) 0x9B, 0, 0, 0, 0, 0, 0, 0, 0};
+    private static final byte[] SIX_TO_FOUR_PREFIX = {0x20, 0x02};
 
     private ReachedAddresses() {}
 
@@ -27,26 +27,27 @@ final class ReachedAddresses {
         if (bytes.length == 4) {
             return List.of(address);
         }
-        if (begins(bytes, MAPPED) || (begins(bytes, COMPATIBLE) && !isLoopbackOrUnspecified(address))) {
-            return List.of(ipv4(bytes, 12));
+        if (startsWith(bytes, MAPPED_PREFIX)
+                || (startsWith(bytes, COMPATIBLE_PREFIX) && !isLoopbackOrUnspecified(address))) {
+            return List.of(extractIpv4(bytes, 12));
         }
-        if (begins(bytes, NAT64)) {
-            return List.of(address, ipv4(bytes, 12));
+        if (startsWith(bytes, NAT64_PREFIX)) {
+            return List.of(address, extractIpv4(bytes, 12));
         }
-        return begins(bytes, SIX_TO_FOUR) ? List.of(address, ipv4(bytes, 2)) : List.of(address);
+        return startsWith(bytes, SIX_TO_FOUR_PREFIX) ? List.of(address, extractIpv4(bytes, 2)) : List.of(address);
     }
 
     private static boolean isLoopbackOrUnspecified(InetAddress address) {
         return address.isLoopbackAddress() || address.isAnyLocalAddress();
     }
 
-    private static boolean begins(byte[] address, byte[] prefix) {
+    private static boolean startsWith(byte[] address, byte[] prefix) {
         return Arrays.equals(address, 0, prefix.length, prefix, 0, prefix.length);
     }
 
-    private static InetAddress ipv4(byte[] address, int from) {
+    private static InetAddress extractIpv4(byte[] address, int offset) {
         try {
-            return InetAddress.getByAddress(Arrays.copyOfRange(address, from, from + 4));
+            return InetAddress.getByAddress(Arrays.copyOfRange(address, offset, offset + 4));
         } catch (UnknownHostException e) {
             throw new IllegalStateException(e); // This cannot happen, because any four bytes form a valid IPv4 address.
         }

@@ -15,10 +15,10 @@ public interface CallBounds {
     TimeLimit limit();
 
     /** Returns whether {@link #limit()} has expired. */
-    boolean isMissed();
+    boolean isExpired();
 
     /** Returns whether the call would still have time left after the given delay. */
-    boolean hasRoomFor(Duration wait);
+    boolean hasTimeFor(Duration delay);
 
     /** Returns how long an attempt that starts now may wait for the response headers, or null if there is no limit. */
     @Nullable

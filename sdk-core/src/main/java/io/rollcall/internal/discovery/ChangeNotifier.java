@@ -46,9 +46,9 @@ final class ChangeNotifier {
     }
 
     Subscription subscribe(Consumer<ServiceChangedEvent> subscriber) {
-        Consumer<ServiceChangedEvent> registered = subscriber::accept;
-        subscribers.add(registered);
-        return () -> subscribers.remove(registered);
+        Consumer<ServiceChangedEvent> wrapper = subscriber::accept;
+        subscribers.add(wrapper);
+        return () -> subscribers.remove(wrapper);
     }
 
     boolean hasSubscribers() {
@@ -72,13 +72,13 @@ final class ChangeNotifier {
             }
             delivering = true;
         }
-        Change next = null;
+        Change change = null;
         try {
-            for (next = next(); next != null; next = next()) {
-                deliver(next);
+            for (change = pollChange(); change != null; change = pollChange()) {
+                deliver(change);
             }
         } finally {
-            if (next != null) {
+            if (change != null) {
                 synchronized (this) {
                     delivering = false;
                 }
@@ -90,10 +90,10 @@ final class ChangeNotifier {
      * Returns the next queued change. If the queue is empty, this method returns null and clears the {@code delivering}
      * flag, so that another thread can deliver future changes.
      */
-    private synchronized @Nullable Change next() {
-        Change next = changes.poll();
-        delivering = next != null;
-        return next;
+    private synchronized @Nullable Change pollChange() {
+        Change change = changes.poll();
+        delivering = change != null;
+        return change;
     }
 
     private void deliver(Change change) {

@@ -15,11 +15,11 @@ import java.util.concurrent.TimeoutException;
 public final class InstanceWait {
     private InstanceWait() {}
 
-    public static ServiceSnapshot until(CachedService service, int count, Duration timeout) {
-        CompletableFuture<ServiceSnapshot> enough = new CompletableFuture<>();
-        try (Subscription ignored = service.subscribe(event -> offer(event.after(), count, enough))) {
-            offer(service.balancer().snapshot(), count, enough);
-            return enough.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+    public static ServiceSnapshot awaitInstances(CachedService service, int count, Duration timeout) {
+        CompletableFuture<ServiceSnapshot> result = new CompletableFuture<>();
+        try (Subscription ignored = service.subscribe(event -> completeIfEnoughUp(event.after(), count, result))) {
+            completeIfEnoughUp(service.balancer().snapshot(), count, result);
+            return result.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw tooFewInstances(service.balancer().snapshot(), count, "after " + DurationFormat.of(timeout), e);
         } catch (InterruptedException e) {
@@ -30,23 +30,26 @@ public final class InstanceWait {
         }
     }
 
-    private static void offer(ServiceSnapshot snapshot, int count, CompletableFuture<ServiceSnapshot> enough) {
-        if (up(snapshot) >= count) {
-            enough.complete(snapshot);
+    private static void completeIfEnoughUp(
+            ServiceSnapshot snapshot, int count, CompletableFuture<ServiceSnapshot> result) {
+        if (countUp(snapshot) >= count) {
+            result.complete(snapshot);
         }
     }
 
-    private static long up(ServiceSnapshot snapshot) {
+    private static long countUp(ServiceSnapshot snapshot) {
         return snapshot.instances().stream()
                 .filter(instance -> instance.status() == InstanceStatus.UP)
                 .count();
     }
 
-    private static RegistryException tooFewInstances(ServiceSnapshot last, int count, String when, Exception cause) {
+    private static RegistryException tooFewInstances(
+            ServiceSnapshot snapshot, int count, String circumstance, Exception cause) {
         return new RegistryException(
                 RegistryException.Kind.TIMEOUT,
-                last.service() + ": " + up(last) + " of " + count + " instances were up " + when + "; known: "
-                        + last.instances() + " (" + last.source() + "). Next: check that they run and register.",
+                snapshot.service() + ": " + countUp(snapshot) + " of " + count + " instances were up " + circumstance
+                        + "; known: " + snapshot.instances() + " (" + snapshot.source()
+                        + "). Next: check that they run and register.",
                 cause);
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * fetched again.
  *
  * <p><em>Concurrency:</em> this class is thread-safe. State changes happen under this object's monitor, and
- * {@link #isEmpty()} takes no lock. The {@code refreshed} future may complete while a thread holds the service's lock.
+ * {@link #isEmpty()} takes no lock. {@code refreshFuture} may complete while a thread holds the service's lock.
  * Application callbacks on that future must therefore run on another thread.
  */
 final class PausedWatches {
@@ -23,29 +23,29 @@ final class PausedWatches {
 
     private final List<ServiceUpdater> updaters = new ArrayList<>();
     /** Completes when the paused watches have been refreshed. The field is null if no watch is paused. */
-    private volatile @Nullable CompletableFuture<Void> refreshed;
+    private volatile @Nullable CompletableFuture<Void> refreshFuture;
 
     private boolean refreshing;
 
     boolean isEmpty() {
-        return refreshed == null;
+        return refreshFuture == null;
     }
 
     synchronized void add(ServiceUpdater updater) {
         if (!updaters.contains(updater)) {
             updaters.add(updater);
         }
-        if (refreshed == null) {
-            refreshed = new CompletableFuture<>();
+        if (refreshFuture == null) {
+            refreshFuture = new CompletableFuture<>();
         }
     }
 
     /** Stops waiting for a refresh of {@code updater}, because the watch has resumed or the registry is down. */
     synchronized void remove(ServiceUpdater updater) {
-        CompletableFuture<Void> waiting = refreshed;
-        if (updaters.remove(updater) && updaters.isEmpty() && waiting != null) {
-            clear(waiting);
-            waiting.complete(null);
+        CompletableFuture<Void> future = refreshFuture;
+        if (updaters.remove(updater) && updaters.isEmpty() && future != null) {
+            clear(future);
+            future.complete(null);
         }
     }
 
@@ -64,42 +64,42 @@ final class PausedWatches {
      * completes when the fetches finish or time out.
      */
     CompletableFuture<Void> refresh() {
-        CompletableFuture<Void> waiting;
-        List<ServiceUpdater> toFetch;
+        CompletableFuture<Void> future;
+        List<ServiceUpdater> pausedUpdaters;
         synchronized (this) {
-            waiting = refreshed;
-            if (waiting == null || refreshing) {
-                return waiting == null ? CompletableFuture.completedFuture(null) : waiting;
+            future = refreshFuture;
+            if (future == null || refreshing) {
+                return future == null ? CompletableFuture.completedFuture(null) : future;
             }
             refreshing = true;
-            toFetch = List.copyOf(updaters);
+            pausedUpdaters = List.copyOf(updaters);
         }
-        CallTimer.scheduleTimeout(waiting, REFRESH_TIMEOUT, () -> {
-            clear(waiting);
-            waiting.complete(null);
+        CallTimer.scheduleTimeout(future, REFRESH_TIMEOUT, () -> {
+            clear(future);
+            future.complete(null);
         });
-        toFetch.forEach(ServiceUpdater::startFetch);
-        return waiting;
+        pausedUpdaters.forEach(ServiceUpdater::startFetch);
+        return future;
     }
 
     /**
-     * Waits until {@link #refresh} or {@code end} completes. If the refresh fails, the caller continues with the cached
-     * instances.
+     * Waits until {@link #refresh} or {@code stopSignal} completes. If the refresh fails, the caller continues with the
+     * cached instances.
      */
-    void awaitRefresh(CompletableFuture<?> end) {
+    void awaitRefresh(CompletableFuture<?> stopSignal) {
         try {
-            CompletableFuture.anyOf(refresh(), end).get();
+            CompletableFuture.anyOf(refresh(), stopSignal).get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            // The future {@code end} has failed. The caller passed in that future and handles its failure.
+            // The stop signal has failed. The caller passed in that future and handles its failure.
         }
     }
 
-    private synchronized void clear(CompletableFuture<Void> waiting) {
-        if (refreshed == waiting) {
+    private synchronized void clear(CompletableFuture<Void> future) {
+        if (refreshFuture == future) {
             updaters.clear();
-            refreshed = null;
+            refreshFuture = null;
             refreshing = false;
         }
     }

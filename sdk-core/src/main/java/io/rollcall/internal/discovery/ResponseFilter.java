@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a response of a registry counts, and holds the newest view (instance list) that did.
+ * Discards outdated responses of a registry, and holds the newest accepted view (instance list).
  *
  * <p>A registry changes its <em>incarnation</em> id whenever it loses its data, for example in a restart. Two revision
  * numbers can be compared only if they have the same incarnation id. A delayed response from before the restart may
@@ -23,46 +23,46 @@ final class ResponseFilter {
         OUTDATED
     }
 
-    private @Nullable ServiceView current;
+    private @Nullable ServiceView currentView;
     /** The last view that a watch delivered, even if it was discarded. */
-    private @Nullable ServiceView pushed;
+    private @Nullable ServiceView lastPushedView;
 
     private @Nullable String previousIncarnation;
-    private long replacedNanos;
+    private long incarnationChangeNanos;
 
     /** Returns the current view, or null if the registry has not sent a view yet. */
     @Nullable
-    ServiceView current() {
-        return current;
+    ServiceView currentView() {
+        return currentView;
     }
 
     /**
-     * Makes {@code received} the current view, unless it is outdated.
+     * Makes {@code view} the current view, unless it is outdated.
      *
-     * @param requestedNanos the start time of the request or watch that delivered the view
+     * @param requestStartNanos the start time of the request or watch that delivered the view
      */
-    Verdict offerView(ServiceView received, Source source, long requestedNanos, long nowNanos) {
+    Verdict offerView(ServiceView view, Source source, long requestStartNanos, long nowNanos) {
         if (source == Source.PUSH) {
-            pushed = received;
+            lastPushedView = view;
         }
-        if (isCurrent(received)) {
-            if (received.validator() != null) {
-                current = received; // With a validator, such as an ETag, the next fetch can be conditional.
+        if (isCurrent(view)) {
+            if (view.validator() != null) {
+                currentView = view; // With a validator, such as an ETag, the next fetch can be conditional.
             }
             return Verdict.SAME;
         }
-        if (current != null && !received.supersedes(current) && received.revision() < current.revision()) {
+        if (currentView != null && !view.supersedes(currentView) && view.revision() < currentView.revision()) {
             return Verdict.OUTDATED;
         }
-        if (current != null && !Objects.equals(received.incarnation(), current.incarnation())) {
-            boolean isPrevious = previousIncarnation != null && previousIncarnation.equals(received.incarnation());
-            if (isPrevious && requestedNanos - replacedNanos <= 0) {
+        if (currentView != null && !Objects.equals(view.incarnation(), currentView.incarnation())) {
+            boolean isPrevious = previousIncarnation != null && previousIncarnation.equals(view.incarnation());
+            if (isPrevious && requestStartNanos - incarnationChangeNanos <= 0) {
                 return Verdict.OUTDATED;
             }
-            previousIncarnation = current.incarnation();
-            replacedNanos = nowNanos;
+            previousIncarnation = currentView.incarnation();
+            incarnationChangeNanos = nowNanos;
         }
-        current = received;
+        currentView = view;
         return Verdict.NEWER;
     }
 
@@ -72,12 +72,12 @@ final class ResponseFilter {
      * Consul sends one with the same index if the token has lost its permission.
      */
     boolean isCurrent(ServiceView view) {
-        boolean hasSameRevision = current != null && !view.supersedes(current) && !current.supersedes(view);
-        return hasSameRevision && (view.instances().isEmpty() || !view.differsFrom(current));
+        boolean hasSameRevision = currentView != null && !view.supersedes(currentView) && !currentView.supersedes(view);
+        return hasSameRevision && (view.instances().isEmpty() || !view.differsFrom(currentView));
     }
 
     /** Returns whether the watch last delivered the current view. A watch cannot confirm any other view. */
     boolean agreesWithWatch() {
-        return pushed != null && (isCurrent(pushed) || !pushed.differsFrom(current));
+        return lastPushedView != null && (isCurrent(lastPushedView) || !lastPushedView.differsFrom(currentView));
     }
 }

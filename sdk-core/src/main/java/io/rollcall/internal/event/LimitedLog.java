@@ -21,20 +21,20 @@ final class LimitedLog {
 
     private final Logger log;
     private final Executor writer;
-    private final Executor inAMinute;
-    private final Map<String, Integer> leftOutByService = new TreeMap<>();
+    private final Executor delayedExecutor;
+    private final Map<String, Integer> omittedByService = new TreeMap<>();
     private final Map<Level, Integer> linesByLevel = new EnumMap<>(Level.class);
 
     /**
      * Creates a log.
      *
      * @param writer runs the tasks that call {@code log}
-     * @param inAMinute runs each task after a delay of one minute
+     * @param delayedExecutor runs each task after a delay of one minute
      */
-    LimitedLog(Logger log, Executor writer, Executor inAMinute) {
+    LimitedLog(Logger log, Executor writer, Executor delayedExecutor) {
         this.log = log;
         this.writer = writer;
-        this.inAMinute = inAMinute;
+        this.delayedExecutor = delayedExecutor;
     }
 
     void info(String service, String line) {
@@ -51,32 +51,32 @@ final class LimitedLog {
 
     private synchronized void write(Level level, String service, Runnable line) {
         if (linesByLevel.isEmpty()) {
-            inAMinute.execute(this::finishMinute);
+            delayedExecutor.execute(this::finishMinute);
         }
         if (linesByLevel.merge(level, 1, Integer::sum) <= MAX_LINES_PER_MINUTE) {
             writer.execute(line);
         } else {
-            leftOutByService.merge(service, 1, Integer::sum);
+            omittedByService.merge(service, 1, Integer::sum);
         }
     }
 
     /** Reports the lines that were left out, if any, and resets the limit. */
     synchronized void finishMinute() {
-        if (!leftOutByService.isEmpty()) {
-            String services = leftOutByService.entrySet().stream()
+        if (!omittedByService.isEmpty()) {
+            String services = omittedByService.entrySet().stream()
                     .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
                     .limit(MAX_SERVICES_IN_SUMMARY)
                     .map(service -> service.getKey() + " (" + service.getValue() + ")")
                     .collect(joining(", "));
-            int leftOut = leftOutByService.values().stream()
+            int omittedCount = omittedByService.values().stream()
                     .mapToInt(Integer::intValue)
                     .sum();
-            int unnamed = leftOutByService.size() - MAX_SERVICES_IN_SUMMARY;
-            String line = "Left out " + leftOut + " of the last minute's lines, about " + services
-                    + (unnamed > 0 ? " and " + unnamed + " more" : "");
+            int unnamedCount = omittedByService.size() - MAX_SERVICES_IN_SUMMARY;
+            String line = "Left out " + omittedCount + " of the last minute's lines, about " + services
+                    + (unnamedCount > 0 ? " and " + unnamedCount + " more" : "");
             writer.execute(() -> log.warn(line));
         }
-        leftOutByService.clear();
+        omittedByService.clear();
         linesByLevel.clear();
     }
 }

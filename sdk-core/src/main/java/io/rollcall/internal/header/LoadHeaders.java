@@ -34,7 +34,7 @@ public final class LoadHeaders {
      * The response header in which gRPC servers report their load. The value is a Base64-encoded protobuf message
      * without a format prefix.
      */
-    private static final String MESSAGE = "endpoint-load-metrics-bin";
+    private static final String BINARY_METRICS_HEADER = "endpoint-load-metrics-bin";
 
     private LoadHeaders() {}
 
@@ -44,18 +44,18 @@ public final class LoadHeaders {
      * @param headers returns the value of a response header, or null if it is absent
      */
     public static void report(Function<String, @Nullable String> headers, Selection selection) {
-        inFlight(headers.apply(RollcallHeaders.REQUESTS_IN_FLIGHT)).ifPresent(selection::reportLoad);
-        String stated = headers.apply(RollcallHeaders.LOAD_METRICS);
-        String message = headers.apply(MESSAGE);
-        if (stated != null) {
-            report(LoadMetrics.of(stated), selection);
-        } else if (message != null) {
-            report(LoadMetrics.ofMessage(message), selection);
+        parseInFlight(headers.apply(RollcallHeaders.REQUESTS_IN_FLIGHT)).ifPresent(selection::reportLoad);
+        String metricsHeader = headers.apply(RollcallHeaders.LOAD_METRICS);
+        String binaryHeader = headers.apply(BINARY_METRICS_HEADER);
+        if (metricsHeader != null) {
+            report(LoadMetrics.parse(metricsHeader), selection);
+        } else if (binaryHeader != null) {
+            report(LoadMetrics.parseBinary(binaryHeader), selection);
         }
     }
 
     /** Parses the number of requests in flight. Returns empty if the value is null or invalid. */
-    static OptionalInt inFlight(@Nullable String value) {
+    static OptionalInt parseInFlight(@Nullable String value) {
         if (value == null || !DIGITS.matcher(value).matches()) {
             return OptionalInt.empty();
         }

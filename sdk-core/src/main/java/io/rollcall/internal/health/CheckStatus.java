@@ -12,19 +12,19 @@ final class CheckStatus {
     private final HealthConfig config;
     private InstanceStatus status = InstanceStatus.STARTING;
     private String reason = "no result yet";
-    private int opposing;
+    private int opposingResults;
 
     CheckStatus(HealthConfig config) {
         this.config = config;
     }
 
-    void add(Result result) {
-        boolean first = status == InstanceStatus.STARTING;
+    void recordResult(Result result) {
+        boolean isFirst = status == InstanceStatus.STARTING;
         boolean agrees = result.isUp() == (status == InstanceStatus.UP);
-        opposing = agrees ? 0 : opposing + 1;
-        if (first || opposing >= (result.isUp() ? config.rise() : config.fall())) {
+        opposingResults = agrees ? 0 : opposingResults + 1;
+        if (isFirst || opposingResults >= (result.isUp() ? config.rise() : config.fall())) {
             status = result.isUp() ? InstanceStatus.UP : InstanceStatus.DOWN;
-            opposing = 0;
+            opposingResults = 0;
         }
         if (!result.isUp() && status == InstanceStatus.DOWN) {
             reason = result.reason();

@@ -20,8 +20,8 @@ public record HealthConfig(Duration interval, Duration timeout, int rise, int fa
      * @throws IllegalArgumentException if a value is not positive
      */
     public HealthConfig {
-        DurationChecks.positive("healthCheckInterval", interval);
-        DurationChecks.positive("healthCheckTimeout", timeout);
+        DurationChecks.requirePositive("healthCheckInterval", interval);
+        DurationChecks.requirePositive("healthCheckTimeout", timeout);
         if (rise < 1 || fall < 1) {
             throw new IllegalArgumentException(
                     "healthCheckThresholds: " + rise + ", " + fall + " (expected: both >= 1)");
@@ -36,12 +36,12 @@ public record HealthConfig(Duration interval, Duration timeout, int rise, int fa
         return DEFAULTS;
     }
 
-    public HealthConfig interval(Duration other) {
-        return new HealthConfig(other, timeout, rise, fall);
+    public HealthConfig interval(Duration newInterval) {
+        return new HealthConfig(newInterval, timeout, rise, fall);
     }
 
-    public HealthConfig timeout(Duration other) {
-        return new HealthConfig(interval, other, rise, fall);
+    public HealthConfig timeout(Duration newTimeout) {
+        return new HealthConfig(interval, newTimeout, rise, fall);
     }
 
     public HealthConfig thresholds(int newRise, int newFall) {

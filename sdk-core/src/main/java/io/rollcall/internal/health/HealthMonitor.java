@@ -30,7 +30,7 @@ public final class HealthMonitor implements AutoCloseable {
     private final Executor logWriter;
     private boolean closed;
     private volatile Health health;
-    private volatile Runnable changed = () -> {};
+    private volatile Runnable onChange = () -> {};
 
     /**
      * Creates a monitor without starting the checks.
@@ -52,22 +52,22 @@ public final class HealthMonitor implements AutoCloseable {
         this.scheduler = scheduler;
         this.logWriter = logWriter;
         checks.forEach((name, check) ->
-                this.checks.add(new PeriodicCheck(name, check, config, scheduler, executor, this::combine)));
+                this.checks.add(new PeriodicCheck(name, check, config, scheduler, executor, this::updateHealth)));
         this.health = combinedHealth();
     }
 
     /**
-     * Starts the checks immediately, unless this monitor is closed. {@code whenChanged} runs on the thread that changes
+     * Starts the checks immediately, unless this monitor is closed. {@code onChange} runs on the thread that changes
      * the combined status.
      */
-    public synchronized void start(Runnable whenChanged) {
+    public synchronized void start(Runnable onChange) {
         if (closed) {
             return;
         }
-        changed = whenChanged;
+        this.onChange = onChange;
         for (PeriodicCheck check : checks) {
             timers.add(scheduler.scheduleWithFixedDelay(
-                    () -> run(check), 0, config.interval().toNanos(), TimeUnit.NANOSECONDS));
+                    () -> startCheck(check), 0, config.interval().toNanos(), TimeUnit.NANOSECONDS));
         }
     }
 
@@ -75,11 +75,11 @@ public final class HealthMonitor implements AutoCloseable {
      * Starts a run of {@code check}. Exceptions are caught and logged, because an uncaught exception would cancel the
      * periodic task.
      */
-    private static void run(PeriodicCheck check) {
+    private static void startCheck(PeriodicCheck check) {
         try {
             check.runIfIdle();
         } catch (Throwable e) {
-            LOG.error("{} could not be started; it will be retried. Next: {}.", check, NextStep.after(e), e);
+            LOG.error("{} could not be started; it will be retried. Next: {}.", check, NextStep.forFailure(e), e);
         }
     }
 
@@ -88,7 +88,7 @@ public final class HealthMonitor implements AutoCloseable {
         return health;
     }
 
-    private void combine() {
+    private void updateHealth() {
         Health before;
         Health after;
         synchronized (this) {
@@ -111,15 +111,15 @@ public final class HealthMonitor implements AutoCloseable {
             logWriter.execute(() -> LOG.warn(
                     "Health checks of {}: {} → {} ({})", owner, before.status(), after.status(), after.reason()));
         }
-        changed.run();
+        onChange.run();
     }
 
     private Health combinedHealth() {
-        Health combined = Health.UNCHECKED;
+        Health result = Health.UNCHECKED;
         for (PeriodicCheck check : checks) {
-            combined = combined.and(check.health());
+            result = result.and(check.health());
         }
-        return combined;
+        return result;
     }
 
     /** Stops scheduling checks, and interrupts the checks that are running. */
@@ -129,7 +129,7 @@ public final class HealthMonitor implements AutoCloseable {
             return;
         }
         closed = true;
-        changed = () -> {};
+        onChange = () -> {};
         timers.forEach(timer -> timer.cancel(false));
         checks.forEach(PeriodicCheck::close);
     }

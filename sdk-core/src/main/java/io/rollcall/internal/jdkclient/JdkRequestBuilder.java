@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdkRequestBuilder {
     private static final Pattern DOT_SEGMENT = Pattern.compile("/(\\.|%2[eE]){1,2}(/|$)");
-    private static final Set<String> NEEDS_BODY = Set.of("POST", "PUT", "PATCH", "PROPPATCH", "QUERY", "REPORT");
-    private static final RequestBody EMPTY = RequestBody.create(new byte[0]);
+    private static final Set<String> METHODS_REQUIRING_BODY =
+            Set.of("POST", "PUT", "PATCH", "PROPPATCH", "QUERY", "REPORT");
+    private static final RequestBody EMPTY_BODY = RequestBody.create(new byte[0]);
 
     private final Request.Builder request = new Request.Builder();
 
@@ -29,7 +30,7 @@ public final class JdkRequestBuilder {
      */
     public JdkRequestBuilder(String method, URI uri, @Nullable RequestBody body) {
         request.url(requireNoDotSegments(uri).toString())
-                .method(method, body == null && NEEDS_BODY.contains(method) ? EMPTY : body);
+                .method(method, body == null && METHODS_REQUIRING_BODY.contains(method) ? EMPTY_BODY : body);
     }
 
     /**

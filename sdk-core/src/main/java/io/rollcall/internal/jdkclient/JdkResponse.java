@@ -27,15 +27,15 @@ record JdkResponse<T>(
         implements HttpResponse<T> {
 
     static <T> JdkResponse<T> of(HttpRequest request, Response response, @Nullable T body) {
-        Response before = response.priorResponse();
+        Response priorResponse = response.priorResponse();
         return new JdkResponse<>(
                 request,
                 response.code(),
                 JdkResponseInfo.headersOf(response),
                 body,
-                before == null ? request.uri() : response.request().url().uri(),
+                priorResponse == null ? request.uri() : response.request().url().uri(),
                 JdkResponseInfo.versionOf(response),
-                before == null ? Optional.empty() : Optional.of(of(request, before, null)));
+                priorResponse == null ? Optional.empty() : Optional.of(of(request, priorResponse, null)));
     }
 
     /** Returns empty, because OkHttp does not expose the SSL session. */

@@ -51,7 +51,7 @@ public record JdkResponseInfo(Response response) implements ResponseInfo {
     }
 
     static Version versionOf(Response response) {
-        boolean two = response.protocol() == Protocol.HTTP_2 || response.protocol() == Protocol.H2_PRIOR_KNOWLEDGE;
-        return two ? Version.HTTP_2 : Version.HTTP_1_1;
+        boolean isHttp2 = response.protocol() == Protocol.HTTP_2 || response.protocol() == Protocol.H2_PRIOR_KNOWLEDGE;
+        return isHttp2 ? Version.HTTP_2 : Version.HTTP_1_1;
     }
 }

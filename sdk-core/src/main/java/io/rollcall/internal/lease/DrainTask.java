@@ -17,19 +17,19 @@ final class DrainTask {
 
     private final List<LeaseLoop> loops;
     private final LeaseContext context;
-    private final CompletableFuture<Boolean> done = new CompletableFuture<>();
-    private final long startedAt;
+    private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private final long startNanos;
 
     DrainTask(List<LeaseLoop> loops, LeaseContext context) {
         this.loops = loops;
         this.context = context;
-        this.startedAt = context.time().nanoTime();
+        this.startNanos = context.time().nanoTime();
     }
 
     CompletableFuture<Boolean> start() {
         loops.forEach(DrainTask::drain);
-        check();
-        return done;
+        checkDrained();
+        return result;
     }
 
     private static void drain(LeaseLoop loop) {
@@ -40,15 +40,15 @@ final class DrainTask {
         }
     }
 
-    private void check() {
-        boolean drained = loops.stream().allMatch(LeaseLoop::isOutOfTraffic);
-        boolean timedOut = context.time().nanoTime() - startedAt
+    private void checkDrained() {
+        boolean drained = loops.stream().allMatch(LeaseLoop::isDrained);
+        boolean timedOut = context.time().nanoTime() - startNanos
                 > context.config().closeTimeout().toNanos();
-        Object scheduled = drained || timedOut
-                ? context.after(context.config().drainDelay().toNanos(), () -> done.complete(drained))
-                : context.after(CHECK_INTERVAL_NANOS, this::check);
-        if (scheduled == null) {
-            done.complete(drained);
+        Object timer = drained || timedOut
+                ? context.schedule(context.config().drainDelay().toNanos(), () -> result.complete(drained))
+                : context.schedule(CHECK_INTERVAL_NANOS, this::checkDrained);
+        if (timer == null) {
+            result.complete(drained);
         }
     }
 }

@@ -27,7 +27,7 @@ final class EndedRegistrations {
 
     private final LeaseContext context;
     private final Predicate<ServiceInstance> isIdInUse;
-    private final Queue<LeaseLoop> pending = new ConcurrentLinkedQueue<>();
+    private final Queue<LeaseLoop> pendingLoops = new ConcurrentLinkedQueue<>();
     /** The timer of the round that is scheduled or running, or null. */
     private @Nullable ScheduledFuture<?> timer;
 
@@ -42,7 +42,7 @@ final class EndedRegistrations {
     /** Takes over a registration that has ended. Does not block. */
     void add(LeaseLoop loop) {
         if (loop.needsLateRemoval() || loop.isSending()) {
-            pending.add(loop);
+            pendingLoops.add(loop);
             scheduleRound();
         } else {
             context.backend().release(loop.instance());
@@ -50,14 +50,14 @@ final class EndedRegistrations {
     }
 
     private void scheduleRound() {
-        LeaseLoop first = pending.peek();
-        if (first == null) {
+        LeaseLoop firstLoop = pendingLoops.peek();
+        if (firstLoop == null) {
             return;
         }
-        Lease lease = Objects.requireNonNullElse(first.lease(), LeaseRequest.UNLISTED);
+        Lease lease = Objects.requireNonNullElse(firstLoop.lease(), LeaseRequest.PLACEHOLDER_LEASE);
         synchronized (this) {
             if (timer == null && !closed) {
-                timer = context.after(context.timing().untilNextHeartbeat(lease), this::startRound);
+                timer = context.schedule(context.timing().heartbeatDelayNanos(lease), this::startRound);
             }
         }
     }
@@ -73,15 +73,15 @@ final class EndedRegistrations {
 
     private void runRound() {
         try {
-            for (int left = pending.size(); left > 0; left--) {
-                LeaseLoop next = pending.remove();
-                ServiceInstance instance = next.instance();
-                if (next.isSending() || isIdInUse.test(instance)) {
-                    pending.add(next);
-                } else if (!next.needsLateRemoval() || tryRemoval(instance)) {
+            for (int remaining = pendingLoops.size(); remaining > 0; remaining--) {
+                LeaseLoop loop = pendingLoops.remove();
+                ServiceInstance instance = loop.instance();
+                if (loop.isSending() || isIdInUse.test(instance)) {
+                    pendingLoops.add(loop);
+                } else if (!loop.needsLateRemoval() || tryDeregister(instance)) {
                     context.backend().release(instance);
                 } else {
-                    pending.add(next);
+                    pendingLoops.add(loop);
                     return;
                 }
             }
@@ -98,7 +98,7 @@ final class EndedRegistrations {
     }
 
     /** Deregisters the instance. Returns false if the request should be retried. */
-    private boolean tryRemoval(ServiceInstance instance) {
+    private boolean tryDeregister(ServiceInstance instance) {
         try {
             context.backend().deregister(instance);
             return true;

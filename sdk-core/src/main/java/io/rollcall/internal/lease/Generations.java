@@ -13,12 +13,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * until the lease of the older process expires.
  */
 final class Generations {
-    private static final AtomicLong LAST = new AtomicLong();
+    private static final AtomicLong LAST_GENERATION = new AtomicLong();
 
     private Generations() {}
 
     static long next(TimeSource time) {
         long now = time.currentTimeMillis();
-        return LAST.updateAndGet(last -> Math.max(last + 1, now));
+        return LAST_GENERATION.updateAndGet(last -> Math.max(last + 1, now));
     }
 }

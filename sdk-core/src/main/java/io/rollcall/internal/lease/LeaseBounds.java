@@ -12,14 +12,14 @@ import java.util.List;
 final class LeaseBounds {
     private static final Duration MIN_TTL = Duration.ofSeconds(1);
     private static final Duration MAX_TTL = Duration.ofHours(24);
-    private static final Duration MIN_HEARTBEAT = Duration.ofMillis(100);
+    private static final Duration MIN_HEARTBEAT_INTERVAL = Duration.ofMillis(100);
 
     private LeaseBounds() {}
 
-    /** Returns {@code granted} with its TTL and heartbeat interval clamped to the allowed range. */
-    static Lease clamp(Lease granted) {
-        Duration ttl = Collections.min(List.of(MAX_TTL, Collections.max(List.of(MIN_TTL, granted.ttl()))));
-        Duration heartbeat = Collections.max(List.of(MIN_HEARTBEAT, granted.heartbeat()));
-        return new Lease(ttl, heartbeat.compareTo(ttl) < 0 ? heartbeat : ttl.dividedBy(3), granted.operatorStatus());
+    /** Returns {@code lease} with its TTL and heartbeat interval clamped to the allowed range. */
+    static Lease clamp(Lease lease) {
+        Duration ttl = Collections.min(List.of(MAX_TTL, Collections.max(List.of(MIN_TTL, lease.ttl()))));
+        Duration heartbeat = Collections.max(List.of(MIN_HEARTBEAT_INTERVAL, lease.heartbeat()));
+        return new Lease(ttl, heartbeat.compareTo(ttl) < 0 ? heartbeat : ttl.dividedBy(3), lease.operatorStatus());
     }
 }

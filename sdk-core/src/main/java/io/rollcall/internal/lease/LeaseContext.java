@@ -34,11 +34,12 @@ record LeaseContext(
         return runtime.time();
     }
 
-    /** Schedules {@code task} to run after {@code nanos}. Returns null if the scheduler has been shut down. */
+    /** Schedules {@code task} to run after {@code delayNanos}. Returns null if the scheduler has been shut down. */
     @Nullable
-    ScheduledFuture<?> after(long nanos, Runnable task) {
+    ScheduledFuture<?> schedule(long delayNanos, Runnable task) {
         try {
-            return runtime.scheduler().schedule(withFailureLogging(task), Math.max(0, nanos), TimeUnit.NANOSECONDS);
+            return runtime.scheduler()
+                    .schedule(withFailureLogging(task), Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             LOG.warn(
                     "The scheduler was shut down before the registrations on it were closed. Next: close Rollcall first.");
@@ -52,7 +53,7 @@ record LeaseContext(
             try {
                 task.run();
             } catch (Throwable e) {
-                LOG.error("A registration task failed and will run again. Next: {}.", NextStep.after(e), e);
+                LOG.error("A registration task failed and will run again. Next: {}.", NextStep.forFailure(e), e);
             }
         };
     }

@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind the type of request, or {@link Kind#NOTHING} if no request is needed
  * @param instance the desired state at the time the request was created
- * @param checked whether to also verify that the registry still lists the instance
+ * @param verifyListing whether to also verify that the registry still lists the instance
  */
-record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
+record LeaseRequest(Kind kind, ServiceInstance instance, boolean verifyListing) {
 
     /**
      * A placeholder lease for an instance that the registry does not list. The lease loop uses its heartbeat interval
      * to schedule the next request.
      */
-    static final Lease UNLISTED = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
+    static final Lease PLACEHOLDER_LEASE = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
 
     enum Kind {
         NOTHING,
@@ -46,12 +46,12 @@ record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
      *
      * @param log reports a lease that is outside the {@link LeaseBounds}
      */
-    LeaseResult sendTo(RegistryBackend backend, long sentAt, RegistrationLog log) {
+    LeaseResult sendTo(RegistryBackend backend, long sentNanos, RegistrationLog log) {
         try {
-            Lease granted = callBackend(backend);
-            return new LeaseResult(this, granted == null ? null : clampLease(granted, log), null, sentAt);
+            Lease grantedLease = callBackend(backend);
+            return new LeaseResult(this, grantedLease == null ? null : clampLease(grantedLease, log), null, sentNanos);
         } catch (Throwable e) {
-            return new LeaseResult(this, null, failure(e), sentAt);
+            return new LeaseResult(this, null, toRegistryException(e), sentNanos);
         }
     }
 
@@ -67,7 +67,7 @@ record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
             case RENEW -> renew(backend);
             case WITHHOLD -> {
                 backend.deregister(instance);
-                yield UNLISTED;
+                yield PLACEHOLDER_LEASE;
             }
             case DEREGISTER -> {
                 backend.deregister(instance);
@@ -77,31 +77,32 @@ record LeaseRequest(Kind kind, ServiceInstance instance, boolean checked) {
         };
     }
 
-    private static Lease clampLease(Lease granted, RegistrationLog log) {
-        Lease clamped = LeaseBounds.clamp(granted);
-        if (!clamped.equals(granted)) {
-            log.logClampedLease(granted, clamped);
+    private static Lease clampLease(Lease grantedLease, RegistrationLog log) {
+        Lease clampedLease = LeaseBounds.clamp(grantedLease);
+        if (!clampedLease.equals(grantedLease)) {
+            log.logClampedLease(grantedLease, clampedLease);
         }
-        return clamped;
+        return clampedLease;
     }
 
-    private RegistryException failure(Throwable e) {
-        return e instanceof RegistryException known
-                ? known
+    private RegistryException toRegistryException(Throwable e) {
+        return e instanceof RegistryException registryException
+                ? registryException
                 : new RegistryException(
                         RegistryException.Kind.UNAVAILABLE,
-                        this + " ended with " + QuotedMessage.of(e.toString()) + ". Next: " + NextStep.after(e) + ".",
+                        this + " ended with " + QuotedMessage.of(e.toString()) + ". Next: " + NextStep.forFailure(e)
+                                + ".",
                         e);
     }
 
     private @Nullable Lease renew(RegistryBackend backend) {
-        Optional<Lease> granted = backend.renew(instance);
-        if (checked && !backend.holds(instance)) {
+        Optional<Lease> grantedLease = backend.renew(instance);
+        if (verifyListing && !backend.isRegistered(instance)) {
             throw new RegistryException(
                     RegistryException.Kind.NOT_FOUND,
                     this + ": the lease was renewed, but the instance is not listed. Registering it again.");
         }
-        return granted.orElse(null);
+        return grantedLease.orElse(null);
     }
 
     @Override

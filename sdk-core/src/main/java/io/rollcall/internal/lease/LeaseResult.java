@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param request the request that was sent
  * @param lease the granted lease, or null if the registry granted none or the request failed
  * @param failure the failure, or null if the request succeeded
- * @param sentAt the monotonic time at which the request was sent, in nanoseconds
+ * @param sentNanos the monotonic time at which the request was sent, in nanoseconds
  */
 record LeaseResult(
         LeaseRequest request,
         @Nullable Lease lease,
         @Nullable RegistryException failure,
-        long sentAt) {
+        long sentNanos) {
 
     /**
      * Returns whether the registry rejected the request because a newer process has registered the same instance id.

@@ -13,22 +13,22 @@ import org.jspecify.annotations.Nullable;
  */
 record LeaseTiming(Randomness randomness, @Nullable Duration heartbeat) {
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(30);
-    private static final Duration FIRST_BACKOFF = Duration.ofMillis(250);
-    private static final Backoff TURN_BACKOFF = new Backoff(Duration.ofSeconds(2), Duration.ofSeconds(30));
-    private static final Backoff REMOVAL_BACKOFF = new Backoff(FIRST_BACKOFF, Duration.ofSeconds(1));
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(250);
+    private static final Backoff LOOP_FAILURE_BACKOFF = new Backoff(Duration.ofSeconds(2), Duration.ofSeconds(30));
+    private static final Backoff REMOVAL_BACKOFF = new Backoff(INITIAL_BACKOFF, Duration.ofSeconds(1));
 
-    long untilNextHeartbeat(Lease lease) {
-        return Math.round(period(lease) * (0.9 + 0.2 * randomness.nextDouble()));
+    long heartbeatDelayNanos(Lease lease) {
+        return Math.round(heartbeatIntervalNanos(lease) * (0.9 + 0.2 * randomness.nextDouble()));
     }
 
     /** Returns the shortest time between two heartbeats. */
-    long shortestHeartbeat(@Nullable Lease lease) {
-        return Math.round(0.9 * period(lease == null ? LeaseRequest.UNLISTED : lease));
+    long minHeartbeatIntervalNanos(@Nullable Lease lease) {
+        return Math.round(0.9 * heartbeatIntervalNanos(lease == null ? LeaseRequest.PLACEHOLDER_LEASE : lease));
     }
 
-    private long period(Lease lease) {
-        long configured = (heartbeat == null ? lease.heartbeat() : heartbeat).toNanos();
-        return Math.min(configured, lease.ttl().toNanos() / 2);
+    private long heartbeatIntervalNanos(Lease lease) {
+        long intervalNanos = (heartbeat == null ? lease.heartbeat() : heartbeat).toNanos();
+        return Math.min(intervalNanos, lease.ttl().toNanos() / 2);
     }
 
     /**
@@ -37,26 +37,26 @@ record LeaseTiming(Randomness randomness, @Nullable Duration heartbeat) {
      *
      * @param failures the number of consecutive failures, at least 1
      */
-    long untilNextAttempt(int failures, @Nullable Lease lease) {
-        long max = maxBackoff(lease);
-        long bound = lease == null && heartbeat != null ? Math.min(max, heartbeat.toNanos()) : max;
-        return new Backoff(FIRST_BACKOFF, Duration.ofNanos(bound)).fullJitterNanos(failures, randomness);
+    long retryDelayNanos(int failures, @Nullable Lease lease) {
+        long maxNanos = maxBackoffNanos(lease);
+        long capNanos = lease == null && heartbeat != null ? Math.min(maxNanos, heartbeat.toNanos()) : maxNanos;
+        return new Backoff(INITIAL_BACKOFF, Duration.ofNanos(capNanos)).fullJitterNanos(failures, randomness);
     }
 
     /** Returns the backoff after an unexpected exception. The backoff is at least one second. */
-    long untilNextTurn(int failures) {
-        return TURN_BACKOFF.equalJitterNanos(failures, randomness);
+    long loopFailureDelayNanos(int failures) {
+        return LOOP_FAILURE_BACKOFF.equalJitterNanos(failures, randomness);
     }
 
-    long untilNextRemoval(int failures) {
+    long removalRetryDelayNanos(int failures) {
         return REMOVAL_BACKOFF.fullJitterNanos(failures, randomness);
     }
 
-    static long ttl(@Nullable Lease lease) {
+    static long ttlNanos(@Nullable Lease lease) {
         return (lease == null ? DEFAULT_TTL : lease.ttl()).toNanos();
     }
 
-    static long maxBackoff(@Nullable Lease lease) {
-        return ttl(lease) / 3;
+    static long maxBackoffNanos(@Nullable Lease lease) {
+        return ttlNanos(lease) / 3;
     }
 }

@@ -15,29 +15,29 @@ final class LeaseValidity {
     private boolean valid;
     private boolean everValid;
     private boolean maybeRegistered;
-    private long confirmedAt;
+    private long confirmedNanos;
     private int heartbeats;
 
-    /** Records that the registry acknowledged a registration sent at {@code sentAt}. */
-    void recordRegistration(Lease granted, long sentAt) {
+    /** Records that the registry acknowledged a registration sent at {@code sentNanos}. */
+    void recordRegistration(Lease grantedLease, long sentNanos) {
         heartbeats = 0;
-        confirm(granted, sentAt);
+        confirm(grantedLease, sentNanos);
     }
 
     /**
-     * Records that the registry acknowledged a renewal. If {@code granted} is null, the previous TTL and heartbeat
+     * Records that the registry acknowledged a renewal. If {@code grantedLease} is null, the previous TTL and heartbeat
      * interval still apply.
      */
-    void recordRenewal(@Nullable Lease granted, long sentAt) {
+    void recordRenewal(@Nullable Lease grantedLease, long sentNanos) {
         heartbeats++;
-        confirm(granted == null ? lease : granted, sentAt);
+        confirm(grantedLease == null ? lease : grantedLease, sentNanos);
     }
 
-    private void confirm(@Nullable Lease current, long sentAt) {
-        lease = current;
+    private void confirm(@Nullable Lease currentLease, long sentNanos) {
+        lease = currentLease;
         valid = true;
         everValid = true;
-        confirmedAt = sentAt;
+        confirmedNanos = sentNanos;
     }
 
     /** Records that a failed registration request may still have reached the registry. */
@@ -52,11 +52,11 @@ final class LeaseValidity {
 
     /** Returns whether the registry has acknowledged the instance within the TTL. */
     boolean isValid(long now) {
-        return valid && now - confirmedAt <= LeaseTiming.ttl(lease);
+        return valid && now - confirmedNanos <= LeaseTiming.ttlNanos(lease);
     }
 
     /** Returns whether the lease is valid, and marks an expired lease as lost. */
-    boolean stillValid(long now) {
+    boolean revalidate(long now) {
         valid = isValid(now);
         return valid;
     }

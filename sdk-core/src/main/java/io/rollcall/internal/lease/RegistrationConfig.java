@@ -25,14 +25,14 @@ public record RegistrationConfig(
      */
     public RegistrationConfig {
         if (heartbeat != null) {
-            DurationChecks.positive("heartbeat", heartbeat);
+            DurationChecks.requirePositive("heartbeat", heartbeat);
         }
-        DurationChecks.notNegative("drainDelay", drainDelay);
-        DurationChecks.positive("closeTimeout", closeTimeout);
+        DurationChecks.requireNonNegative("drainDelay", drainDelay);
+        DurationChecks.requirePositive("closeTimeout", closeTimeout);
     }
 
     /** Returns the maximum time that closing a registration may take. */
-    Duration closeBound() {
+    Duration maxCloseDuration() {
         return drainDelay.plus(closeTimeout).plusSeconds(1);
     }
 

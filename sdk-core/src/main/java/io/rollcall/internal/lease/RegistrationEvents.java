@@ -24,9 +24,9 @@ final class RegistrationEvents {
     private final Registration registration;
     private final RegistrationLog log;
     private final Listeners listeners;
-    private final CompletableFuture<State> over = new CompletableFuture<>();
-    private final Queue<Runnable> pending = new ArrayDeque<>();
-    private CompletableFuture<Void> up = new CompletableFuture<>();
+    private final CompletableFuture<State> termination = new CompletableFuture<>();
+    private final Queue<Runnable> notifications = new ArrayDeque<>();
+    private CompletableFuture<Void> upFuture = new CompletableFuture<>();
     private State state = State.REGISTERING;
     private boolean isUp;
     private boolean publishing;
@@ -38,20 +38,20 @@ final class RegistrationEvents {
     }
 
     /** Records the current state. The lease loop calls this method after every possible state change. */
-    synchronized void record(State now, boolean upNow) {
-        State before = state;
-        state = now;
-        isUp = upNow;
-        if (before != now) {
-            pending.add(() -> listeners.notify(
+    synchronized void recordState(State newState, boolean currentlyUp) {
+        State oldState = state;
+        state = newState;
+        isUp = currentlyUp;
+        if (oldState != newState) {
+            notifications.add(() -> listeners.notify(
                     RollcallListener::onRegistrationStateChanged,
-                    new RegistrationStateChangedEvent(registration, before, now)));
+                    new RegistrationStateChangedEvent(registration, oldState, newState)));
         }
     }
 
     /** Records a new result of the health checks. */
-    synchronized void record(Health health) {
-        pending.add(() -> listeners.notify(
+    synchronized void recordHealth(Health health) {
+        notifications.add(() -> listeners.notify(
                 RollcallListener::onRegistrationHealthChanged,
                 new RegistrationHealthChangedEvent(
                         registration, health.isUp(), health.isUp() ? null : health.reason())));
@@ -60,52 +60,52 @@ final class RegistrationEvents {
     /** Publishes the recorded changes. Futures complete first, so that a blocking listener cannot delay them. */
     void publish() {
         completeFutures();
-        for (Runnable next = begin(); next != null; next = next()) {
-            LeaseContext.withFailureLogging(next).run();
+        for (Runnable notification = tryStartPublishing(); notification != null; notification = pollNotification()) {
+            LeaseContext.withFailureLogging(notification).run();
         }
     }
 
     private void completeFutures() {
-        CompletableFuture<Void> waiting;
-        State reached;
-        boolean reachedUp;
+        CompletableFuture<Void> future;
+        State currentState;
+        boolean currentlyUp;
         synchronized (this) {
-            waiting = up;
-            reached = state;
-            reachedUp = isUp;
+            future = upFuture;
+            currentState = state;
+            currentlyUp = isUp;
         }
-        if (reachedUp) {
-            waiting.complete(null);
+        if (currentlyUp) {
+            future.complete(null);
         }
-        if (reached.isTerminal() && over.complete(reached)) {
-            log.logEnd(reached);
-            waiting.completeExceptionally(log.isOver(reached));
+        if (currentState.isTerminal() && termination.complete(currentState)) {
+            log.logEnd(currentState);
+            future.completeExceptionally(log.terminatedException(currentState));
         }
     }
 
-    private synchronized @Nullable Runnable begin() {
-        return publishing ? null : next();
+    private synchronized @Nullable Runnable tryStartPublishing() {
+        return publishing ? null : pollNotification();
     }
 
-    private synchronized @Nullable Runnable next() {
-        Runnable next = pending.poll();
-        publishing = next != null;
-        return next;
+    private synchronized @Nullable Runnable pollNotification() {
+        Runnable notification = notifications.poll();
+        publishing = notification != null;
+        return notification;
     }
 
     /** Returns a future that completes when the registration is up. */
-    synchronized CompletableFuture<Void> whenUp(boolean upNow) {
+    synchronized CompletableFuture<Void> whenUp(boolean currentlyUp) {
         if (state.isTerminal()) {
-            return CompletableFuture.failedFuture(log.isOver(state));
+            return CompletableFuture.failedFuture(log.terminatedException(state));
         }
-        if (up.isDone() && !upNow) {
-            up = new CompletableFuture<>();
+        if (upFuture.isDone() && !currentlyUp) {
+            upFuture = new CompletableFuture<>();
         }
-        return up;
+        return upFuture;
     }
 
     /** Returns a future that completes with the final state. */
-    CompletableFuture<State> whenOver() {
-        return over;
+    CompletableFuture<State> whenTerminated() {
+        return termination;
     }
 }

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class RegistrationWaits {
     private RegistrationWaits() {}
 
-    static void forUp(CompletableFuture<Void> up, Duration timeout, Registration registration) {
+    static void awaitUp(CompletableFuture<Void> upFuture, Duration timeout, Registration registration) {
         try {
-            up.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            upFuture.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw notUp(registration, "not UP after " + DurationFormat.of(timeout));
+            throw notUpException(registration, "not UP after " + DurationFormat.of(timeout));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw notUp(registration, "not UP when the thread was interrupted");
+            throw notUpException(registration, "not UP when the thread was interrupted");
         } catch (ExecutionException e) {
             if (registration.state() == Registration.State.SUPERSEDED) {
                 throw failure(
@@ -39,12 +39,12 @@ final class RegistrationWaits {
     }
 
     /**
-     * Waits until {@code end} is done, and returns false if {@code bound} elapses first. On an interrupt, returns true
-     * and keeps the interrupt flag set.
+     * Waits until {@code future} is done, and returns false if {@code timeout} elapses first. On an interrupt, returns
+     * true and keeps the interrupt flag set.
      */
-    static boolean forEnd(Future<?> end, Duration bound) {
+    static boolean awaitDone(Future<?> future, Duration timeout) {
         try {
-            end.get(bound.toNanos(), TimeUnit.NANOSECONDS);
+            future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -56,26 +56,26 @@ final class RegistrationWaits {
         }
     }
 
-    private static RegistryException notUp(Registration registration, String problem) {
-        String unhealthy = registration.lastError() == null ? registration.problem() : null;
-        return unhealthy == null
+    private static RegistryException notUpException(Registration registration, String problem) {
+        String healthProblem = registration.lastError() == null ? registration.problem() : null;
+        return healthProblem == null
                 ? failure(
                         Kind.TIMEOUT,
                         registration,
                         problem,
                         "check that the registry is running. Rollcall keeps retrying")
-                : new RegistryException(Kind.TIMEOUT, registration + ": " + problem + "; " + unhealthy);
+                : new RegistryException(Kind.TIMEOUT, registration + ": " + problem + "; " + healthProblem);
     }
 
     private static RegistryException failure(Kind kind, Registration registration, String problem, String advice) {
-        @Nullable RegistryException last = registration.lastError();
+        @Nullable RegistryException lastError = registration.lastError();
         String prefix = registration + ": " + problem;
-        if (last == null) {
+        if (lastError == null) {
             return new RegistryException(kind, prefix + "; no attempt has failed. Next: " + advice + ".");
         }
         // The advice of the last error is more specific, for example if the registry rejects the credentials.
-        String error = String.valueOf(last.getMessage());
+        String error = String.valueOf(lastError.getMessage());
         String details = error.contains(" Next: ") ? error : QuotedMessage.of(error) + ". Next: " + advice + ".";
-        return new RegistryException(kind, prefix + "; the last attempt failed: " + details, last);
+        return new RegistryException(kind, prefix + "; the last attempt failed: " + details, lastError);
     }
 }

@@ -28,25 +28,25 @@ final class Succession {
      * The range of a random offset that is added to the new generation. The offset keeps two processes that start
      * together from choosing the same generation.
      */
-    private static final int SPREAD = 1_000;
+    private static final int MAX_RANDOM_OFFSET = 1_000;
 
-    private final boolean possible;
+    private final boolean mayRaiseGeneration;
     private final TimeSource time;
     private final Randomness randomness;
-    private final long beganNanos;
-    private final long beganMillis;
+    private final long startNanos;
+    private final long startMillis;
 
     /**
      * Starts to measure the age of a registration.
      *
-     * @param possible false if the user set the generation, which must then not be changed
+     * @param mayRaiseGeneration false if the user set the generation, which must then not be changed
      */
-    Succession(boolean possible, TimeSource time, Randomness randomness) {
-        this.possible = possible;
+    Succession(boolean mayRaiseGeneration, TimeSource time, Randomness randomness) {
+        this.mayRaiseGeneration = mayRaiseGeneration;
         this.time = time;
         this.randomness = randomness;
-        this.beganNanos = time.nanoTime();
-        this.beganMillis = time.currentTimeMillis();
+        this.startNanos = time.nanoTime();
+        this.startMillis = time.currentTimeMillis();
     }
 
     /**
@@ -55,15 +55,16 @@ final class Succession {
      */
     OptionalLong generationAfter(RegistryException rejection) {
         return rejection.newerGeneration().stream()
-                .filter(other -> possible && other.number() < Long.MAX_VALUE - SPREAD && isOlder(other))
-                .mapToLong(other -> other.number() + 1 + randomness.nextInt(SPREAD))
+                .filter(entry ->
+                        mayRaiseGeneration && entry.number() < Long.MAX_VALUE - MAX_RANDOM_OFFSET && isOlder(entry))
+                .mapToLong(entry -> entry.number() + 1 + randomness.nextInt(MAX_RANDOM_OFFSET))
                 .findFirst();
     }
 
-    private boolean isOlder(NewerGeneration other) {
-        Duration awake = Duration.ofNanos(time.nanoTime() - beganNanos);
-        Duration byWallClock = Duration.ofMillis(time.currentTimeMillis() - beganMillis);
-        Duration age = awake.compareTo(byWallClock) > 0 ? awake : byWallClock;
-        return other.age().compareTo(age.plus(age.multipliedBy(DRIFT_PERCENT).dividedBy(100))) > 0;
+    private boolean isOlder(NewerGeneration entry) {
+        Duration monotonicAge = Duration.ofNanos(time.nanoTime() - startNanos);
+        Duration wallClockAge = Duration.ofMillis(time.currentTimeMillis() - startMillis);
+        Duration age = monotonicAge.compareTo(wallClockAge) > 0 ? monotonicAge : wallClockAge;
+        return entry.age().compareTo(age.plus(age.multipliedBy(DRIFT_PERCENT).dividedBy(100))) > 0;
     }
 }

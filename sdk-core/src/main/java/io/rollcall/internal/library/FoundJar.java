@@ -11,7 +11,7 @@ record FoundJar(String version, String location) {
      * Matches the prefix and suffix around the path in URLs such as
      * {@code jar:nested:/app.jar/!BOOT-INF/lib/okio-jvm-3.9.0.jar!/}.
      */
-    private static final Pattern AROUND_PATH = Pattern.compile("^(?:jar:)?(?:nested:|file:)?|!?/$");
+    private static final Pattern URL_PREFIX_OR_SUFFIX = Pattern.compile("^(?:jar:)?(?:nested:|file:)?|!?/$");
 
     private static final Pattern VERSION_IN_NAME = Pattern.compile("-(\\d[^/]*)\\.jar$");
 
@@ -19,11 +19,12 @@ record FoundJar(String version, String location) {
         CodeSource source = type.getProtectionDomain().getCodeSource();
         String location = source == null || source.getLocation() == null
                 ? "the JVM"
-                : AROUND_PATH.matcher(source.getLocation().toString()).replaceAll("");
-        Matcher name = VERSION_IN_NAME.matcher(location);
-        String inManifest = type.getPackage().getImplementationVersion();
+                : URL_PREFIX_OR_SUFFIX.matcher(source.getLocation().toString()).replaceAll("");
+        Matcher matcher = VERSION_IN_NAME.matcher(location);
+        String manifestVersion = type.getPackage().getImplementationVersion();
         return new FoundJar(
-                name.find() ? name.group(1) : Objects.requireNonNullElse(inManifest, "unknown version"), location);
+                matcher.find() ? matcher.group(1) : Objects.requireNonNullElse(manifestVersion, "unknown version"),
+                location);
     }
 
     @Override

@@ -20,10 +20,10 @@ public interface BalancerLookup {
     /**
      * Waits until the instances of {@code service} are known, and returns its load balancer.
      *
-     * @param end supplies a future whose completion aborts the wait; called only if waiting is necessary
+     * @param stopSignal supplies a future whose completion aborts the wait; called only if waiting is necessary
      * @throws RegistryException if the instances cannot be looked up
      */
-    default LoadBalancer await(String service, Supplier<CompletableFuture<?>> end) {
+    default LoadBalancer await(String service, Supplier<CompletableFuture<?>> stopSignal) {
         return find(service);
     }
 }

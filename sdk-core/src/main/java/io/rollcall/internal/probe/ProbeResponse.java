@@ -13,7 +13,7 @@ record ProbeResponse(int status, ObjectNode json) {
     static final int OK = 200;
     static final int UNAVAILABLE = 503;
 
-    private static final int MAX_NAMED = 100;
+    private static final int MAX_LISTED_REGISTRATIONS = 100;
 
     static ProbeResponse of(int status, String field, boolean value) {
         return new ProbeResponse(status, Json.newObject().put(field, value));
@@ -27,43 +27,45 @@ record ProbeResponse(int status, ObjectNode json) {
      * Returns a 200 response if the process is ready for traffic, or a 503 response with the reason if it is not ready.
      */
     static ProbeResponse readiness(ProcessRegistrations process) {
-        return process.registers() ? readiness(process.registrations()) : readiness(process.health());
+        return process.supportsRegistration() ? readiness(process.registrations()) : readiness(process.health());
     }
 
     private static ProbeResponse readiness(Health health) {
-        ProbeResponse reply = of(health.isUp() ? OK : UNAVAILABLE, "ready", health.isUp());
+        ProbeResponse response = of(health.isUp() ? OK : UNAVAILABLE, "ready", health.isUp());
         if (!health.isUp()) {
-            reply.json.put("reason", health.reason());
+            response.json.put("reason", health.reason());
         }
-        return reply;
+        return response;
     }
 
     /**
      * Returns a 200 response if there is at least one registration and all registrations are up. A 503 response lists
      * the problems.
      */
-    private static ProbeResponse readiness(List<Registration> registered) {
-        List<Registration> missing =
-                registered.stream().filter(one -> !one.isUp()).toList();
-        boolean ready = missing.isEmpty() && !registered.isEmpty();
-        ProbeResponse reply = of(ready ? OK : UNAVAILABLE, "ready", ready);
-        reply.json.put("registrations", registered.size());
-        if (registered.isEmpty()) {
-            reply.json.put("reason", "nothing is registered");
+    private static ProbeResponse readiness(List<Registration> registrations) {
+        List<Registration> unreadyRegistrations = registrations.stream()
+                .filter(registration -> !registration.isUp())
+                .toList();
+        boolean ready = unreadyRegistrations.isEmpty() && !registrations.isEmpty();
+        ProbeResponse response = of(ready ? OK : UNAVAILABLE, "ready", ready);
+        response.json.put("registrations", registrations.size());
+        if (registrations.isEmpty()) {
+            response.json.put("reason", "nothing is registered");
         }
-        for (Registration one : missing.subList(0, Math.min(missing.size(), MAX_NAMED))) {
-            describe(one, reply.json.withArray("notReady").addObject());
+        for (Registration registration :
+                unreadyRegistrations.subList(0, Math.min(unreadyRegistrations.size(), MAX_LISTED_REGISTRATIONS))) {
+            describe(registration, response.json.withArray("notReady").addObject());
         }
-        return reply;
+        return response;
     }
 
-    private static void describe(Registration one, ObjectNode json) {
-        ServiceInstance instance = one.instance();
+    private static void describe(Registration registration, ObjectNode json) {
+        ServiceInstance instance = registration.instance();
         json.put("service", instance.service())
                 .put("id", instance.id())
-                .put("state", one.state().name())
+                .put("state", registration.state().name())
                 .put("status", instance.status().name());
-        String problem = one.problem();
+        String problem = registration.problem();
         if (problem != null) {
             json.put("reason", problem);
         }

@@ -11,47 +11,48 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles {@code /healthz/live}, {@code /healthz/ready} and {@code /drain}. This class is thread-safe.
  *
- * @param threads sends the delayed responses to drain requests
+ * @param executor sends the delayed responses to drain requests
  */
-record ProbeRoutes(ProcessRegistrations process, SchedulerLiveness pulse, Executor threads) implements HttpHandler {
+record ProbeRoutes(ProcessRegistrations process, SchedulerLiveness liveness, Executor executor) implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ProbeRoutes.class);
-    private static final int MAX_BODY = 1_024;
+    private static final int MAX_BODY_BYTES = 1_024;
 
     @Override
     public void handle(HttpExchange exchange) throws IOException {
-        if (exchange.getRequestBody().readNBytes(MAX_BODY + 1).length > MAX_BODY) {
-            send(exchange, ProbeResponse.error(413, "body (expected: at most " + MAX_BODY + " bytes)"));
+        if (exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1).length > MAX_BODY_BYTES) {
+            send(exchange, ProbeResponse.error(413, "body (expected: at most " + MAX_BODY_BYTES + " bytes)"));
             return;
         }
         switch (exchange.getRequestURI().getPath()) {
-            case "/healthz/live" -> read(exchange, live());
-            case "/healthz/ready" -> read(exchange, ProbeResponse.readiness(process));
-            case "/drain" -> drain(exchange);
+            case "/healthz/live" -> handleRead(exchange, livenessResponse());
+            case "/healthz/ready" -> handleRead(exchange, ProbeResponse.readiness(process));
+            case "/drain" -> handleDrain(exchange);
             default ->
                 send(exchange, ProbeResponse.error(404, "path (expected: /healthz/live, /healthz/ready or /drain)"));
         }
     }
 
-    private ProbeResponse live() {
-        boolean live = pulse.isAlive();
+    private ProbeResponse livenessResponse() {
+        boolean live = liveness.isAlive();
         return ProbeResponse.of(live ? ProbeResponse.OK : ProbeResponse.UNAVAILABLE, "live", live);
     }
 
-    private static void read(HttpExchange exchange, ProbeResponse reply) throws IOException {
+    private static void handleRead(HttpExchange exchange, ProbeResponse response) throws IOException {
         String method = exchange.getRequestMethod();
-        boolean reads = method.equals("GET") || method.equals("HEAD");
-        send(exchange, reads ? reply : notAllowed(exchange, "GET, HEAD"));
+        boolean isRead = method.equals("GET") || method.equals("HEAD");
+        send(exchange, isRead ? response : methodNotAllowed(exchange, "GET, HEAD"));
     }
 
-    private static ProbeResponse notAllowed(HttpExchange exchange, String allowed) {
-        exchange.getResponseHeaders().set("Allow", allowed);
-        return ProbeResponse.error(405, "method " + exchange.getRequestMethod() + " (expected: " + allowed + ")");
+    private static ProbeResponse methodNotAllowed(HttpExchange exchange, String allowedMethods) {
+        exchange.getResponseHeaders().set("Allow", allowedMethods);
+        return ProbeResponse.error(
+                405, "method " + exchange.getRequestMethod() + " (expected: " + allowedMethods + ")");
     }
 
     /** Starts draining, and responds asynchronously when draining completes. */
-    private void drain(HttpExchange exchange) throws IOException {
+    private void handleDrain(HttpExchange exchange) throws IOException {
         if (!exchange.getRequestMethod().equals("POST")) {
-            send(exchange, notAllowed(exchange, "POST"));
+            send(exchange, methodNotAllowed(exchange, "POST"));
         } else if (!isFromThisHost(exchange)) {
             send(
                     exchange,
@@ -60,7 +61,7 @@ record ProbeRoutes(ProcessRegistrations process, SchedulerLiveness pulse, Execut
             LOG.info("Draining, requested by POST /drain");
             process.drain()
                     .whenCompleteAsync(
-                            (drained, failure) -> sendDrainResult(exchange, Boolean.TRUE.equals(drained)), threads);
+                            (drained, failure) -> sendDrainResult(exchange, Boolean.TRUE.equals(drained)), executor);
         }
     }
 
@@ -75,25 +76,25 @@ record ProbeRoutes(ProcessRegistrations process, SchedulerLiveness pulse, Execut
     }
 
     private static void sendDrainResult(HttpExchange exchange, boolean acknowledged) {
-        ProbeResponse reply = acknowledged
+        ProbeResponse response = acknowledged
                 ? ProbeResponse.of(ProbeResponse.OK, "drained", true)
                 : ProbeResponse.error(ProbeResponse.UNAVAILABLE, "the registry did not acknowledge DRAINING in time");
         try {
-            send(exchange, reply);
+            send(exchange, response);
         } catch (IOException e) {
             LOG.debug("The client did not wait for the response to /drain", e);
         }
     }
 
-    private static void send(HttpExchange exchange, ProbeResponse reply) throws IOException {
-        byte[] body = reply.body();
-        boolean head = exchange.getRequestMethod().equals("HEAD");
+    private static void send(HttpExchange exchange, ProbeResponse response) throws IOException {
+        byte[] body = response.body();
+        boolean isHead = exchange.getRequestMethod().equals("HEAD");
         exchange.getResponseHeaders().set("Content-Type", "application/json");
         exchange.getResponseHeaders().set("Cache-Control", "no-store");
         exchange.getResponseHeaders().set("Connection", "close");
         try (exchange) {
-            exchange.sendResponseHeaders(reply.status(), head ? -1 : body.length);
-            if (!head) {
+            exchange.sendResponseHeaders(response.status(), isHead ? -1 : body.length);
+            if (!isHead) {
                 exchange.getResponseBody().write(body);
             }
         }

@@ -17,50 +17,50 @@ import java.util.concurrent.RejectedExecutionException;
  * A small server for orchestrator probes, built on the JDK's HTTP server.
  *
  * <p><b>Concurrency.</b> Two threads handle requests, and requests are rejected when their short queue is full. A
- * request that takes longer than {@link #MAX_EXCHANGE} is aborted, so that slow clients cannot occupy both threads.
+ * request that takes longer than {@link #EXCHANGE_TIMEOUT} is aborted, so that slow clients cannot occupy both threads.
  */
 public final class ProbeServer implements AutoCloseable {
     private static final int THREADS = 2;
     private static final int BACKLOG = 16;
-    private static final Duration MAX_EXCHANGE = Duration.ofSeconds(2);
+    private static final Duration EXCHANGE_TIMEOUT = Duration.ofSeconds(2);
 
     private final SharedThreads sharedThreads;
-    private final JobExecutor threads;
-    private final SchedulerLiveness pulse;
+    private final JobExecutor executor;
+    private final SchedulerLiveness liveness;
     private final HttpServer server;
 
     /**
      * Starts the server.
      *
-     * @param at the address to listen on. Port 0 picks a free port.
+     * @param address the address to listen on. Port 0 picks a free port.
      * @param sharedThreads the pool, and the timer that the liveness probe monitors
      * @throws UncheckedIOException if the address cannot be bound
      */
     public ProbeServer(
-            InetSocketAddress at, ProcessRegistrations process, SharedThreads sharedThreads, TimeSource time) {
+            InetSocketAddress address, ProcessRegistrations process, SharedThreads sharedThreads, TimeSource time) {
         try {
-            this.server = HttpServer.create(at, BACKLOG);
+            this.server = HttpServer.create(address, BACKLOG);
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    "probes: cannot listen on " + at + " (" + e.getMessage()
+                    "probes: cannot listen on " + address + " (" + e.getMessage()
                             + "). Next: choose another port, or 0 for any free port.",
                     e);
         }
         this.sharedThreads = sharedThreads;
-        this.pulse = new SchedulerLiveness(sharedThreads.timer(), time);
-        this.threads = new JobExecutor(sharedThreads.pool(), "probe-server", THREADS);
+        this.liveness = new SchedulerLiveness(sharedThreads.timer(), time);
+        this.executor = new JobExecutor(sharedThreads.pool(), "probe-server", THREADS);
         server.setExecutor(this::submitExchange);
-        server.createContext("/", new ProbeRoutes(process, pulse, threads));
-        listen();
+        server.createContext("/", new ProbeRoutes(process, liveness, executor));
+        startServer();
     }
 
     /**
      * Starts the server from a daemon thread. The JDK's server creates its own thread, which inherits the daemon flag
      * and therefore does not keep the JVM alive.
      */
-    private void listen() {
+    private void startServer() {
         try {
-            threads.submit(server::start).get();
+            executor.submit(server::start).get();
         } catch (InterruptedException e) {
             close();
             Thread.currentThread().interrupt();
@@ -72,16 +72,16 @@ public final class ProbeServer implements AutoCloseable {
     }
 
     private void submitExchange(Runnable exchange) {
-        if (threads.queueSize() >= BACKLOG) {
+        if (executor.queueSize() >= BACKLOG) {
             throw new RejectedExecutionException("Too many probe requests are waiting");
         }
-        threads.execute(() -> runWithTimeout(exchange));
+        executor.execute(() -> runWithTimeout(exchange));
     }
 
     /** Runs an exchange with a timeout. The timeout interrupts the thread, which closes the connection. */
     private void runWithTimeout(Runnable exchange) {
         FutureTask<?> task = new FutureTask<>(exchange, true);
-        sharedThreads.schedule(MAX_EXCHANGE, () -> task.cancel(true));
+        sharedThreads.schedule(EXCHANGE_TIMEOUT, () -> task.cancel(true));
         task.run();
     }
 
@@ -92,8 +92,8 @@ public final class ProbeServer implements AutoCloseable {
     /** Stops the server immediately, and closes its threads and connections. */
     @Override
     public void close() {
-        pulse.close();
+        liveness.close();
         server.stop(0);
-        threads.shutdownNow();
+        executor.shutdownNow();
     }
 }

@@ -13,32 +13,32 @@ import java.util.concurrent.TimeUnit;
  * <p><b>Concurrency.</b> The scheduler thread writes one volatile field, which any thread may read.
  */
 final class SchedulerLiveness implements AutoCloseable {
-    private static final long EVERY_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long TICK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     /**
      * If the scheduler has run no task for this long, it counts as stopped. The value is the typical lease TTL. After
      * that long without a heartbeat, callers no longer see the instance.
      */
-    private static final long MAX_SILENCE_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long STALL_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final TimeSource time;
-    private final ScheduledFuture<?> beat;
-    private volatile long last;
+    private final ScheduledFuture<?> tickTask;
+    private volatile long lastTickNanos;
 
     SchedulerLiveness(ScheduledExecutorService scheduler, TimeSource time) {
         this.time = time;
-        this.last = time.nanoTime();
-        this.beat = scheduler.scheduleWithFixedDelay(
-                () -> last = time.nanoTime(), EVERY_NANOS, EVERY_NANOS, TimeUnit.NANOSECONDS);
+        this.lastTickNanos = time.nanoTime();
+        this.tickTask = scheduler.scheduleWithFixedDelay(
+                () -> lastTickNanos = time.nanoTime(), TICK_INTERVAL_NANOS, TICK_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
     }
 
     /** Returns whether the scheduler has run within the last 30 s. */
     boolean isAlive() {
-        return time.nanoTime() - last <= MAX_SILENCE_NANOS;
+        return time.nanoTime() - lastTickNanos <= STALL_TIMEOUT_NANOS;
     }
 
     @Override
     public void close() {
-        beat.cancel(false);
+        tickTask.cancel(false);
     }
 }

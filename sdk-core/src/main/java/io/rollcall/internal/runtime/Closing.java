@@ -15,40 +15,40 @@ import org.jspecify.annotations.Nullable;
  * happen if a listener calls {@code System.exit}.
  */
 public final class Closing {
-    private final AtomicReference<@Nullable Thread> closer = new AtomicReference<>();
+    private final AtomicReference<@Nullable Thread> closingThread = new AtomicReference<>();
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    public void once(Runnable close, Duration bound) {
-        if (closer.get() == null) {
-            begin(close);
+    public void runOnce(Runnable action, Duration timeout) {
+        if (closingThread.get() == null) {
+            startClosing(action);
         }
-        if (closer.get() != Thread.currentThread()) {
-            await(bound);
+        if (closingThread.get() != Thread.currentThread()) {
+            awaitClosed(timeout);
         }
     }
 
-    private void begin(Runnable close) {
-        Runnable all = () -> {
+    private void startClosing(Runnable action) {
+        Runnable task = () -> {
             try {
-                close.run();
+                action.run();
             } finally {
                 closed.countDown();
             }
         };
-        Thread thread = new Thread(all, "rollcall-close");
+        Thread thread = new Thread(task, "rollcall-close");
         thread.setDaemon(false);
-        if (closer.compareAndSet(null, thread)) {
+        if (closingThread.compareAndSet(null, thread)) {
             try {
                 thread.start();
             } catch (OutOfMemoryError e) { // No thread can be created, so close on the current thread.
-                all.run();
+                task.run();
             }
         }
     }
 
-    private void await(Duration bound) {
+    private void awaitClosed(Duration timeout) {
         try {
-            boolean ignored = closed.await(bound.toNanos(), TimeUnit.NANOSECONDS);
+            boolean ignored = closed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MonitoredConnection {
     /** The table is read for a connection only after it has received nothing for this long. */
-    private static final long QUIET_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final long QUIET_PERIOD_NANOS = Duration.ofSeconds(2).toNanos();
 
     private static final long MAX_SILENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -41,7 +41,7 @@ public final class MonitoredConnection {
     private final Endpoints endpoints;
     private final AtomicBoolean queued = new AtomicBoolean();
     private final AtomicInteger writes = new AtomicInteger();
-    private final AtomicInteger calls = new AtomicInteger();
+    private final AtomicInteger activeCalls = new AtomicInteger();
     private final AtomicReference<@Nullable Silence> silence = new AtomicReference<>();
     private volatile int acknowledgedWrites;
     private volatile long quietSinceNanos;
@@ -56,21 +56,21 @@ public final class MonitoredConnection {
         /**
          * Calls {@code abort}, possibly later, if the request can be retried on another instance. Must not block.
          *
-         * @param abort aborts the connection, or returns false if the host has shown signs of life in the meantime
+         * @param abort aborts the connection, or returns false if the host has responded in the meantime
          */
         void moveIfPossible(BooleanSupplier abort);
     }
 
     /** A period in which nothing arrived from the host. */
     private static final class Silence {
-        private long sinceNanos;
-        private @Nullable Row last;
+        private long startNanos;
+        private @Nullable Row lastRow;
 
         boolean endsWith(Row row) {
             return row.retransmissions() == 0
-                    || (last != null
-                            && (row.retransmissions() < last.retransmissions()
-                                    || row.queuedBytes() < last.queuedBytes()));
+                    || (lastRow != null
+                            && (row.retransmissions() < lastRow.retransmissions()
+                                    || row.queuedBytes() < lastRow.queuedBytes()));
         }
     }
 
@@ -82,29 +82,32 @@ public final class MonitoredConnection {
 
     /** Records that a call has started to use the connection. */
     public void onAcquired() {
-        calls.incrementAndGet();
+        activeCalls.incrementAndGet();
         used = true;
     }
 
-    /** Records that {@code only} is about to be sent. Call this method only if no other call shares the connection. */
-    public void onRequestStart(WaitingRequest only) {
-        request = only;
+    /**
+     * Records that {@code waitingRequest} is about to be sent. Call this method only if no other call shares the
+     * connection.
+     */
+    public void onRequestStart(WaitingRequest waitingRequest) {
+        request = waitingRequest;
     }
 
     /** Records that the headers of a response have arrived. On a shared connection, this method has no effect. */
-    public void onResponse(WaitingRequest answered) {
-        if (request == answered) {
+    public void onResponse(WaitingRequest waitingRequest) {
+        if (request == waitingRequest) {
             request = null;
             acknowledgedWrites = writes.get();
         }
     }
 
     /** Records that a call no longer uses the connection. */
-    public void onReleased(WaitingRequest done) {
-        if (request == done) {
+    public void onReleased(WaitingRequest waitingRequest) {
+        if (request == waitingRequest) {
             request = null;
         }
-        calls.decrementAndGet();
+        activeCalls.decrementAndGet();
     }
 
     /** Records a write. Call this method before and after writing, because a write can block. */
@@ -128,24 +131,24 @@ public final class MonitoredConnection {
         if (!used) {
             acknowledgedWrites = writes.get(); // During the TLS handshake, both sides take turns.
         }
-        if (silence.get() != null && silence.updateAndGet(known -> known == LOST ? LOST : null) == LOST) {
+        if (silence.get() != null && silence.updateAndGet(state -> state == LOST ? LOST : null) == LOST) {
             throw new VanishedHostException();
         }
     }
 
     /** Returns the exception to throw for a read that failed with {@code e}. */
-    public IOException readFailed(IOException e) {
+    public IOException translateReadFailure(IOException e) {
         if (KeepAlive.hasExpired(e)) {
             silence.set(LOST);
         }
-        return writeFailed(e);
+        return translateWriteFailure(e);
     }
 
     /**
      * Returns the exception to throw for a write that failed with {@code e}. If keepalive has expired before a write,
      * the connection was idle and the host may be back, so the exception stays that of a stale connection.
      */
-    public IOException writeFailed(IOException e) {
+    public IOException translateWriteFailure(IOException e) {
         return isLost() ? new VanishedHostException() : e;
     }
 
@@ -165,28 +168,28 @@ public final class MonitoredConnection {
 
     /** Returns whether the monitor must keep this connection. Otherwise, the next write adds the connection again. */
     boolean staysQueued() {
-        int written = writes.get();
-        if (socket.isClosed() || (used && calls.get() == 0)) {
-            acknowledgedWrites = written; // Nobody is waiting for the host.
+        int writeCount = writes.get();
+        if (socket.isClosed() || (used && activeCalls.get() == 0)) {
+            acknowledgedWrites = writeCount; // Nobody is waiting for the host.
         }
-        if (written != acknowledgedWrites) {
+        if (writeCount != acknowledgedWrites) {
             return true;
         }
         queued.set(false);
-        return writes.get() != written && queued.compareAndSet(false, true);
+        return writes.get() != writeCount && queued.compareAndSet(false, true);
     }
 
     boolean isQuiet(long nowNanos) {
-        return nowNanos - quietSinceNanos >= QUIET_NANOS;
+        return nowNanos - quietSinceNanos >= QUIET_PERIOD_NANOS;
     }
 
     /** Prepares for a reading of the table. Returns the action that evaluates the row of this connection. */
-    Evaluation beforeReading() {
+    Evaluation prepareEvaluation() {
         writesBeforeReading = writes.get();
-        Silence current = silence.updateAndGet(known -> known == null ? new Silence() : known);
+        Silence period = silence.updateAndGet(state -> state == null ? new Silence() : state);
         return (row, nowNanos) -> {
-            if (current != null && current != LOST && current == silence.get()) {
-                evaluate(current, row, nowNanos);
+            if (period != null && period != LOST && period == silence.get()) {
+                evaluateRow(period, row, nowNanos);
             }
         };
     }
@@ -196,45 +199,45 @@ public final class MonitoredConnection {
         void accept(@Nullable Row row, long nowNanos);
     }
 
-    private void evaluate(Silence current, @Nullable Row row, long nowNanos) {
+    private void evaluateRow(Silence period, @Nullable Row row, long nowNanos) {
         misses = row == null ? misses + 1 : 0;
         if (row == null && misses < MAX_MISSES) {
             return;
         }
         if (row == null || row.queuedBytes() == 0) {
-            end(current, nowNanos);
+            endSilence(period, nowNanos);
             acknowledgedWrites = writesBeforeReading; // From now on, keepalive watches the connection.
-        } else if (!current.endsWith(row)) {
-            continues(current, row, nowNanos);
-        } else if (current.last != null || isQuiet(nowNanos)) {
-            end(current, nowNanos);
+        } else if (!period.endsWith(row)) {
+            extendSilence(period, row, nowNanos);
+        } else if (period.lastRow != null || isQuiet(nowNanos)) {
+            endSilence(period, nowNanos);
         }
     }
 
-    private void end(Silence current, long nowNanos) {
+    private void endSilence(Silence period, long nowNanos) {
         quietSinceNanos = nowNanos;
-        silence.compareAndSet(current, null);
+        silence.compareAndSet(period, null);
     }
 
-    private void continues(Silence current, Row row, long nowNanos) {
-        if (current.last == null) {
+    private void extendSilence(Silence period, Row row, long nowNanos) {
+        if (period.lastRow == null) {
             // If the reading is late, for example after a pause of this process, the start of the silence is unknown.
-            current.sinceNanos = isQuiet(nowNanos) ? nowNanos - QUIET_NANOS : quietSinceNanos;
+            period.startNanos = isQuiet(nowNanos) ? nowNanos - QUIET_PERIOD_NANOS : quietSinceNanos;
         }
-        current.last = row;
+        period.lastRow = row;
         if (row.retransmissions() < MIN_RETRANSMISSIONS) {
             return;
         }
-        WaitingRequest waiting = request;
-        if (nowNanos - current.sinceNanos >= MAX_SILENCE_NANOS) {
-            abort(current);
-        } else if (waiting != null) {
-            waiting.moveIfPossible(() -> abort(current));
+        WaitingRequest waitingRequest = request;
+        if (nowNanos - period.startNanos >= MAX_SILENCE_NANOS) {
+            abort(period);
+        } else if (waitingRequest != null) {
+            waitingRequest.moveIfPossible(() -> abort(period));
         }
     }
 
-    private boolean abort(Silence current) {
-        if (!silence.compareAndSet(current, LOST)) {
+    private boolean abort(Silence period) {
+        if (!silence.compareAndSet(period, LOST)) {
             return false;
         }
         try (socket) {

@@ -38,44 +38,45 @@ record ProcTcpTable(String directory) implements TcpTable {
             + " (?<queued>\\w+):\\w+ \\w+:\\w+ (?<retransmissions>\\w+) +\\d+ +(?<probes>\\d+) ");
 
     @Override
-    public Reading read(Set<Endpoints> wanted) throws IOException {
-        LongSupplier cpuTime = cpuTime();
-        long start = cpuTime.getAsLong();
+    public Reading read(Set<Endpoints> connections) throws IOException {
+        LongSupplier cpuClock = cpuClock();
+        long startNanos = cpuClock.getAsLong();
         Map<Endpoints, Row> rows = new HashMap<>();
-        Path ipv6 = Path.of(directory, "tcp6");
-        if (Files.exists(ipv6)) { // If the system has IPv6, the JDK uses such sockets for IPv4 addresses too.
-            read(ipv6, wanted, rows);
+        Path ipv6File = Path.of(directory, "tcp6");
+        if (Files.exists(ipv6File)) { // If the system has IPv6, the JDK uses such sockets for IPv4 addresses too.
+            read(ipv6File, connections, rows);
         }
-        if (rows.size() < wanted.size()) {
-            read(Path.of(directory, "tcp"), wanted, rows);
+        if (rows.size() < connections.size()) {
+            read(Path.of(directory, "tcp"), connections, rows);
         }
-        return new Reading(rows, Duration.ofNanos(cpuTime.getAsLong() - start));
+        return new Reading(rows, Duration.ofNanos(cpuClock.getAsLong() - startNanos));
     }
 
     /** Returns the thread's CPU clock if there is one. On a busy machine, elapsed time would exaggerate the cost. */
-    private static LongSupplier cpuTime() {
+    private static LongSupplier cpuClock() {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         return threads.isCurrentThreadCpuTimeSupported() && threads.getCurrentThreadCpuTime() >= 0
                 ? threads::getCurrentThreadCpuTime
                 : TimeSource.system()::nanoTime;
     }
 
-    private static void read(Path file, Set<Endpoints> wanted, Map<Endpoints, Row> rows) throws IOException {
-        try (BufferedReader lines = Files.newBufferedReader(file)) {
-            if (!HEADER.matcher(String.valueOf(lines.readLine())).lookingAt()) {
+    private static void read(Path file, Set<Endpoints> connections, Map<Endpoints, Row> rows) throws IOException {
+        try (BufferedReader reader = Files.newBufferedReader(file)) {
+            if (!HEADER.matcher(String.valueOf(reader.readLine())).lookingAt()) {
                 throw new IOException(file + " has an unknown header");
             }
             Matcher row = ROW.matcher("");
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 if (!row.reset(line).lookingAt()) {
                     throw new IOException(file + " has a row in an unknown format");
                 }
-                Endpoints endpoints = new Endpoints(address(row.group("local")), address(row.group("remote")));
-                if (wanted.contains(endpoints)) {
+                Endpoints endpoints =
+                        new Endpoints(parseAddress(row.group("local")), parseAddress(row.group("remote")));
+                if (connections.contains(endpoints)) {
                     int retransmissions = Integer.parseInt(row.group("retransmissions"), HEX);
                     int probes = Integer.parseInt(row.group("probes"));
-                    long queued = Long.parseLong(row.group("queued"), HEX);
-                    rows.put(endpoints, new Row(queued, Math.max(retransmissions, probes)));
+                    long queuedBytes = Long.parseLong(row.group("queued"), HEX);
+                    rows.put(endpoints, new Row(queuedBytes, Math.max(retransmissions, probes)));
                 }
             }
         } catch (IllegalArgumentException e) {
@@ -84,7 +85,7 @@ record ProcTcpTable(String directory) implements TcpTable {
     }
 
     /** Parses an address such as {@code 0100007F:1F90}. The IP address consists of words in the CPU's byte order. */
-    private static InetSocketAddress address(String text) throws IOException {
+    private static InetSocketAddress parseAddress(String text) throws IOException {
         int colon = text.indexOf(':');
         ByteBuffer ip = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());
         for (int end = DIGITS_PER_WORD; end <= colon; end += DIGITS_PER_WORD) {

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 public interface TcpTable {
 
     /**
-     * Reads the rows of the {@code wanted} connections. This method blocks.
+     * Reads the rows of the given connections. This method blocks.
      *
      * @throws IOException if the table is unreadable or has an unknown format
      */
-    Reading read(Set<Endpoints> wanted) throws IOException;
+    Reading read(Set<Endpoints> connections) throws IOException;
 
     /** Returns the table of Linux. On other systems, reading the table fails. */
     static TcpTable system() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AllowedNetworksTest {
     private static final AllowedNetworks DEFAULT = AllowedNetworks.DEFAULT;
     /** Allows every range that a user could configure. */
-    private static final AllowedNetworks ALL =
+    private static final AllowedNetworks ALL_RANGES =
             DEFAULT.and("0.0.0.0/0", "::/0", "169.254.0.0/16", "fe80::/10", "224.0.0.0/4", "ff00::/8", "0.0.0.0/8");
 
     @ParameterizedTest(name = "{0} {1}: {2}, {4}")
@@ -32,15 +32,19 @@ class AllowedNetworksTest {
             numLinesToSkip = 1,
             quoteCharacter = '~',
             maxCharsPerColumn = 4096)
-    void addressRulesMatchContract(String field, String host, String legal, String schema, String why) {
+    void addressRulesMatchContract(String field, String host, String validity, String schema, String description) {
         InetAddress address = field.equals("host") ? IpLiteral.parse(host).orElse(null) : null;
         if (address == null) {
             return; // Skips cases about other fields, hosts that never reach a resolver, and host names.
         }
-        assertThat(isAllowed(DEFAULT, address)).as("resolved: %s", why).isEqualTo(legal.equals("yes"));
-        assertThat(isAllowed(ALL, address)).as("resolved, all named: %s", why).isEqualTo(!legal.equals("no"));
-        assertThat(isListed(DEFAULT, host)).as("listed: %s", why).isEqualTo(legal.equals("yes"));
-        assertThat(isListed(ALL, host)).as("listed, all named: %s", why).isEqualTo(!legal.equals("no"));
+        assertThat(isAllowed(DEFAULT, address)).as("resolved: %s", description).isEqualTo(validity.equals("yes"));
+        assertThat(isAllowed(ALL_RANGES, address))
+                .as("resolved, all named: %s", description)
+                .isEqualTo(!validity.equals("no"));
+        assertThat(isListed(DEFAULT, host)).as("listed: %s", description).isEqualTo(validity.equals("yes"));
+        assertThat(isListed(ALL_RANGES, host))
+                .as("listed, all named: %s", description)
+                .isEqualTo(!validity.equals("no"));
     }
 
     @ParameterizedTest(name = "{1} in {0}: {2}")
@@ -81,12 +85,12 @@ class AllowedNetworksTest {
     @Test
     @Tag("F43")
     void treatsIpv4MappedAddressAsIpv4() throws UnknownHostException {
-        byte[] mapped = new byte[16];
-        mapped[10] = mapped[11] = (byte) 0xFF;
-        mapped[12] = (byte) 169;
-        mapped[13] = mapped[15] = (byte) 254;
-        mapped[14] = (byte) 169;
-        InetAddress metadata = Inet6Address.getByAddress(null, mapped, -1);
+        byte[] mappedBytes = new byte[16];
+        mappedBytes[10] = mappedBytes[11] = (byte) 0xFF;
+        mappedBytes[12] = (byte) 169;
+        mappedBytes[13] = mappedBytes[15] = (byte) 254;
+        mappedBytes[14] = (byte) 169;
+        InetAddress metadata = Inet6Address.getByAddress(null, mappedBytes, -1);
         assertThat(metadata).isInstanceOf(Inet6Address.class);
 
         assertThat(isAllowed(DEFAULT, metadata)).isFalse();
@@ -97,12 +101,13 @@ class AllowedNetworksTest {
     @Test
     @Tag("F43")
     void usesOnlyAllowedAddressesOfHostName() throws UnknownHostException {
-        InetAddress good = InetAddress.getByName("10.0.0.1");
-        InetAddress bad = InetAddress.getByName("169.254.169.254");
+        InetAddress allowedAddress = InetAddress.getByName("10.0.0.1");
+        InetAddress linkLocalAddress = InetAddress.getByName("169.254.169.254");
 
-        assertThat(DEFAULT.filterAddresses("a", List.of(bad, good, bad))).containsExactly(good);
+        assertThat(DEFAULT.filterAddresses("a", List.of(linkLocalAddress, allowedAddress, linkLocalAddress)))
+                .containsExactly(allowedAddress);
         assertThat(DEFAULT.filterAddresses("a", List.of())).isEmpty();
-        assertThatThrownBy(() -> DEFAULT.filterAddresses("a.example", List.of(bad)))
+        assertThatThrownBy(() -> DEFAULT.filterAddresses("a.example", List.of(linkLocalAddress)))
                 .isInstanceOf(UnknownHostException.class)
                 .hasMessage("host: \"a.example\", which is at 169.254.169.254 (expected: no link-local address, unless"
                         + " allowedNetworks names its network). Next: correct the name's address, or add that"
@@ -111,9 +116,9 @@ class AllowedNetworksTest {
 
     @Test
     @Tag("F43")
-    void theMessageListsTheRanges() {
+    void listsRangesInErrorMessage() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> DEFAULT.and("10.0.0.0/8", "fd00::/8").check(at("192.0.2.1")))
+                .isThrownBy(() -> DEFAULT.and("10.0.0.0/8", "fd00::/8").requireAllowed(instanceAt("192.0.2.1")))
                 .withMessage("host: \"192.0.2.1\" (expected: an address in allowedNetworks"
                         + " [10.0.0.0/8, fd00:0:0:0:0:0:0:0/8])");
     }
@@ -123,19 +128,21 @@ class AllowedNetworksTest {
     void allowsOwnInstanceOutsideRanges() {
         AllowedNetworks networks = DEFAULT.and("10.0.0.0/8");
 
-        assertThatCode(() -> networks.checkOwn(at("192.0.2.1"))).doesNotThrowAnyException();
-        assertThatIllegalArgumentException().isThrownBy(() -> networks.checkOwn(at("169.254.0.1")));
-        assertThatCode(() -> networks.and("169.254.0.0/16").checkOwn(at("169.254.0.1")))
+        assertThatCode(() -> networks.requireRegistrable(instanceAt("192.0.2.1")))
+                .doesNotThrowAnyException();
+        assertThatIllegalArgumentException().isThrownBy(() -> networks.requireRegistrable(instanceAt("169.254.0.1")));
+        assertThatCode(() -> networks.and("169.254.0.0/16").requireRegistrable(instanceAt("169.254.0.1")))
                 .doesNotThrowAnyException();
     }
 
     @ParameterizedTest(name = "\"{0}\" is no range")
     @Tag("F43")
     @ValueSource(strings = {"", "10/8", "10.0.0.0/33", "fd00::/129", "example.org/8", "10.0.0.0/x", "10.0.0.0/-1"})
-    void requiresCidrNotation(String wrong) {
+    void requiresCidrNotation(String invalidRange) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> DEFAULT.and(wrong))
-                .withMessage("allowedNetworks: \"" + wrong + "\" (expected: a range such as 10.0.0.0/8 or fd00::/8)");
+                .isThrownBy(() -> DEFAULT.and(invalidRange))
+                .withMessage(
+                        "allowedNetworks: \"" + invalidRange + "\" (expected: a range such as 10.0.0.0/8 or fd00::/8)");
     }
 
     @Test
@@ -146,13 +153,13 @@ class AllowedNetworksTest {
         assertThat(DEFAULT.and("10.0.0.0/8")).isNotEqualTo(DEFAULT.and("10.0.0.0/9"));
     }
 
-    private static ServiceInstance at(String host) {
+    private static ServiceInstance instanceAt(String host) {
         return ServiceInstance.named("orders").host(host).port(80).build();
     }
 
     private static boolean isListed(AllowedNetworks networks, String host) {
         try {
-            networks.check(at(host));
+            networks.requireAllowed(instanceAt(host));
             return true;
         } catch (IllegalArgumentException e) {
             return false;

@@ -19,7 +19,7 @@ class IpLiteralTest {
         "registry-1, false"
     })
     void distinguishesIpLiteralFromHostName(String host, boolean address) {
-        assertThat(IpLiteral.hasForm(host)).isEqualTo(address);
+        assertThat(IpLiteral.looksLikeAddress(host)).isEqualTo(address);
     }
 
     @ParameterizedTest

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OwnAddressTest {
-    private static final List<NetworkInterfaceInfo> HOST = List.of(
+    private static final List<NetworkInterfaceInfo> INTERFACES = List.of(
             nic("lo", true, "127.0.0.1", "::1"),
             nic("docker0", false, "172.17.0.1"),
             nic("br-12ab", false, "172.18.0.1"),
@@ -33,19 +33,19 @@ class OwnAddressTest {
 
     @Test
     void reportsDetectedAddressAsGoneOnlyIfNoInterfaceHasIt() {
-        OwnAddress detecting = ownAddress(null, List.of(), null, null);
+        OwnAddress detector = ownAddress(null, List.of(), null, null);
 
-        assertThat(detecting.isGone("203.0.113.77")).isTrue();
-        assertThat(ownAddress("203.0.113.77", List.of(), null, null).isGone("203.0.113.77"))
+        assertThat(detector.isLost("203.0.113.77")).isTrue();
+        assertThat(ownAddress("203.0.113.77", List.of(), null, null).isLost("203.0.113.77"))
                 .isFalse();
-        assertThat(NetworkInterfaceInfo.all())
+        assertThat(NetworkInterfaceInfo.listActive())
                 .flatMap(NetworkInterfaceInfo::addresses)
-                .noneMatch(address -> detecting.isGone(address.getHostAddress().replaceAll("%.*", "")));
+                .noneMatch(address -> detector.isLost(address.getHostAddress().replaceAll("%.*", "")));
     }
 
     @Test
     void ranksInterfacesByIndex() {
-        assertThat(NetworkInterfaceInfo.all())
+        assertThat(NetworkInterfaceInfo.listActive())
                 .filteredOn(nic -> !nic.loopback())
                 .extracting(nic -> NetworkInterface.getByName(nic.name()).getIndex())
                 .isSorted();
@@ -53,7 +53,7 @@ class OwnAddressTest {
 
     @Test
     void ranksLoopbackInterfaceLast() {
-        assertThat(NetworkInterfaceInfo.all())
+        assertThat(NetworkInterfaceInfo.listActive())
                 .extracting(NetworkInterfaceInfo::loopback)
                 .isSorted();
     }
@@ -125,9 +125,9 @@ class OwnAddressTest {
 
         assertThat(new OwnAddress(null, List.of(), "eth0", () -> List.of(eth0), () -> null).get())
                 .isEqualTo("2001:db8:0:0:0:0:0:5");
-        for (String useless : List.of("fe80::1", "169.254.0.7", "0.0.0.0")) {
-            assertThat(ownAddress(null, List.of(), null, useless).get())
-                    .as(useless)
+        for (String unusableAddress : List.of("fe80::1", "169.254.0.7", "0.0.0.0")) {
+            assertThat(ownAddress(null, List.of(), null, unusableAddress).get())
+                    .as(unusableAddress)
                     .isEqualTo("192.0.2.5");
         }
     }
@@ -135,23 +135,25 @@ class OwnAddressTest {
     @Test
     @Tag("F21")
     void treatsFailedRouteProbeAsNoRoute() {
-        List<String> here = NetworkInterfaceInfo.all().stream()
+        List<String> interfaceNames = NetworkInterfaceInfo.listActive().stream()
                 .map(NetworkInterfaceInfo::name)
                 .toList();
-        OwnAddress hanging = OwnAddress.of(null, List.of(), null, URI.create("http://rollcall.example"), task -> {});
-        OwnAddress failing = OwnAddress.of(null, List.of(), null, URI.create("http:/no-host"), Runnable::run);
+        OwnAddress hangingDetector =
+                OwnAddress.of(null, List.of(), null, URI.create("http://rollcall.example"), task -> {});
+        OwnAddress failingDetector = OwnAddress.of(null, List.of(), null, URI.create("http:/no-host"), Runnable::run);
 
-        assertTimeoutPreemptively(Duration.ofSeconds(60), () -> addressOrNone(hanging, here));
-        addressOrNone(failing, here);
+        assertTimeoutPreemptively(
+                Duration.ofSeconds(60), () -> assertAddressOrNoNetwork(hangingDetector, interfaceNames));
+        assertAddressOrNoNetwork(failingDetector, interfaceNames);
         Thread.currentThread().interrupt();
-        addressOrNone(hanging, here);
+        assertAddressOrNoNetwork(hangingDetector, interfaceNames);
         assertThat(Thread.interrupted()).isTrue();
     }
 
     /** A machine without a network has no address. */
-    private static void addressOrNone(OwnAddress own, List<String> interfaces) {
+    private static void assertAddressOrNoNetwork(OwnAddress detector, List<String> interfaces) {
         try {
-            assertThat(own.get()).isNotEmpty();
+            assertThat(detector.get()).isNotEmpty();
         } catch (IllegalStateException e) {
             assertThat(e).hasMessageContaining(interfaces.toString());
         }
@@ -160,7 +162,7 @@ class OwnAddressTest {
     @Test
     @Tag("F21")
     void usesLoopbackLastIfRegistryIsLocalAgent() {
-        OwnAddress alone = new OwnAddress(
+        OwnAddress loopbackOnlyHost = new OwnAddress(
                 null, List.of(), null, () -> List.of(nic("lo", true, "127.0.0.1")), () -> address("127.0.0.1"));
 
         assertThat(ownAddress(null, List.of(), null, "127.0.0.1")
@@ -171,20 +173,20 @@ class OwnAddressTest {
                         .loopbackLast(true)
                         .get())
                 .isEqualTo("10.1.2.3");
-        assertThat(alone.loopbackLast(true).get()).isEqualTo("127.0.0.1");
+        assertThat(loopbackOnlyHost.loopbackLast(true).get()).isEqualTo("127.0.0.1");
     }
 
     @Test
     @Tag("F21")
     void hostWithoutAddressIsReported() {
-        OwnAddress own = new OwnAddress(
+        OwnAddress detector = new OwnAddress(
                 null,
                 List.of(),
                 null,
                 () -> List.of(nic("lo", true, "127.0.0.1"), nic("eth0", false, "fe80::1")),
                 () -> null);
 
-        assertThatThrownBy(own::get)
+        assertThatThrownBy(detector::get)
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("[lo, eth0]")
                 .hasMessageContaining("Next: set the instance's host");
@@ -193,25 +195,25 @@ class OwnAddressTest {
     @Test
     @Tag("F22")
     void stripsIpv6Scope() throws UnknownHostException {
-        InetAddress scoped =
+        InetAddress scopedAddress =
                 java.net.Inet6Address.getByAddress("x", address("2001:db8::7").getAddress(), 3);
-        assertThat(scoped.getHostAddress()).contains("%");
+        assertThat(scopedAddress.getHostAddress()).contains("%");
 
-        OwnAddress own = new OwnAddress(null, List.of(), null, List::of, () -> scoped);
+        OwnAddress detector = new OwnAddress(null, List.of(), null, List::of, () -> scopedAddress);
 
-        assertThat(own.get()).isEqualTo("2001:db8:0:0:0:0:0:7");
+        assertThat(detector.get()).isEqualTo("2001:db8:0:0:0:0:0:7");
     }
 
     @Test
     void routeProbeFindsLoopbackForALocalRegistry() {
-        OwnAddress own = OwnAddress.of(null, List.of(), null, URI.create("http://127.0.0.1:8848"), Runnable::run);
+        OwnAddress detector = OwnAddress.of(null, List.of(), null, URI.create("http://127.0.0.1:8848"), Runnable::run);
 
-        assertThat(own.get()).isEqualTo("127.0.0.1");
+        assertThat(detector.get()).isEqualTo("127.0.0.1");
     }
 
     @Test
     void networkMustBeARangeAndIsNeverLookedUp() {
-        for (String wrong : List.of(
+        for (String invalidRange : List.of(
                 "10.0.0.0/33",
                 "example.org/8",
                 "10.0.0.0/x",
@@ -224,8 +226,8 @@ class OwnAddressTest {
                 "10.0.0.0/08",
                 "10.0.0.0/",
                 "fe80::%1/10")) {
-            assertThatThrownBy(() -> NetworkRange.parse("preferredNetworks", wrong))
-                    .as(wrong)
+            assertThatThrownBy(() -> NetworkRange.parse("preferredNetworks", invalidRange))
+                    .as(invalidRange)
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("expected: a range such as 10.0.0.0/8");
         }
@@ -247,7 +249,7 @@ class OwnAddressTest {
 
     private static OwnAddress ownAddress(
             @Nullable String host, List<String> networks, @Nullable String nic, @Nullable String route) {
-        return new OwnAddress(host, networks, nic, () -> HOST, () -> route == null ? null : address(route));
+        return new OwnAddress(host, networks, nic, () -> INTERFACES, () -> route == null ? null : address(route));
     }
 
     private static NetworkInterfaceInfo nic(String name, boolean loopback, String... addresses) {

@@ -16,7 +16,7 @@ class BodyRecorderTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void doesNotRecordBodyWhoseSourceCatchesFailureOfConnection(boolean failsInFlush) throws IOException {
-        OutputStream broken = new OutputStream() {
+        OutputStream brokenStream = new OutputStream() {
             @Override
             public void write(int b) throws IOException {
                 if (!failsInFlush) {
@@ -36,38 +36,38 @@ class BodyRecorderTest {
                     out.flush();
                     out.write('b');
                 }),
-                broken);
+                brokenStream);
 
         assertThat(recorder.isRecorded()).isFalse();
     }
 
     @Test
     void recordsHeldBackBodyEvenIfConnectionFails() throws IOException {
-        OutputStream closed = OutputStream.nullOutputStream();
-        closed.close();
+        OutputStream closedStream = OutputStream.nullOutputStream();
+        closedStream.close();
 
         assertThatIOException()
-                .isThrownBy(
-                        () -> recorder.writeAfterRecording(out -> out.write(new byte[BodyRecorder.MAX_BYTES]), closed));
+                .isThrownBy(() ->
+                        recorder.writeAfterRecording(out -> out.write(new byte[BodyRecorder.MAX_BYTES]), closedStream));
 
         assertThat(recorder.length()).hasValue(BodyRecorder.MAX_BYTES);
     }
 
     @Test
     void passesHeldBackBodyOnAsSoonAsItIsTooLarge() throws IOException {
-        ByteArrayOutputStream sent = new ByteArrayOutputStream();
+        ByteArrayOutputStream sink = new ByteArrayOutputStream();
 
         recorder.writeAfterRecording(
                 out -> {
                     out.write(new byte[BodyRecorder.MAX_BYTES]);
                     out.flush();
-                    assertThat(sent.size()).isZero();
+                    assertThat(sink.size()).isZero();
                     out.write(1);
-                    assertThat(sent.toByteArray())
+                    assertThat(sink.toByteArray())
                             .hasSize(BodyRecorder.MAX_BYTES + 1)
                             .endsWith(0, 1);
                 },
-                sent);
+                sink);
 
         assertThat(recorder.isRecorded()).isFalse();
     }

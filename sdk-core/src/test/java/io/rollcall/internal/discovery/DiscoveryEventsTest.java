@@ -10,16 +10,16 @@ import org.junit.jupiter.api.Test;
 /** The events of discovery that a listener of the SDK receives. */
 class DiscoveryEventsTest {
     private final DiscoveryFixture fixture = new DiscoveryFixture();
-    private final WatchedRegistry registry = fixture.registry;
+    private final FakeDiscoveryBackend registry = fixture.registry;
 
     @Test
     void changesArePublishedOnceAndConfirmationsAsRefreshes() {
-        registry.holds("incarnation-1", 1, up("a"));
-        fixture.followed("users");
+        registry.setView("incarnation-1", 1, up("a"));
+        fixture.watchService("users");
         fixture.events.clear();
 
-        registry.pushes("incarnation-1", 2, up("b"));
-        registry.pushes("incarnation-1", 3, up("b"));
+        registry.setAndPush("incarnation-1", 2, up("b"));
+        registry.setAndPush("incarnation-1", 3, up("b"));
         fixture.time.runDue();
 
         assertThat(fixture.events)
@@ -31,24 +31,24 @@ class DiscoveryEventsTest {
 
     @Test
     void watchTransitionsArePublishedOnce() {
-        fixture.followed("users");
-        fixture.followed("orders");
-        assertThat(watch()).containsExactly("watched");
+        fixture.watchService("users");
+        fixture.watchService("orders");
+        assertThat(watchEvents()).containsExactly("watched");
 
-        registry.isDown();
+        registry.startOutage();
         fixture.advance(Duration.ofMinutes(1));
-        assertThat(watch()).containsExactly("watched", "unwatched");
+        assertThat(watchEvents()).containsExactly("watched", "unwatched");
 
-        registry.isUp();
+        registry.endOutage();
         fixture.advance(Duration.ofSeconds(10));
         fixture.close();
         fixture.time.runDue();
-        assertThat(watch()).containsExactly("watched", "unwatched", "watched", "unwatched");
+        assertThat(watchEvents()).containsExactly("watched", "unwatched", "watched", "unwatched");
     }
 
-    private List<String> watch() {
+    private List<String> watchEvents() {
         return fixture.events.stream()
-                .filter(received -> received.endsWith("watched"))
+                .filter(event -> event.endsWith("watched"))
                 .toList();
     }
 }

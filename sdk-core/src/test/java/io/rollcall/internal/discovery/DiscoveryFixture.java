@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A discovery cache on virtual time over a scripted registry. */
 final class DiscoveryFixture implements AutoCloseable {
-    static final Duration PROTECTION = Duration.ofSeconds(30);
+    static final Duration RETENTION = Duration.ofSeconds(30);
 
     final VirtualScheduler time;
-    final WatchedRegistry registry;
-    final List<String> forgotten = new ArrayList<>();
+    final FakeDiscoveryBackend registry;
+    final List<String> evictedServices = new ArrayList<>();
     /** The events that a listener of the SDK receives. */
     final List<String> events = new ArrayList<>();
 
@@ -46,11 +46,11 @@ final class DiscoveryFixture implements AutoCloseable {
     final Discovery discovery;
 
     DiscoveryFixture() {
-        this(1, PROTECTION);
+        this(1, RETENTION);
     }
 
-    DiscoveryFixture(long seed, Duration protection) {
-        this(new VirtualScheduler(), seed, protection, null);
+    DiscoveryFixture(long seed, Duration retention) {
+        this(new VirtualScheduler(), seed, retention, null);
     }
 
     /** Creates a fixture that stores its snapshots in {@code directory}. */
@@ -58,14 +58,14 @@ final class DiscoveryFixture implements AutoCloseable {
         this(
                 time,
                 1,
-                PROTECTION,
+                RETENTION,
                 new SnapshotDirectory(directory, List.of("here"), Duration.ofHours(24), time, view -> view));
     }
 
     private DiscoveryFixture(
-            VirtualScheduler time, long seed, Duration protection, @Nullable SnapshotDirectory directory) {
+            VirtualScheduler time, long seed, Duration retention, @Nullable SnapshotDirectory directory) {
         this.time = time;
-        this.registry = new WatchedRegistry(time);
+        this.registry = new FakeDiscoveryBackend(time);
         this.io = time;
         discovery = new Discovery(
                 List.of(new DiscoverySource(
@@ -76,26 +76,26 @@ final class DiscoveryFixture implements AutoCloseable {
                         false,
                         false)),
                 new SdkRuntime(time, Randomness.seeded(seed), time, task -> io.execute(task), time),
-                DiscoveryConfig.of(Duration.ofSeconds(30), Duration.ofMillis(50), protection),
+                DiscoveryConfig.of(Duration.ofSeconds(30), Duration.ofMillis(50), retention),
                 this::balancer,
-                new Listeners(List.of(new Recording())));
-        time.scheduleAtFixedRate(this::sendSignsOfLife, 5, 5, TimeUnit.SECONDS);
+                new Listeners(List.of(new EventRecorder())));
+        time.scheduleAtFixedRate(this::sendKeepAlives, 5, 5, TimeUnit.SECONDS);
     }
 
     /** Watches the service, and lets the first lookup complete and the watch connect. */
-    CachedService followed(String service) {
-        CachedService entry = discovery.follow(service);
+    CachedService watchService(String service) {
+        CachedService entry = discovery.getOrCreate(service);
         advance(Duration.ofSeconds(1));
         return entry;
     }
 
     /** Makes the registry send a keep-alive every 5 s. */
-    private void sendSignsOfLife() {
-        if (!registry.silent) {
-            registry.open.forEach(watch -> watch.listener.onKeepAlive());
+    private void sendKeepAlives() {
+        if (!registry.unresponsive) {
+            registry.openWatches.forEach(watch -> watch.listener.onKeepAlive());
         }
-        if (registry.confirms) {
-            registry.open.forEach(watch -> watch.services.forEach(watch.listener::onConfirmation));
+        if (registry.confirmsServices) {
+            registry.openWatches.forEach(watch -> watch.services.forEach(watch.listener::onConfirmation));
         }
     }
 
@@ -137,7 +137,7 @@ final class DiscoveryFixture implements AutoCloseable {
                 .build();
     }
 
-    private final class Recording implements InstrumentationListener {
+    private final class EventRecorder implements InstrumentationListener {
         @Override
         public void onUnconfirmedChanged(UnconfirmedChangedEvent event) {
             retentions.add(event);
@@ -145,7 +145,7 @@ final class DiscoveryFixture implements AutoCloseable {
 
         @Override
         public void onServiceEvicted(ServiceEvictedEvent event) {
-            forgotten.add(event.service());
+            evictedServices.add(event.service());
         }
 
         @Override

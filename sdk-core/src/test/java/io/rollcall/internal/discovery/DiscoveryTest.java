@@ -30,38 +30,38 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DiscoveryTest {
     private final DiscoveryFixture fixture = new DiscoveryFixture();
-    private final WatchedRegistry registry = fixture.registry;
+    private final FakeDiscoveryBackend registry = fixture.registry;
 
     @Test
-    void allWaitingCallersShareOneLookUp() {
-        registry.holds("incarnation-1", 1, up("a"));
-        CachedService users = fixture.discovery.follow("users");
+    void waitingCallersShareOneLookup() {
+        registry.setView("incarnation-1", 1, up("a"));
+        CachedService users = fixture.discovery.getOrCreate("users");
 
-        CompletableFuture<ServiceSnapshot> one = users.ready().toCompletableFuture();
-        CompletableFuture<ServiceSnapshot> two = users.ready().toCompletableFuture();
+        CompletableFuture<ServiceSnapshot> first = users.ready().toCompletableFuture();
+        CompletableFuture<ServiceSnapshot> second = users.ready().toCompletableFuture();
         fixture.time.runDue();
 
-        assertThat(one).isCompletedWithValueMatching(s -> s.instances().size() == 1);
-        assertThat(two).isCompletedWithValueMatching(s -> s.instances().size() == 1);
+        assertThat(first).isCompletedWithValueMatching(s -> s.instances().size() == 1);
+        assertThat(second).isCompletedWithValueMatching(s -> s.instances().size() == 1);
         assertThat(registry.fetches).hasSize(1);
-        assertThat(fixture.discovery.follow("users")).isSameAs(users);
+        assertThat(fixture.discovery.getOrCreate("users")).isSameAs(users);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void callersWaitWhileRegistryDoesNotKnowServiceYet(boolean isPushed) {
-        registry.knowsNothing = true;
-        CachedService users = fixture.discovery.follow("users");
+        registry.uninitialized = true;
+        CachedService users = fixture.discovery.getOrCreate("users");
         CompletableFuture<ServiceSnapshot> first = users.ready().toCompletableFuture();
         fixture.advance(Duration.ofSeconds(20));
         assertThat(first).isNotDone();
         assertThat(registry.fetches).as("it is asked less and less").hasSizeBetween(5, 25);
 
-        registry.knowsNothing = false;
+        registry.uninitialized = false;
         if (isPushed) {
-            registry.pushes("incarnation-1", 1, up("a"));
+            registry.setAndPush("incarnation-1", 1, up("a"));
         } else {
-            registry.holds("incarnation-1", 1, up("a"));
+            registry.setView("incarnation-1", 1, up("a"));
         }
         fixture.advance(isPushed ? Duration.ZERO : Duration.ofSeconds(6));
 
@@ -70,8 +70,8 @@ class DiscoveryTest {
 
     @Test
     void keepsInstancesWhileRestartedRegistryDoesNotKnowService() {
-        CachedService users = followedWith(up("a"));
-        registry.knowsNothing = true;
+        CachedService users = watchWith(up("a"));
+        registry.uninitialized = true;
 
         fixture.advance(Duration.ofMinutes(5));
 
@@ -80,10 +80,10 @@ class DiscoveryTest {
 
     @Test
     void appliesPushedChangesImmediately() {
-        CachedService users = followedWith(up("a"));
+        CachedService users = watchWith(up("a"));
         int requestsBefore = registry.fetches.size();
 
-        registry.pushes("incarnation-1", 2, up("a"), up("b"));
+        registry.setAndPush("incarnation-1", 2, up("a"), up("b"));
 
         assertThat(ids(users)).containsExactly("a", "b");
         assertThat(users.balancer().snapshot().source()).isEqualTo(Source.PUSH);
@@ -92,8 +92,8 @@ class DiscoveryTest {
 
     @Test
     void pollsIfWatchPublishesNothing() {
-        CachedService users = followedWith(up("a"));
-        registry.holds("incarnation-1", 2, up("b"));
+        CachedService users = watchWith(up("a"));
+        registry.setView("incarnation-1", 2, up("b"));
 
         fixture.advance(Duration.ofSeconds(31));
 
@@ -102,8 +102,8 @@ class DiscoveryTest {
     }
 
     @Test
-    void anUnchangedResponseRenewsTheAge() {
-        CachedService users = followedWith(up("a"));
+    void unchangedResponseResetsAge() {
+        CachedService users = watchWith(up("a"));
 
         fixture.advance(Duration.ofMinutes(10));
 
@@ -113,8 +113,8 @@ class DiscoveryTest {
 
     @Test
     void withoutAWatchServicesAreFetchedMoreOften() {
-        registry.pushes = false;
-        followedWith(up("a"));
+        registry.pushEnabled = false;
+        watchWith(up("a"));
         int requestsBefore = registry.fetches.size();
 
         fixture.advance(Duration.ofMinutes(1));
@@ -125,16 +125,16 @@ class DiscoveryTest {
     @Test
     @Tag("F26")
     void keepsStaleInstancesWhileRegistryIsDown() {
-        CachedService users = followedWith(up("a"));
-        registry.isDown();
+        CachedService users = watchWith(up("a"));
+        registry.startOutage();
 
         fixture.advance(Duration.ofHours(1));
 
         assertThat(users.balancer().choose().id()).isEqualTo("a");
         assertThat(users.balancer().snapshot().age()).isGreaterThan(Duration.ofMinutes(59));
 
-        registry.holds("incarnation-1", 2, up("b"));
-        registry.isUp();
+        registry.setView("incarnation-1", 2, up("b"));
+        registry.endOutage();
         fixture.advance(Duration.ofSeconds(6));
 
         assertThat(ids(users)).containsExactly("b");
@@ -144,53 +144,56 @@ class DiscoveryTest {
     @Tag("F11")
     @Tag("F26")
     void unusableResponsesAreSurvived() {
-        CachedService users = followedWith(up("a"));
+        CachedService users = watchWith(up("a"));
         registry.failure = new IllegalStateException("a bug of a backend");
         registry.endWatches();
         fixture.advance(Duration.ofMinutes(1));
         assertThat(ids(users)).containsExactly("a");
         assertThat(registry.fetches).hasSizeBetween(12, 60);
 
-        registry.holds("incarnation-1", 2, up("b"));
-        registry.isUp();
+        registry.setView("incarnation-1", 2, up("b"));
+        registry.endOutage();
         fixture.advance(Duration.ofSeconds(6));
 
         assertThat(ids(users)).containsExactly("b");
-        assertThat(registry.open).hasSize(1);
+        assertThat(registry.openWatches).hasSize(1);
     }
 
     @Test
     @Tag("F11")
     void errorOfTheThreadPoolIsSurvived() {
-        CachedService users = followedWith(up("a"));
+        CachedService users = watchWith(up("a"));
         fixture.io = task -> {
             throw new OutOfMemoryError("unable to create native thread");
         };
         registry.endWatches();
         fixture.advance(Duration.ofMinutes(1));
 
-        registry.holds("incarnation-1", 2, up("b"));
+        registry.setView("incarnation-1", 2, up("b"));
         fixture.io = fixture.time;
         fixture.advance(Duration.ofSeconds(6));
 
         assertThat(ids(users)).containsExactly("b");
-        assertThat(registry.open).hasSize(1);
+        assertThat(registry.openWatches).hasSize(1);
     }
 
     @ParameterizedTest(name = "a strategy that throws affects no other service, when it compiles: {0}")
     @Tag("F11")
     @ValueSource(booleans = {true, false})
-    void strategyThatThrowsAffectsNoOtherService(boolean compiling) {
+    void strategyThatThrowsAffectsNoOtherService(boolean throwsOnCompile) {
         fixture.policies.put(
-                "odd", ServicePolicy.builder().strategy(new Throwing(compiling)).build());
-        CachedService users = followedWith(up("a"));
-        fixture.followed("odd");
+                "odd",
+                ServicePolicy.builder()
+                        .strategy(new ThrowingStrategy(throwsOnCompile))
+                        .build());
+        CachedService users = watchWith(up("a"));
+        fixture.watchService("odd");
         registry.push(ServiceView.builder("odd")
                 .incarnation("incarnation-1")
                 .revision(1)
                 .instances(List.of(up("x")))
                 .build());
-        registry.holds("incarnation-1", 2, up("b"));
+        registry.setView("incarnation-1", 2, up("b"));
 
         fixture.advance(Duration.ofSeconds(31));
 
@@ -200,12 +203,12 @@ class DiscoveryTest {
     @Test
     @Tag("F14")
     void olderRevisionIsDropped() {
-        CachedService users = followedWith(up("a"));
-        ServiceView old = registry.holds("incarnation-1", 1, up("a"));
-        registry.pushes("incarnation-1", 3, up("c"));
+        CachedService users = watchWith(up("a"));
+        ServiceView staleView = registry.setView("incarnation-1", 1, up("a"));
+        registry.setAndPush("incarnation-1", 3, up("c"));
 
-        registry.push(old);
-        registry.holds("incarnation-1", 2, up("b"));
+        registry.push(staleView);
+        registry.setView("incarnation-1", 2, up("b"));
         fixture.advance(Duration.ofSeconds(31));
 
         assertThat(ids(users)).containsExactly("c");
@@ -215,8 +218,8 @@ class DiscoveryTest {
     @Test
     @Tag("F14")
     void responseOfThePreviousIncarnationIsDropped() {
-        CachedService users = followedWith(up("a"));
-        registry.holds("incarnation-1", 9, up("dead"));
+        CachedService users = watchWith(up("a"));
+        registry.setView("incarnation-1", 9, up("dead"));
         registry.onFetch = () -> registry.push(ServiceView.builder("users")
                 .incarnation("incarnation-2")
                 .revision(1)
@@ -232,10 +235,10 @@ class DiscoveryTest {
     @Test
     @Tag("F20")
     void newIncarnationMayHaveLowRevisions() {
-        CachedService users = followedWith(up("a"));
-        registry.pushes("incarnation-1", 500, up("a"));
+        CachedService users = watchWith(up("a"));
+        registry.setAndPush("incarnation-1", 500, up("a"));
 
-        registry.pushes("incarnation-2", 1, up("a"), up("b"));
+        registry.setAndPush("incarnation-2", 1, up("a"), up("b"));
 
         assertThat(ids(users)).containsExactly("a", "b");
     }
@@ -243,15 +246,15 @@ class DiscoveryTest {
     @Test
     @Tag("F27")
     void detectsMetadataChange() {
-        CachedService users = followedWith(up("a"));
-        List<ServiceSnapshot> received = new ArrayList<>();
-        users.subscribe(event -> received.add(event.after()));
+        CachedService users = watchWith(up("a"));
+        List<ServiceSnapshot> notifications = new ArrayList<>();
+        users.subscribe(event -> notifications.add(event.after()));
 
-        registry.pushes("incarnation-1", 2, instance("a").zone("eu-1b").build());
+        registry.setAndPush("incarnation-1", 2, instance("a").zone("eu-1b").build());
         fixture.time.runDue();
 
         assertThat(users.balancer().choose().zone()).isEqualTo("eu-1b");
-        assertThat(received)
+        assertThat(notifications)
                 .singleElement()
                 .satisfies(s -> assertThat(s.revision()).isEqualTo(2));
     }
@@ -259,10 +262,9 @@ class DiscoveryTest {
     @Test
     @Tag("F28")
     void newAddressReplacesTheOld() {
-        CachedService users =
-                followedWith(instance("a").generation(1).port(1000).build());
+        CachedService users = watchWith(instance("a").generation(1).port(1000).build());
 
-        registry.pushes(
+        registry.setAndPush(
                 "incarnation-1", 2, instance("a").generation(2).port(2000).build());
 
         assertThat(users.balancer().choose().port()).isEqualTo(2000);
@@ -271,108 +273,108 @@ class DiscoveryTest {
 
     @Test
     void treatsUnknownServiceAsEmpty() {
-        CachedService unknown = fixture.followed("unknown");
+        CachedService unknownService = fixture.watchService("unknown");
 
-        assertThat(unknown.isKnown()).isTrue();
-        assertThatThrownBy(() -> unknown.balancer().choose()).isInstanceOf(NoInstanceException.class);
+        assertThat(unknownService.hasSnapshot()).isTrue();
+        assertThatThrownBy(() -> unknownService.balancer().choose()).isInstanceOf(NoInstanceException.class);
     }
 
     @Test
     void doesNotBlockCallersAfterFailedLookup() {
-        registry.isDown();
-        CachedService users = fixture.discovery.follow("users");
-        assertThatThrownBy(() -> users.awaitKnown(new CompletableFuture<>()))
+        registry.startOutage();
+        CachedService users = fixture.discovery.getOrCreate("users");
+        assertThatThrownBy(() -> users.awaitSnapshot(new CompletableFuture<>()))
                 .hasMessageContaining("did not respond within 50ms");
         CompletableFuture<ServiceSnapshot> attempt = users.ready().toCompletableFuture();
         fixture.time.runDue();
 
         assertThat(attempt).isCompletedExceptionally();
         assertThat(users.ready().toCompletableFuture()).isNotDone();
-        assertThatThrownBy(() -> users.awaitKnown(new CompletableFuture<>()))
+        assertThatThrownBy(() -> users.awaitSnapshot(new CompletableFuture<>()))
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContainingAll("The instances of users are not known yet", "The registry is down.");
 
-        registry.isUp();
+        registry.endOutage();
         fixture.advance(Duration.ofSeconds(6));
 
-        users.awaitKnown(new CompletableFuture<>());
+        users.awaitSnapshot(new CompletableFuture<>());
         assertThat(users.ready().toCompletableFuture()).isCompleted();
     }
 
     @Test
     void throwingSubscriberDoesNotAffectOthers() {
-        CachedService users = followedWith(up("a"));
-        List<Long> received = new ArrayList<>();
+        CachedService users = watchWith(up("a"));
+        List<Long> notifications = new ArrayList<>();
         users.subscribe(event -> {
             throw new IllegalStateException("a listener's bug");
         });
-        users.subscribe(event -> received.add(event.after().revision()));
+        users.subscribe(event -> notifications.add(event.after().revision()));
 
-        registry.pushes("incarnation-1", 2, up("b"));
-        registry.pushes("incarnation-1", 3, up("c"));
+        registry.setAndPush("incarnation-1", 2, up("b"));
+        registry.setAndPush("incarnation-1", 3, up("c"));
         fixture.time.runDue();
 
-        assertThat(received).containsExactly(2L, 3L);
+        assertThat(notifications).containsExactly(2L, 3L);
     }
 
     @Test
     @Tag("F29")
     void evictsServicesWithoutInstances() {
-        CachedService known = followedWith(up("a"));
-        CachedService unknown = fixture.followed("unknown");
+        CachedService users = watchWith(up("a"));
+        CachedService unknownService = fixture.watchService("unknown");
         fixture.advance(Duration.ofMinutes(11));
 
-        assertThat(fixture.forgotten).containsExactly("unknown");
-        assertThat(unknown.isKnown()).isFalse();
-        assertThat(known.isKnown()).isTrue();
-        assertThat(fixture.followed("unknown")).isNotSameAs(unknown);
+        assertThat(fixture.evictedServices).containsExactly("unknown");
+        assertThat(unknownService.hasSnapshot()).isFalse();
+        assertThat(users.hasSnapshot()).isTrue();
+        assertThat(fixture.watchService("unknown")).isNotSameAs(unknownService);
     }
 
     @Test
     @Tag("F29")
     void retainsNoStateOfRemovedInstances() {
-        CachedService users = followedWith(up("stays"));
-        List<WeakReference<ServiceInstance>> seen = new ArrayList<>();
+        CachedService users = watchWith(up("stays"));
+        List<WeakReference<ServiceInstance>> references = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
-            ServiceInstance passing = instance("i-" + i).build();
-            seen.add(new WeakReference<>(passing));
-            registry.pushes("incarnation-1", 2 + i, up("stays"), passing);
+            ServiceInstance temporaryInstance = instance("i-" + i).build();
+            references.add(new WeakReference<>(temporaryInstance));
+            registry.setAndPush("incarnation-1", 2 + i, up("stays"), temporaryInstance);
         }
-        registry.pushes("incarnation-1", 20_000, up("stays"));
+        registry.setAndPush("incarnation-1", 20_000, up("stays"));
         fixture.time.runDue();
         fixture.events.clear();
 
         await().atMost(Duration.ofSeconds(60)).until(() -> {
             System.gc();
-            return seen.stream().allMatch(instance -> instance.get() == null);
+            return references.stream().allMatch(instance -> instance.get() == null);
         });
         assertThat(ids(users)).containsExactly("stays");
     }
 
     @Test
     void closeEndsTheWatchAndAllFetches() {
-        CachedService users = followedWith(up("a"));
-        registry.isDown();
-        CompletableFuture<ServiceSnapshot> never =
-                fixture.discovery.follow("other").ready().toCompletableFuture();
+        CachedService users = watchWith(up("a"));
+        registry.startOutage();
+        CompletableFuture<ServiceSnapshot> pendingLookup =
+                fixture.discovery.getOrCreate("other").ready().toCompletableFuture();
 
         fixture.discovery.close();
         int requestsBefore = registry.fetches.size();
         fixture.advance(Duration.ofMinutes(5));
 
-        assertThat(registry.open).isEmpty();
+        assertThat(registry.openWatches).isEmpty();
         assertThat(registry.fetches.size() - requestsBefore).isLessThanOrEqualTo(1);
-        assertThat(never).isCompletedExceptionally();
+        assertThat(pendingLookup).isCompletedExceptionally();
         assertThat(users.balancer().choose().id()).isEqualTo("a");
-        assertThatThrownBy(() -> fixture.discovery.follow("new")).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> fixture.discovery.getOrCreate("new")).isInstanceOf(IllegalStateException.class);
     }
 
-    private CachedService followedWith(ServiceInstance... instances) {
-        registry.holds("incarnation-1", 1, instances);
-        return fixture.followed("users");
+    private CachedService watchWith(ServiceInstance... instances) {
+        registry.setView("incarnation-1", 1, instances);
+        return fixture.watchService("users");
     }
 
-    private record Throwing(boolean compiling) implements Strategy {
+    private record ThrowingStrategy(boolean throwsOnCompile) implements Strategy {
         @Override
         public String name() {
             return "throwing";
@@ -380,7 +382,7 @@ class DiscoveryTest {
 
         @Override
         public Picker compile(Candidates candidates) {
-            if (compiling) {
+            if (throwsOnCompile) {
                 throw new NoSuchMethodError("a strategy's library is another version");
             }
             return request -> candidates.list().get(0);

@@ -31,9 +31,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("F79")
 class DuplicateEntriesTest {
     private final DiscoveryFixture fixture = new DiscoveryFixture();
-    private final ServiceInstance own = at("10.0.0.1", "own").generation(7).build();
-    private final ServiceInstance stranger = at("10.0.0.1", "stranger").build();
-    private final ServiceInstance other = at("10.0.0.2", "other").build();
+    private final ServiceInstance sdkEntry =
+            entryAt("10.0.0.1", "own").generation(7).build();
+    private final ServiceInstance foreignEntry = entryAt("10.0.0.1", "stranger").build();
+    private final ServiceInstance otherHost = entryAt("10.0.0.2", "other").build();
     private long revision;
 
     @AfterEach
@@ -41,19 +42,19 @@ class DuplicateEntriesTest {
         fixture.close();
     }
 
-    private static ServiceInstance.Builder at(String host, String id) {
+    private static ServiceInstance.Builder entryAt(String host, String id) {
         return ServiceInstance.named("users").id(id).host(host).port(8080);
     }
 
-    private static ServiceInstance with(ServiceInstance instance, InstanceStatus status) {
+    private static ServiceInstance withStatus(ServiceInstance instance, InstanceStatus status) {
         return instance.toBuilder().status(status).build();
     }
 
-    private CachedService listed(ServiceInstance... instances) {
-        return listed(Map.of(), Set.of(), instances);
+    private CachedService publish(ServiceInstance... instances) {
+        return publish(Map.of(), Set.of(), instances);
     }
 
-    private CachedService listed(
+    private CachedService publish(
             Map<String, Departure> departures, Set<String> suspects, ServiceInstance... instances) {
         ServiceView view = ServiceView.builder("users")
                 .incarnation("x")
@@ -62,8 +63,8 @@ class DuplicateEntriesTest {
                 .departures(departures)
                 .suspects(suspects)
                 .build();
-        fixture.registry.push(fixture.registry.holds(view));
-        return fixture.followed("users");
+        fixture.registry.push(fixture.registry.setView(view));
+        return fixture.watchService("users");
     }
 
     private static Map<String, InstanceStatus> statuses(CachedService users) {
@@ -73,16 +74,16 @@ class DuplicateEntriesTest {
 
     @Test
     void usesNewestRegistrationAfterRestartWithNewId() {
-        ServiceInstance first = at("10.0.0.1", "z").registeredAt(1).build();
-        ServiceInstance second = at("10.0.0.1", "a").registeredAt(2).build();
-        ServiceInstance third = at("10.0.0.1", "m").registeredAt(3).build();
+        ServiceInstance first = entryAt("10.0.0.1", "z").registeredAt(1).build();
+        ServiceInstance second = entryAt("10.0.0.1", "a").registeredAt(2).build();
+        ServiceInstance third = entryAt("10.0.0.1", "m").registeredAt(3).build();
 
-        CachedService users = listed(first, second, third, other);
+        CachedService users = publish(first, second, third, otherHost);
 
         assertThat(ids(users)).containsExactly("m", "other");
         assertThat(users.balancer().explain(RequestContext.empty()).toString())
                 .contains("z, a address: duplicate entry");
-        assertThat(ids(listed(first, second, third, own, other))).containsExactly("other", "own");
+        assertThat(ids(publish(first, second, third, sdkEntry, otherHost))).containsExactly("other", "own");
     }
 
     @ParameterizedTest
@@ -92,112 +93,117 @@ class DuplicateEntriesTest {
         "::ffff:10.0.0.1, 10.0.0.1, 1",
         "10.0.0.1, 10.0.0.11, 2"
     })
-    void treatsDifferentSpellingsAsSameAddress(String one, String another, int instances) {
-        assertThat(ids(listed(at(one, "a").build(), at(another, "b").build()))).hasSize(instances);
+    void treatsDifferentSpellingsAsSameAddress(String firstHost, String secondHost, int instances) {
+        assertThat(ids(publish(
+                        entryAt(firstHost, "a").build(),
+                        entryAt(secondHost, "b").build())))
+                .hasSize(instances);
     }
 
     @Test
     void treatsDifferentPortsAsSeparateInstances() {
-        assertThat(ids(listed(own, stranger.toBuilder().port(8081).build()))).hasSize(2);
+        assertThat(ids(publish(sdkEntry, foreignEntry.toBuilder().port(8081).build())))
+                .hasSize(2);
     }
 
     @Test
     void prefersLiveEntryToOverdueEntry() {
-        ServiceInstance overdue = with(own, InstanceStatus.DOWN);
+        ServiceInstance overdueEntry = withStatus(sdkEntry, InstanceStatus.DOWN);
 
-        assertThat(statuses(listed(Map.of(), Set.of("own"), overdue, stranger, other)))
+        assertThat(statuses(publish(Map.of(), Set.of("own"), overdueEntry, foreignEntry, otherHost)))
                 .isEqualTo(Map.of("stranger", InstanceStatus.UP, "other", InstanceStatus.UP));
-        assertThat(statuses(listed(overdue, stranger, other)))
+        assertThat(statuses(publish(overdueEntry, foreignEntry, otherHost)))
                 .as("it says so itself")
                 .isEqualTo(Map.of("own", InstanceStatus.DOWN, "other", InstanceStatus.UP));
     }
 
     @Test
     void drainingEntryAlsoDrainsItsDuplicate() {
-        assertThat(statuses(listed(with(own, InstanceStatus.DRAINING), stranger)))
+        assertThat(statuses(publish(withStatus(sdkEntry, InstanceStatus.DRAINING), foreignEntry)))
                 .containsOnly(Map.entry("own", InstanceStatus.DRAINING));
-        assertThat(statuses(listed(own, with(stranger, InstanceStatus.DRAINING))))
+        assertThat(statuses(publish(sdkEntry, withStatus(foreignEntry, InstanceStatus.DRAINING))))
                 .as("an operator has taken out the stranger's")
                 .containsOnly(Map.entry("own", InstanceStatus.DRAINING));
-        assertThat(statuses(listed(own, stranger))).containsOnly(Map.entry("own", InstanceStatus.UP));
+        assertThat(statuses(publish(sdkEntry, foreignEntry))).containsOnly(Map.entry("own", InstanceStatus.UP));
     }
 
     @Test
     void removedEntryHidesItsDuplicateUntilDuplicateChanges() {
-        listed(own, stranger, other);
+        publish(sdkEntry, foreignEntry, otherHost);
 
-        assertThat(ids(listed(Map.of("own", Departure.DRAINED), Set.of(), stranger, other)))
+        assertThat(ids(publish(Map.of("own", Departure.DRAINED), Set.of(), foreignEntry, otherHost)))
                 .containsExactly("other");
         fixture.advance(Duration.ofSeconds(90));
-        assertThat(ids(listed(stranger, other))).containsExactly("other");
+        assertThat(ids(publish(foreignEntry, otherHost))).containsExactly("other");
 
-        ServiceInstance restarted = stranger.toBuilder().registeredAt(9).build();
-        assertThat(ids(listed(restarted, other))).containsExactly("other", "stranger");
+        ServiceInstance restartedEntry =
+                foreignEntry.toBuilder().registeredAt(9).build();
+        assertThat(ids(publish(restartedEntry, otherHost))).containsExactly("other", "stranger");
     }
 
     @Test
     void eventuallyRestoresUnchangedDuplicate() {
-        listed(with(own, InstanceStatus.DRAINING), stranger);
-        assertThat(ids(listed(stranger))).isEmpty();
+        publish(withStatus(sdkEntry, InstanceStatus.DRAINING), foreignEntry);
+        assertThat(ids(publish(foreignEntry))).isEmpty();
 
         fixture.advance(Duration.ofMinutes(4));
 
-        assertThat(ids(listed(stranger))).containsExactly("stranger");
+        assertThat(ids(publish(foreignEntry))).containsExactly("stranger");
     }
 
     @Test
     void treatsNewProcessAtSameAddressAsNewInstance() {
-        ServiceInstance next = at("10.0.0.1", "next").generation(8).build();
-        assertThat(statuses(listed(with(own, InstanceStatus.DRAINING), stranger, next)))
+        ServiceInstance successor = entryAt("10.0.0.1", "next").generation(8).build();
+        assertThat(statuses(publish(withStatus(sdkEntry, InstanceStatus.DRAINING), foreignEntry, successor)))
                 .containsOnly(Map.entry("next", InstanceStatus.UP));
-        assertThat(ids(listed(Map.of("own", Departure.DEREGISTERED), Set.of(), stranger, next)))
+        assertThat(ids(publish(Map.of("own", Departure.DEREGISTERED), Set.of(), foreignEntry, successor)))
                 .containsExactly("next");
 
-        ServiceInstance unknown = at("10.0.0.1", "unknown").build();
-        assertThat(ids(listed(Map.of("next", Departure.DRAINED), Set.of(), stranger, unknown)))
+        ServiceInstance newEntry = entryAt("10.0.0.1", "unknown").build();
+        assertThat(ids(publish(Map.of("next", Departure.DRAINED), Set.of(), foreignEntry, newEntry)))
                 .containsExactly("unknown");
     }
 
     @Test
     void keepsPossibleSuccessorOfForeignEntryWithoutTimestamp() {
-        ServiceInstance next = at("10.0.0.1", "next").build();
-        listed(with(stranger, InstanceStatus.DRAINING), other);
-        listed(with(stranger, InstanceStatus.DRAINING), next, other);
+        ServiceInstance successor = entryAt("10.0.0.1", "next").build();
+        publish(withStatus(foreignEntry, InstanceStatus.DRAINING), otherHost);
+        publish(withStatus(foreignEntry, InstanceStatus.DRAINING), successor, otherHost);
 
-        assertThat(ids(listed(next, other))).containsExactly("next", "other");
+        assertThat(ids(publish(successor, otherHost))).containsExactly("next", "other");
     }
 
     @Test
     void expiredOrForeignEntryDoesNotHideDuplicates() {
-        listed(own, stranger, other);
+        publish(sdkEntry, foreignEntry, otherHost);
 
-        assertThat(ids(listed(Map.of("own", Departure.EXPIRED), Set.of(), stranger, other)))
+        assertThat(ids(publish(Map.of("own", Departure.EXPIRED), Set.of(), foreignEntry, otherHost)))
                 .containsExactly("other", "stranger");
-        listed(own, stranger, other);
-        assertThat(ids(listed(Map.of("stranger", Departure.DEREGISTERED), Set.of(), own, other)))
+        publish(sdkEntry, foreignEntry, otherHost);
+        assertThat(ids(publish(Map.of("stranger", Departure.DEREGISTERED), Set.of(), sdkEntry, otherHost)))
                 .containsExactly("other", "own");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"STARTING", "DRAINING", "DOWN"})
     void addressOfAnOlderReplicaIsALastResort(InstanceStatus status) {
-        ServiceInstance newer = with(replica(8), status);
+        ServiceInstance newerReplica = withStatus(replica(8), status);
 
-        assertThat(statuses(listed(own, newer))).containsOnly(Map.entry("own", InstanceStatus.UP));
-        assertThat(picks(listed(own, newer, other))).containsOnly("other");
+        assertThat(statuses(publish(sdkEntry, newerReplica))).containsOnly(Map.entry("own", InstanceStatus.UP));
+        assertThat(picks(publish(sdkEntry, newerReplica, otherHost))).containsOnly("other");
     }
 
     @ParameterizedTest
     @CsvSource({"0, true", "64,"})
     void lastResortIsMarkedIfItsMetadataHasRoom(int entries, @Nullable String mark) {
-        ServiceInstance.Builder older = own.toBuilder();
-        IntStream.range(0, entries).forEach(i -> older.metadata("key-" + i, "value"));
+        ServiceInstance.Builder olderReplica = sdkEntry.toBuilder();
+        IntStream.range(0, entries).forEach(i -> olderReplica.metadata("key-" + i, "value"));
 
-        CachedService users = listed(older.build(), with(replica(8), InstanceStatus.STARTING), other);
+        CachedService users = publish(olderReplica.build(), withStatus(replica(8), InstanceStatus.STARTING), otherHost);
 
-        ServiceInstance shown = users.balancer().snapshot().instances().get(0);
-        assertThat(shown.status()).isEqualTo(InstanceStatus.DRAINING);
-        assertThat(shown.metadata(Metadata.LAST_RESORT)).isEqualTo(mark);
+        ServiceInstance cachedInstance = users.balancer().snapshot().instances().get(0);
+        assertThat(cachedInstance.status()).isEqualTo(InstanceStatus.DRAINING);
+        assertThat(cachedInstance.metadata(Metadata.LAST_RESORT)).isEqualTo(mark);
     }
 
     @Test
@@ -205,86 +211,90 @@ class DuplicateEntriesTest {
         fixture.policies.put(
                 "users",
                 ServicePolicy.builder().require(Subset.metadata("pool").is("a")).build());
-        ServiceInstance older = own.toBuilder().metadata("pool", "a").build();
+        ServiceInstance olderReplica =
+                sdkEntry.toBuilder().metadata("pool", "a").build();
 
-        assertThat(picks(listed(older, with(replica(8), InstanceStatus.STARTING), other)))
+        assertThat(picks(publish(olderReplica, withStatus(replica(8), InstanceStatus.STARTING), otherHost)))
                 .containsOnly("own");
     }
 
     @Test
     void olderReplicaIsALastResortAfterTheNewestHasLeft() {
-        listed(own, replica(8));
+        publish(sdkEntry, replica(8));
 
-        assertThat(statuses(listed(Map.of("replica-8", Departure.DRAINED), Set.of(), own)))
+        assertThat(statuses(publish(Map.of("replica-8", Departure.DRAINED), Set.of(), sdkEntry)))
                 .containsOnly(Map.entry("own", InstanceStatus.UP));
-        assertThat(picks(listed(own, other))).containsOnly("other");
+        assertThat(picks(publish(sdkEntry, otherHost))).containsOnly("other");
     }
 
     @Test
     void overdueEntryIsNoLastResort() {
-        assertThat(statuses(listed(Map.of(), Set.of("own"), own, with(replica(8), InstanceStatus.STARTING))))
+        assertThat(statuses(
+                        publish(Map.of(), Set.of("own"), sdkEntry, withStatus(replica(8), InstanceStatus.STARTING))))
                 .containsOnly(Map.entry("replica-8", InstanceStatus.STARTING));
     }
 
     @Test
     void addressIsSharedAfterFiveMinutesAndUntilOneEntryRemains() {
-        ServiceInstance draining = with(replica(8), InstanceStatus.DRAINING);
-        listed(own, replica(8), other);
+        ServiceInstance drainingReplica = withStatus(replica(8), InstanceStatus.DRAINING);
+        publish(sdkEntry, replica(8), otherHost);
         fixture.advance(Duration.ofSeconds(290));
-        assertThat(picks(listed(own, draining, other))).containsOnly("other");
+        assertThat(picks(publish(sdkEntry, drainingReplica, otherHost))).containsOnly("other");
 
         fixture.advance(Duration.ofSeconds(10));
-        assertThat(picks(listed(own, draining, other))).containsOnly("own", "other");
-        assertThat(picks(listed(own, with(replica(9), InstanceStatus.STARTING), other)))
+        assertThat(picks(publish(sdkEntry, drainingReplica, otherHost))).containsOnly("own", "other");
+        assertThat(picks(publish(sdkEntry, withStatus(replica(9), InstanceStatus.STARTING), otherHost)))
                 .containsOnly("own", "other");
-        assertThat(picks(listed(Map.of("replica-9", Departure.DEREGISTERED), Set.of(), own, other)))
+        assertThat(picks(publish(Map.of("replica-9", Departure.DEREGISTERED), Set.of(), sdkEntry, otherHost)))
                 .containsOnly("own", "other");
 
-        assertThat(picks(listed(own, with(replica(10), InstanceStatus.STARTING), other)))
+        assertThat(picks(publish(sdkEntry, withStatus(replica(10), InstanceStatus.STARTING), otherHost)))
                 .containsOnly("other");
     }
 
     @Test
     void twoForeignEntriesShareAnAddressAfterFiveMinutes() {
-        ServiceInstance second = at("10.0.0.1", "second").build();
-        listed(stranger, second, other);
+        ServiceInstance second = entryAt("10.0.0.1", "second").build();
+        publish(foreignEntry, second, otherHost);
         fixture.advance(Duration.ofMinutes(5));
 
-        assertThat(picks(listed(stranger, with(second, InstanceStatus.DRAINING), other)))
+        assertThat(picks(publish(foreignEntry, withStatus(second, InstanceStatus.DRAINING), otherHost)))
                 .containsOnly("stranger", "other");
     }
 
     @Test
     void drainsBothEntriesOfProcessRegardlessOfUptime() {
-        listed(own, stranger);
+        publish(sdkEntry, foreignEntry);
         fixture.advance(Duration.ofMinutes(10));
 
-        assertThat(statuses(listed(with(own, InstanceStatus.DRAINING), stranger)))
+        assertThat(statuses(publish(withStatus(sdkEntry, InstanceStatus.DRAINING), foreignEntry)))
                 .containsOnly(Map.entry("own", InstanceStatus.DRAINING));
-        assertThat(ids(listed(stranger))).isEmpty();
+        assertThat(ids(publish(foreignEntry))).isEmpty();
     }
 
     @Test
     void zeroWeightReplicaDoesNotDisableSharedAddress() {
-        listed(own, replica(8), other);
+        publish(sdkEntry, replica(8), otherHost);
         fixture.advance(Duration.ofMinutes(5));
 
-        assertThat(picks(listed(own, replica(8).toBuilder().weight(0).build(), other)))
+        assertThat(picks(publish(sdkEntry, replica(8).toBuilder().weight(0).build(), otherHost)))
                 .containsOnly("own", "other");
     }
 
     private static ServiceInstance replica(int generation) {
-        return at("10.0.0.1", "replica-" + generation).generation(generation).build();
+        return entryAt("10.0.0.1", "replica-" + generation)
+                .generation(generation)
+                .build();
     }
 
     /** Returns the ids that get calls. */
     private static Set<String> picks(CachedService users) {
-        Set<String> picked = new HashSet<>();
+        Set<String> pickedIds = new HashSet<>();
         for (int i = 0; i < 500; i++) {
             Selection selection = users.balancer().select(RequestContext.empty());
-            picked.add(selection.instance().id());
+            pickedIds.add(selection.instance().id());
             selection.complete(Outcome.SUCCESS);
         }
-        return picked;
+        return pickedIds;
     }
 }

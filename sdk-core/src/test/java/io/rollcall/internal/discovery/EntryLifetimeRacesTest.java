@@ -1,5 +1,6 @@
 package io.rollcall.internal.discovery;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,13 +22,12 @@ import org.junit.jupiter.api.Test;
 
 /** Uses a service while another thread evicts its entry or closes the cache. */
 class EntryLifetimeRacesTest {
-    private static final Duration SOON = Duration.ofMinutes(1);
 
     private final VirtualScheduler time = new VirtualScheduler();
-    private final WatchedRegistry registry = new WatchedRegistry(time);
+    private final FakeDiscoveryBackend registry = new FakeDiscoveryBackend(time);
     private final List<String> events = new CopyOnWriteArrayList<>();
-    private Runnable whileCreating = () -> {};
-    private Runnable whileEvicting = () -> {};
+    private Runnable onCreate = () -> {};
+    private Runnable onEvict = () -> {};
     private final Discovery discovery = new Discovery(
             List.of(new DiscoverySource(
                     registry,
@@ -37,32 +37,32 @@ class EntryLifetimeRacesTest {
                     false,
                     false)),
             new SdkRuntime(time, Randomness.seeded(1), time, time, time),
-            DiscoveryConfig.of(Duration.ofSeconds(30), SOON, Duration.ZERO),
+            DiscoveryConfig.of(Duration.ofSeconds(30), AWAIT_TIMEOUT, Duration.ZERO),
             name -> {
-                whileCreating.run();
+                onCreate.run();
                 events.add("created");
                 return LoadBalancer.builder(name).clock(time).build();
             },
             new Listeners(List.of(new InstrumentationListener() {
                 @Override
                 public void onServiceEvicted(ServiceEvictedEvent event) {
-                    whileEvicting.run();
+                    onEvict.run();
                     events.add("evicted");
                 }
             })));
 
     @Test
     void lookupThatStartsDuringCloseFails() {
-        whileCreating = discovery::close;
+        onCreate = discovery::close;
 
-        assertThat(discovery.follow("users").ready()).isCompletedExceptionally();
+        assertThat(discovery.getOrCreate("users").ready()).isCompletedExceptionally();
     }
 
     @Test
     void subscriptionDuringEvictionGetsChanges() throws Exception {
         runDuringEviction(() -> discovery.subscribe("users", change -> events.add("changed")));
 
-        registry.holds("incarnation-1", 1, DiscoveryFixture.up("a"));
+        registry.setView("incarnation-1", 1, DiscoveryFixture.up("a"));
         time.advance(Duration.ofMinutes(1));
 
         assertThat(events).containsExactly("created", "evicted", "created", "changed");
@@ -70,36 +70,36 @@ class EntryLifetimeRacesTest {
 
     @Test
     void pinDuringEvictionAppliesToNewEntry() throws Exception {
-        CachedService pinned = runDuringEviction(() -> discovery.pin("users"));
+        CachedService pinnedEntry = runDuringEviction(() -> discovery.pin("users"));
 
-        assertThat(discovery.find("users")).isSameAs(pinned);
+        assertThat(discovery.find("users")).isSameAs(pinnedEntry);
     }
 
     @Test
     void listenersLearnOfEvictionBeforeNewEntryIsCreated() throws Exception {
-        runDuringEviction(() -> discovery.follow("users"));
-        discovery.follow("users");
+        runDuringEviction(() -> discovery.getOrCreate("users"));
+        discovery.getOrCreate("users");
 
         assertThat(events).containsExactly("created", "evicted", "created");
     }
 
     @Test
     void entryThatIsPinnedAfterSweepHasChosenItIsKept() {
-        CachedService entry = discovery.follow("users");
+        CachedService entry = discovery.getOrCreate("users");
         FutureTask<?> sweeps = new FutureTask<>(() -> time.advance(Duration.ofMinutes(11)), null);
         synchronized (entry) {
             runUntilBlocked(sweeps);
             discovery.pin("users");
         }
 
-        assertThat(sweeps).succeedsWithin(SOON);
+        assertThat(sweeps).succeedsWithin(AWAIT_TIMEOUT);
         assertThat(discovery.find("users")).isSameAs(entry);
     }
 
     private <T> T runDuringEviction(Callable<T> action) throws Exception {
         FutureTask<T> task = new FutureTask<>(action);
-        whileEvicting = () -> runUntilBlocked(task);
-        discovery.follow("users");
+        onEvict = () -> runUntilBlocked(task);
+        discovery.getOrCreate("users");
         time.advance(Duration.ofSeconds(1));
         time.leap(Duration.ofMinutes(11));
         return task.get(1, TimeUnit.MINUTES);
@@ -108,6 +108,6 @@ class EntryLifetimeRacesTest {
     private static void runUntilBlocked(FutureTask<?> task) {
         Thread thread = new Thread(task);
         thread.start();
-        await().atMost(SOON).until(() -> task.isDone() || thread.getState() == Thread.State.BLOCKED);
+        await().atMost(AWAIT_TIMEOUT).until(() -> task.isDone() || thread.getState() == Thread.State.BLOCKED);
     }
 }

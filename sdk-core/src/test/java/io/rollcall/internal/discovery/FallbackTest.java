@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Test;
 /** Tests an unreachable registry and its fallback registry, on virtual time. */
 class FallbackTest {
     private final VirtualScheduler time = new VirtualScheduler();
-    private final WatchedRegistry registry = new WatchedRegistry(time);
-    private final WatchedRegistry site = new WatchedRegistry(time);
-    private final List<Boolean> watched = new ArrayList<>();
-    private final List<List<String>> seen = new ArrayList<>();
+    private final FakeDiscoveryBackend registry = new FakeDiscoveryBackend(time);
+    private final FakeDiscoveryBackend fallback = new FakeDiscoveryBackend(time);
+    private final List<Boolean> watchStates = new ArrayList<>();
+    private final List<List<String>> publishedIds = new ArrayList<>();
     private final Discovery discovery = new Discovery(
             List.of(
                     new DiscoverySource(
@@ -39,7 +39,7 @@ class FallbackTest {
                             false,
                             false),
                     new DiscoverySource(
-                            site,
+                            fallback,
                             time,
                             view -> view,
                             service -> new SnapshotFile(null, service, time, time, time),
@@ -54,7 +54,7 @@ class FallbackTest {
             new Listeners(List.of(new RollcallListener() {
                 @Override
                 public void onWatchChanged(WatchChangedEvent event) {
-                    watched.add(event.connected());
+                    watchStates.add(event.connected());
                 }
             })));
 
@@ -63,48 +63,48 @@ class FallbackTest {
         discovery.close();
     }
 
-    private CachedService followed() {
-        CachedService users = discovery.follow("users");
-        users.subscribe(change -> seen.add(ids(users)));
+    private CachedService watchService() {
+        CachedService users = discovery.getOrCreate("users");
+        users.subscribe(change -> publishedIds.add(ids(users)));
         time.advance(ofMillis(500));
         return users;
     }
 
     @Test
     void ignoresFallbackWhileRegistryResponds() {
-        registry.holds("x", 7, up("a"));
-        site.holds("y", 3, up("a"), up("b"));
+        registry.setView("x", 7, up("a"));
+        fallback.setView("y", 3, up("a"), up("b"));
 
-        CachedService users = followed();
+        CachedService users = watchService();
         time.advance(ofSeconds(30));
-        site.endWatches();
+        fallback.endWatches();
         time.runDue();
 
         assertThat(ids(users)).containsExactly("a");
-        assertThat(watched).containsExactly(true);
+        assertThat(watchStates).containsExactly(true);
     }
 
     @Test
     void mergesFallbackInstancesWithLastRegistryList() {
-        registry.holds("x", 7, up("a"), up("elsewhere"));
-        site.holds("y", 3, up("a"));
-        CachedService users = followed();
+        registry.setView("x", 7, up("a"), up("elsewhere"));
+        fallback.setView("y", 3, up("a"));
+        CachedService users = watchService();
 
-        registry.isDown();
+        registry.startOutage();
         time.advance(ofSeconds(10));
-        site.pushes("y", 4, up("a"), up("new"));
+        fallback.setAndPush("y", 4, up("a"), up("new"));
 
         assertThat(ids(users)).containsExactly("a", "elsewhere", "new");
     }
 
     @Test
     void detectsDeadWatchFromUpdateOnlyFallbackHas() {
-        registry.holds("x", 7, up("a"));
-        site.holds("y", 3, up("a"));
-        CachedService users = followed();
+        registry.setView("x", 7, up("a"));
+        fallback.setView("y", 3, up("a"));
+        CachedService users = watchService();
 
         registry.failure = new IllegalStateException("The line is cut, and its connections are still open.");
-        site.pushes("y", 4, up("a"), up("new"));
+        fallback.setAndPush("y", 4, up("a"), up("new"));
         time.advance(ofSeconds(6));
 
         assertThat(ids(users)).containsExactly("a", "new");
@@ -112,57 +112,58 @@ class FallbackTest {
 
     @Test
     void doesNotQueryRegistryThatPushesSameUpdate() {
-        registry.holds("x", 7, up("a"));
-        site.holds("y", 3, up("a"));
-        followed();
-        int before = registry.fetches.size();
+        registry.setView("x", 7, up("a"));
+        fallback.setView("y", 3, up("a"));
+        watchService();
+        int initialFetches = registry.fetches.size();
 
-        site.pushes("y", 4, up("a"), up("new"));
-        registry.pushes("x", 8, up("a"), up("new"));
+        fallback.setAndPush("y", 4, up("a"), up("new"));
+        registry.setAndPush("x", 8, up("a"), up("new"));
         time.advance(ofSeconds(20));
 
-        assertThat(registry.fetches).hasSize(before);
+        assertThat(registry.fetches).hasSize(initialFetches);
     }
 
     @Test
     void usesFallbackIfRegistryIsUnreachableAtStartup() {
-        registry.isDown();
-        site.holds("y", 3, up("a"));
+        registry.startOutage();
+        fallback.setView("y", 3, up("a"));
 
-        assertThat(ids(followed())).containsExactly("a");
+        assertThat(ids(watchService())).containsExactly("a");
     }
 
     @Test
     void serviceStaysUnknownWhileNeitherResponds() {
-        registry.isDown();
-        site.isDown();
+        registry.startOutage();
+        fallback.startOutage();
 
-        CachedService users = followed();
+        CachedService users = watchService();
         time.advance(ofSeconds(5));
 
-        assertThat(users.isKnown()).isFalse();
+        assertThat(users.hasSnapshot()).isFalse();
     }
 
     @Test
     void returningRegistryWinsWithoutFlapping() {
-        registry.holds("x", 7, up("a"));
-        site.holds("y", 3, up("a"), up("b"), up("left-out"));
-        CachedService users = followed();
-        registry.isDown();
+        registry.setView("x", 7, up("a"));
+        fallback.setView("y", 3, up("a"), up("b"), up("left-out"));
+        CachedService users = watchService();
+        registry.startOutage();
         time.advance(ofMinutes(10));
-        seen.clear();
+        publishedIds.clear();
 
-        ServiceInstance moved = instance("a").metadata("operator", "yes").build();
-        registry.isUp();
-        registry.holds("x", 8, moved);
+        ServiceInstance updatedInstance =
+                instance("a").metadata("operator", "yes").build();
+        registry.endOutage();
+        registry.setView("x", 8, updatedInstance);
         time.advance(ofSeconds(20));
-        registry.pushes("x", 9, moved, up("b"));
+        registry.setAndPush("x", 9, updatedInstance, up("b"));
         time.advance(ofSeconds(30));
         assertThat(ids(users)).containsExactly("a", "b", "left-out");
         time.advance(ofMinutes(1));
 
         assertThat(ids(users)).containsExactly("a", "b");
-        assertThat(seen)
+        assertThat(publishedIds)
                 .as("no instance vanishes and comes back")
                 .allSatisfy(ids -> assertThat(ids).contains("a", "b"));
         assertThat(users.balancer().snapshot().instances().get(0).metadata()).containsKey("operator");

@@ -17,14 +17,14 @@ class OverloadedRegistryTest {
     private static final RegistryException REJECTION = new RegistryException(RegistryException.Kind.UNAVAILABLE, "503");
 
     private final DiscoveryFixture fixture = new DiscoveryFixture();
-    private final WatchedRegistry registry = fixture.registry;
+    private final FakeDiscoveryBackend registry = fixture.registry;
 
     @Test
     void backsOffTo15SecondsWhileServiceHasInstances() {
-        registry.holds("incarnation-1", 1, up("a"));
-        fixture.followed("users");
+        registry.setView("incarnation-1", 1, up("a"));
+        fixture.watchService("users");
 
-        registry.isDown();
+        registry.startOutage();
         fixture.advance(Duration.ofMinutes(5));
 
         assertThat(registry.fetches).hasSizeBetween(20, 40);
@@ -32,10 +32,10 @@ class OverloadedRegistryTest {
 
     @Test
     void retriesQuicklyIfNoInstanceIsUp() {
-        registry.holds("incarnation-1", 1, draining("a"));
-        fixture.followed("users");
+        registry.setView("incarnation-1", 1, draining("a"));
+        fixture.watchService("users");
 
-        registry.isDown();
+        registry.startOutage();
         fixture.advance(Duration.ofMinutes(5));
 
         assertThat(registry.fetches).hasSizeGreaterThan(60);
@@ -43,12 +43,12 @@ class OverloadedRegistryTest {
 
     @Test
     void keepsBackoffIfWatchReportsFailuresToo() {
-        registry.holds("incarnation-1", 1, up("a"));
-        fixture.followed("users");
+        registry.setView("incarnation-1", 1, up("a"));
+        fixture.watchService("users");
 
         registry.failure = REJECTION;
         for (int second = 0; second < 300; second++) {
-            registry.open.get(0).listener.onServiceFailure("users", REJECTION);
+            registry.openWatches.get(0).listener.onServiceFailure("users", REJECTION);
             fixture.advance(Duration.ofSeconds(1));
         }
 
@@ -58,11 +58,11 @@ class OverloadedRegistryTest {
     @Test
     void checksInBatchAfterFailedFetches() {
         registry.checksInBatches = true;
-        followServices(BatchCheck.MIN_SERVICES);
+        watchServices(BatchCheck.MIN_SERVICES);
         fixture.advance(Duration.ofSeconds(1));
-        registry.isDown();
+        registry.startOutage();
         fixture.advance(Duration.ofSeconds(20));
-        registry.isUp();
+        registry.endOutage();
         fixture.advance(Duration.ofSeconds(6));
 
         registry.fetches.clear();
@@ -75,27 +75,27 @@ class OverloadedRegistryTest {
     void skipsQueuedFirstFetchIfWatchHasDeliveredList() {
         registry.onFetch = () -> fixture.advance(Duration.ofMillis(100));
 
-        followServices(200);
+        watchServices(200);
         fixture.advance(Duration.ofSeconds(1));
 
-        assertThat(ids(fixture.discovery.follow("service199"))).containsExactly("a");
+        assertThat(ids(fixture.discovery.getOrCreate("service199"))).containsExactly("a");
         assertThat(registry.fetches).hasSizeLessThan(5);
     }
 
     @Test
     void passesNewestServiceToWatchFirst() {
         for (String service : List.of("c", "a", "e", "b", "d")) {
-            fixture.discovery.follow(service);
+            fixture.discovery.getOrCreate(service);
             fixture.advance(Duration.ofMillis(1));
         }
         fixture.advance(Duration.ofSeconds(1));
 
-        assertThat(registry.open.get(0).services).containsExactly("d", "b", "e", "a", "c");
+        assertThat(registry.openWatches.get(0).services).containsExactly("d", "b", "e", "a", "c");
     }
 
-    private void followServices(int count) {
+    private void watchServices(int count) {
         IntStream.range(0, count).mapToObj(i -> "service" + i).forEach(service -> {
-            registry.holds(
+            registry.setView(
                     service,
                     "incarnation-1",
                     1,
@@ -104,7 +104,7 @@ class OverloadedRegistryTest {
                             .host("10.0.0.1")
                             .port(80)
                             .build());
-            fixture.discovery.follow(service);
+            fixture.discovery.getOrCreate(service);
         });
     }
 }

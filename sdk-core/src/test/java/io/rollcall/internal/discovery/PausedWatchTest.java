@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 
 class PausedWatchTest {
     private final DiscoveryFixture fixture = new DiscoveryFixture();
-    private final WatchedRegistry registry = fixture.registry;
+    private final FakeDiscoveryBackend registry = fixture.registry;
     private final CachedService users;
     private final WatchListener watch;
 
     PausedWatchTest() {
-        registry.holds("a", 1, up("old"));
-        users = fixture.followed("users");
-        watch = registry.open.get(0).listener;
+        registry.setView("a", 1, up("old"));
+        users = fixture.watchService("users");
+        watch = registry.openWatches.get(0).listener;
         fixture.advance(Duration.ofSeconds(35));
     }
 
@@ -32,7 +32,7 @@ class PausedWatchTest {
 
     @Test
     void serviceIsInUseFor30SecondsAfterUse() {
-        users.use();
+        users.markUsed();
 
         fixture.advance(Duration.ofSeconds(29));
         assertThat(watch.isInUse("users")).isTrue();
@@ -54,7 +54,7 @@ class PausedWatchTest {
     void nextUseWaitsForRefresh() {
         watch.onPause("users");
         fixture.advance(Duration.ofMinutes(1));
-        registry.holds("a", 2, up("new"));
+        registry.setView("a", 2, up("new"));
         assertThat(users.isReady()).as("after periodic fetches").isFalse();
         fixture.io = Runnable::run;
 
@@ -71,7 +71,7 @@ class PausedWatchTest {
         watch.onPause("users");
         fixture.io = task -> {};
 
-        users.awaitKnown(new CompletableFuture<>());
+        users.awaitSnapshot(new CompletableFuture<>());
 
         assertThat(ids(users)).containsExactly("old");
         assertThat(users.isReady()).isTrue();
@@ -81,7 +81,7 @@ class PausedWatchTest {
     void doesNotWaitWhileRegistryIsDown() {
         watch.onPause("users");
 
-        registry.isDown();
+        registry.startOutage();
 
         assertThat(users.isReady()).isTrue();
     }
@@ -90,19 +90,19 @@ class PausedWatchTest {
     void doesNotWaitAfterWatchHasResumed() {
         watch.onPause("users");
 
-        registry.pushes("a", 2, up("new"));
+        registry.setAndPush("a", 2, up("new"));
 
         assertThat(users.isReady()).isTrue();
     }
 
     @Test
     void doesNotRetainInstancesThatLeftWhileWatchWasPaused() {
-        registry.pushes("a", 2, up("one"), up("two"));
+        registry.setAndPush("a", 2, up("one"), up("two"));
         watch.onPause("users");
 
-        registry.holds("a", 3);
+        registry.setView("a", 3);
         fixture.io = Runnable::run;
-        users.awaitKnown(new CompletableFuture<>());
+        users.awaitSnapshot(new CompletableFuture<>());
 
         assertThat(users.balancer().snapshot().revision()).isEqualTo(3);
         assertThat(ids(users)).isEmpty();
@@ -110,10 +110,10 @@ class PausedWatchTest {
 
     @Test
     void doesNotRetainInstancesThatResumedWatchNoLongerLists() {
-        registry.pushes("a", 2, up("one"), up("two"));
+        registry.setAndPush("a", 2, up("one"), up("two"));
         watch.onPause("users");
 
-        registry.pushes("a", 3);
+        registry.setAndPush("a", 3);
 
         assertThat(ids(users)).isEmpty();
     }
@@ -121,9 +121,9 @@ class PausedWatchTest {
     @Test
     void retainsLostInstancesAgainAfterWatchHasResumed() {
         watch.onPause("users");
-        registry.pushes("a", 2, up("one"), up("two"));
+        registry.setAndPush("a", 2, up("one"), up("two"));
 
-        registry.pushes("a", 3);
+        registry.setAndPush("a", 3);
 
         assertThat(ids(users)).containsExactly("one", "two");
     }

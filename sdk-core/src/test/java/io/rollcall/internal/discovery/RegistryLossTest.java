@@ -19,18 +19,18 @@ import org.junit.jupiter.api.Test;
 
 /** Which removals take effect when a registry suddenly lists fewer instances. */
 class RegistryLossTest {
-    private static final Duration JUST_WITHIN = DiscoveryFixture.PROTECTION.minusSeconds(2);
-    private static final Duration BEYOND = Duration.ofSeconds(3);
+    private static final Duration TIME_WITHIN_RETENTION = DiscoveryFixture.RETENTION.minusSeconds(2);
+    private static final Duration RETENTION_MARGIN = Duration.ofSeconds(3);
 
     private final DiscoveryFixture fixture = new DiscoveryFixture();
-    private final WatchedRegistry registry = fixture.registry;
+    private final FakeDiscoveryBackend registry = fixture.registry;
 
     @Test
     @Tag("F12")
     void emptyListOfANewIncarnationRetainsInstances() {
-        CachedService users = followedWith(up("a"));
+        CachedService users = watchWith(up("a"));
 
-        registry.pushes("incarnation-2", 0);
+        registry.setAndPush("incarnation-2", 0);
 
         assertThat(ids(users)).containsExactly("a");
         assertThat(users.retainedInstances()).extracting(ServiceInstance::id).containsExactly("a");
@@ -40,9 +40,9 @@ class RegistryLossTest {
     @Test
     @Tag("F12")
     void retainsInstancesIfAllDisappearTogether() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
 
-        registry.pushes("incarnation-1", 2);
+        registry.setAndPush("incarnation-1", 2);
 
         assertThat(ids(users)).containsExactly("a", "b", "c");
     }
@@ -50,10 +50,10 @@ class RegistryLossTest {
     @Test
     @Tag("F12")
     void pulledEmptyListRetainsInstances() {
-        registry.pushes = false;
-        CachedService users = followedWith(up("a"), up("b"));
+        registry.pushEnabled = false;
+        CachedService users = watchWith(up("a"), up("b"));
 
-        registry.holds("incarnation-2", 0);
+        registry.setView("incarnation-2", 0);
         fixture.advance(Duration.ofSeconds(6));
 
         assertThat(registry.fetches).hasSizeGreaterThan(1);
@@ -63,15 +63,15 @@ class RegistryLossTest {
     @Test
     @Tag("F13")
     void endsRetentionAtTimeLimit() {
-        CachedService users = followedWith(up("a"), up("b"));
-        registry.pushes("incarnation-2", 0);
+        CachedService users = watchWith(up("a"), up("b"));
+        registry.setAndPush("incarnation-2", 0);
         fixture.advance(Duration.ofSeconds(15));
-        registry.pushes("incarnation-3", 0);
-        registry.pushes("incarnation-3", 1);
+        registry.setAndPush("incarnation-3", 0);
+        registry.setAndPush("incarnation-3", 1);
         fixture.advance(Duration.ofSeconds(13));
         assertThat(ids(users)).containsExactly("a", "b");
 
-        fixture.advance(BEYOND);
+        fixture.advance(RETENTION_MARGIN);
 
         assertThat(ids(users)).isEmpty();
         assertThat(users.retainedInstances()).isEmpty();
@@ -80,14 +80,14 @@ class RegistryLossTest {
     @Test
     @Tag("F13")
     void appliesRetentionLimitPerInstance() {
-        CachedService users = followedWith(up("a"), up("b"));
-        registry.pushes("incarnation-2", 0, up("b"));
+        CachedService users = watchWith(up("a"), up("b"));
+        registry.setAndPush("incarnation-2", 0, up("b"));
         fixture.advance(Duration.ofSeconds(15));
-        registry.pushes("incarnation-3", 0);
+        registry.setAndPush("incarnation-3", 0);
         fixture.advance(Duration.ofSeconds(14));
         assertThat(ids(users)).containsExactly("a", "b");
 
-        fixture.advance(BEYOND);
+        fixture.advance(RETENTION_MARGIN);
 
         assertThat(ids(users)).containsExactly("b");
     }
@@ -95,9 +95,9 @@ class RegistryLossTest {
     @Test
     @Tag("F26")
     void pausesRetentionTimerWhileRegistryIsUnreachable() {
-        CachedService users = followedWith(up("a"), up("b"));
-        registry.pushes("incarnation-2", 0);
-        registry.isDown();
+        CachedService users = watchWith(up("a"), up("b"));
+        registry.setAndPush("incarnation-2", 0);
+        registry.startOutage();
 
         fixture.advance(Duration.ofHours(1));
 
@@ -108,17 +108,17 @@ class RegistryLossTest {
     @Test
     @Tag("F26")
     void resumesRetentionTimerWhenRegistryReturns() {
-        CachedService users = followedWith(up("a"), up("b"));
-        registry.pushes("incarnation-2", 0);
+        CachedService users = watchWith(up("a"), up("b"));
+        registry.setAndPush("incarnation-2", 0);
         fixture.advance(Duration.ofSeconds(1));
-        registry.isDown();
+        registry.startOutage();
         fixture.advance(Duration.ofMinutes(5));
-        registry.isUp();
+        registry.endOutage();
 
-        fixture.advance(JUST_WITHIN);
+        fixture.advance(TIME_WITHIN_RETENTION);
         assertThat(ids(users)).containsExactly("a", "b");
 
-        registry.pushes("incarnation-2", 1, up("b"));
+        registry.setAndPush("incarnation-2", 1, up("b"));
         fixture.advance(Duration.ofSeconds(10));
         assertThat(ids(users)).containsExactly("b");
     }
@@ -126,13 +126,13 @@ class RegistryLossTest {
     @Test
     @Tag("F26")
     void crashLoopRemovesNoInstance() {
-        CachedService users = followedWith(up("a"), up("b"));
+        CachedService users = watchWith(up("a"), up("b"));
 
         for (int incarnation = 2; incarnation < 7; incarnation++) {
-            registry.isUp();
+            registry.endOutage();
             fixture.advance(Duration.ofSeconds(5));
-            registry.pushes("incarnation-" + incarnation, 0);
-            registry.isDown();
+            registry.setAndPush("incarnation-" + incarnation, 0);
+            registry.startOutage();
             fixture.advance(Duration.ofSeconds(60));
         }
 
@@ -142,14 +142,14 @@ class RegistryLossTest {
     @Test
     @Tag("F13")
     void accumulatesRetentionTimeAcrossOutages() {
-        CachedService users = followedWith(up("a"), up("b"));
-        registry.pushes("incarnation-2", 0);
+        CachedService users = watchWith(up("a"), up("b"));
+        registry.setAndPush("incarnation-2", 0);
 
-        for (int pause = 0; pause < 4; pause++) {
+        for (int outage = 0; outage < 4; outage++) {
             fixture.advance(Duration.ofSeconds(12));
-            registry.isDown();
+            registry.startOutage();
             fixture.advance(Duration.ofSeconds(60));
-            registry.isUp();
+            registry.endOutage();
         }
 
         assertThat(ids(users)).isEmpty();
@@ -157,28 +157,28 @@ class RegistryLossTest {
 
     @Test
     void removesLastInstanceImmediatelyIfItDeregisters() {
-        CachedService users = followedWith(up("a"));
+        CachedService users = watchWith(up("a"));
 
-        registry.pushes("incarnation-1", 2);
+        registry.setAndPush("incarnation-1", 2);
 
         assertThat(ids(users)).isEmpty();
     }
 
     @Test
     void removesFleetImmediatelyIfItDrainedFirst() {
-        CachedService users = followedWith(up("a"), up("b"));
-        registry.pushes("incarnation-1", 2, draining("a"), draining("b"));
+        CachedService users = watchWith(up("a"), up("b"));
+        registry.setAndPush("incarnation-1", 2, draining("a"), draining("b"));
 
-        registry.pushes("incarnation-1", 3);
+        registry.setAndPush("incarnation-1", 3);
 
         assertThat(ids(users)).isEmpty();
     }
 
     @Test
     void removesFewOfManyInstancesImmediately() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
 
-        registry.pushes("incarnation-1", 2, up("c"));
+        registry.setAndPush("incarnation-1", 2, up("c"));
 
         assertThat(ids(users)).containsExactly("c");
     }
@@ -186,9 +186,9 @@ class RegistryLossTest {
     @Test
     @Tag("F12")
     void keepsRetainedInstancesWhileOthersReturnOneByOne() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
 
-        registry.pushes("incarnation-2", 1, instance("b").version("2.0").build());
+        registry.setAndPush("incarnation-2", 1, instance("b").version("2.0").build());
 
         assertThat(ids(users)).containsExactly("a", "b", "c");
         assertThat(users.retainedInstances()).extracting(ServiceInstance::id).containsExactly("a", "c");
@@ -197,70 +197,70 @@ class RegistryLossTest {
                 .extracting(ServiceInstance::version)
                 .containsExactly("2.0");
 
-        fixture.advance(JUST_WITHIN.plus(BEYOND));
+        fixture.advance(TIME_WITHIN_RETENTION.plus(RETENTION_MARGIN));
 
         assertThat(ids(users)).containsExactly("b");
     }
 
     @Test
     void removesReturnedInstanceNormally() {
-        CachedService users = followedWith(up("a"), up("b"));
-        registry.pushes("incarnation-2", 1, up("a"));
-        registry.pushes("incarnation-2", 2, up("a"), up("b"));
+        CachedService users = watchWith(up("a"), up("b"));
+        registry.setAndPush("incarnation-2", 1, up("a"));
+        registry.setAndPush("incarnation-2", 2, up("a"), up("b"));
 
-        registry.pushes("incarnation-2", 3, up("b"));
+        registry.setAndPush("incarnation-2", 3, up("b"));
 
         assertThat(ids(users)).containsExactly("b");
     }
 
     @Test
-    void anotherInstanceAtTheSameAddressReplacesTheRetainedOne() {
-        CachedService users = followedWith(up("a"), up("b"));
-        registry.pushes("incarnation-2", 0);
+    void replacesRetainedInstanceWithNewInstanceAtSameAddress() {
+        CachedService users = watchWith(up("a"), up("b"));
+        registry.setAndPush("incarnation-2", 0);
         ServiceInstance successor = up("a").toBuilder().id("a-restarted").build();
 
-        registry.pushes("incarnation-2", 1, successor);
+        registry.setAndPush("incarnation-2", 1, successor);
 
         assertThat(ids(users)).containsExactly("a-restarted", "b");
     }
 
     @Test
     void instancesThatWereDrainingAreNotRetained() {
-        CachedService users = followedWith(up("a"), draining("b"));
+        CachedService users = watchWith(up("a"), draining("b"));
 
-        registry.pushes("incarnation-2", 0);
+        registry.setAndPush("incarnation-2", 0);
 
         assertThat(ids(users)).containsExactly("a");
     }
 
     @Test
     void protectionCanBeDisabled() {
-        try (DiscoveryFixture trusting = new DiscoveryFixture(1, Duration.ZERO)) {
-            trusting.registry.holds("incarnation-1", 1, up("a"), up("b"));
-            CachedService users = trusting.followed("users");
+        try (DiscoveryFixture noRetention = new DiscoveryFixture(1, Duration.ZERO)) {
+            noRetention.registry.setView("incarnation-1", 1, up("a"), up("b"));
+            CachedService users = noRetention.watchService("users");
 
-            trusting.registry.pushes("incarnation-2", 0);
+            noRetention.registry.setAndPush("incarnation-2", 0);
 
             assertThat(ids(users)).isEmpty();
         }
     }
 
-    private CachedService followedWith(ServiceInstance... instances) {
-        registry.holds("incarnation-1", 1, instances);
-        return fixture.followed("users");
+    private CachedService watchWith(ServiceInstance... instances) {
+        registry.setView("incarnation-1", 1, instances);
+        return fixture.watchService("users");
     }
 
     @Test
     @Tag("F36")
     void preservesInstancesWhoseLeasesExpireOneByOne() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
 
-        expires(2, List.of("a"), up("b"), up("c"), up("d"));
+        pushExpiry(2, List.of("a"), up("b"), up("c"), up("d"));
         assertThat(ids(users)).containsExactly("b", "c", "d");
-        expires(3, List.of("a", "b"), up("c"), up("d"));
+        pushExpiry(3, List.of("a", "b"), up("c"), up("d"));
         assertThat(ids(users)).containsExactly("c", "d");
-        expires(4, List.of("a", "b", "c"), up("d"));
-        expires(5, List.of("a", "b", "c", "d"));
+        pushExpiry(4, List.of("a", "b", "c"), up("d"));
+        pushExpiry(5, List.of("a", "b", "c", "d"));
 
         assertThat(ids(users)).containsExactly("a", "b", "c", "d");
         assertThat(users.retainedInstances()).hasSize(4);
@@ -269,11 +269,11 @@ class RegistryLossTest {
     @Test
     @Tag("F36")
     void preservesInstanceIfExpiryIsReportedLater() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
-        expires(2, List.of("a"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+        pushExpiry(2, List.of("a"), up("c"));
         assertThat(ids(users)).containsExactly("c");
 
-        expires(3, List.of("a", "b"), up("c"));
+        pushExpiry(3, List.of("a", "b"), up("c"));
 
         assertThat(ids(users)).containsExactly("a", "b", "c");
     }
@@ -281,11 +281,11 @@ class RegistryLossTest {
     @Test
     @Tag("F36")
     void preservesInstanceThatExpiredBeforeOthers() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
-        expires(2, List.of("a"), up("b"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+        pushExpiry(2, List.of("a"), up("b"), up("c"));
         assertThat(ids(users)).containsExactly("b", "c");
 
-        expires(3, List.of("a", "b", "c"));
+        pushExpiry(3, List.of("a", "b", "c"));
 
         assertThat(ids(users)).containsExactly("a", "b", "c");
     }
@@ -293,12 +293,12 @@ class RegistryLossTest {
     @Test
     @Tag("F36")
     void preservesEarlyExpiredInstanceIfOtherExpiriesAreReportedLater() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
-        expires(2, List.of("a"), up("b"), up("c"));
-        expires(3, List.of("a"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+        pushExpiry(2, List.of("a"), up("b"), up("c"));
+        pushExpiry(3, List.of("a"));
         assertThat(ids(users)).containsExactly("b", "c");
 
-        expires(4, List.of("a", "b", "c"));
+        pushExpiry(4, List.of("a", "b", "c"));
 
         assertThat(ids(users)).containsExactly("a", "b", "c");
     }
@@ -306,11 +306,11 @@ class RegistryLossTest {
     @Test
     @Tag("F36")
     void dropsInstancesIfRemovalIsReportedLater() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
-        expires(2, List.of());
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+        pushExpiry(2, List.of());
         assertThat(ids(users)).containsExactly("a", "b", "c");
 
-        registry.push(registry.holds(view(3, Map.of("a", Departure.DEREGISTERED, "b", Departure.DRAINED))));
+        registry.push(registry.setView(view(3, Map.of("a", Departure.DEREGISTERED, "b", Departure.DRAINED))));
         fixture.time.runDue();
 
         assertThat(ids(users)).containsExactly("c");
@@ -319,11 +319,11 @@ class RegistryLossTest {
     @Test
     @Tag("F36")
     void preservationEndsWhenMostAreBack() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
-        expires(2, List.of("a", "b"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+        pushExpiry(2, List.of("a", "b"), up("c"));
         assertThat(ids(users)).containsExactly("a", "b", "c");
 
-        expires(3, List.of("a"), up("b"), up("c"));
+        pushExpiry(3, List.of("a"), up("b"), up("c"));
 
         assertThat(ids(users)).containsExactly("b", "c");
     }
@@ -331,12 +331,12 @@ class RegistryLossTest {
     @Test
     @Tag("F36")
     void preservationIsBounded() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
-        expires(2, List.of("a", "b", "c"));
-        fixture.advance(JUST_WITHIN);
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+        pushExpiry(2, List.of("a", "b", "c"));
+        fixture.advance(TIME_WITHIN_RETENTION);
         assertThat(ids(users)).containsExactly("a", "b", "c");
 
-        fixture.advance(BEYOND);
+        fixture.advance(RETENTION_MARGIN);
 
         assertThat(ids(users)).isEmpty();
     }
@@ -344,9 +344,9 @@ class RegistryLossTest {
     @Test
     @Tag("F36")
     void removedFleetIsNotRetained() {
-        CachedService users = followedWith(up("a"), up("b"));
+        CachedService users = watchWith(up("a"), up("b"));
 
-        registry.push(registry.holds(view(2, Map.of("a", Departure.DEREGISTERED, "b", Departure.DRAINED))));
+        registry.push(registry.setView(view(2, Map.of("a", Departure.DEREGISTERED, "b", Departure.DRAINED))));
         fixture.time.runDue();
 
         assertThat(ids(users)).isEmpty();
@@ -355,18 +355,18 @@ class RegistryLossTest {
     @Test
     @Tag("F36")
     void dropsInstanceThatLeftAlongsideRemovedInstances() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
 
-        registry.push(registry.holds(view(2, Map.of("a", Departure.DEREGISTERED, "b", Departure.DRAINED))));
+        registry.push(registry.setView(view(2, Map.of("a", Departure.DEREGISTERED, "b", Departure.DRAINED))));
         fixture.time.runDue();
 
         assertThat(ids(users)).isEmpty();
     }
 
-    private void expires(long revision, List<String> expired, ServiceInstance... left) {
+    private void pushExpiry(long revision, List<String> expiredIds, ServiceInstance... remainingInstances) {
         Map<String, Departure> departures = new HashMap<>();
-        expired.forEach(id -> departures.put(id, Departure.EXPIRED));
-        registry.push(registry.holds(view(revision, departures, left)));
+        expiredIds.forEach(id -> departures.put(id, Departure.EXPIRED));
+        registry.push(registry.setView(view(revision, departures, remainingInstances)));
         fixture.time.runDue();
     }
 

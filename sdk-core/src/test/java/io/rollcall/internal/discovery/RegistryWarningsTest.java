@@ -23,13 +23,13 @@ class RegistryWarningsTest {
     private final PrintStream console = System.err;
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
     private final DiscoveryFixture fixture = new DiscoveryFixture();
-    private final WatchedRegistry registry = fixture.registry;
+    private final FakeDiscoveryBackend registry = fixture.registry;
 
     @BeforeEach
     void captureLog() {
         System.setErr(new PrintStream(log, true, UTF_8));
-        registry.holds("incarnation-1", 5, up("a"));
-        fixture.followed("users");
+        registry.setView("incarnation-1", 5, up("a"));
+        fixture.watchService("users");
     }
 
     @AfterEach
@@ -39,7 +39,7 @@ class RegistryWarningsTest {
 
     @Test
     void warnsOncePerEpisodeIfListsAreUnconfirmedForTwoTtls() {
-        fixture.followed("orders");
+        fixture.watchService("orders");
         registry.failure = new RegistryException(RegistryException.Kind.TIMEOUT, "etcd is down.");
         fixture.advance(Duration.ofSeconds(55));
         assertThat(linesWith("has not confirmed")).isEmpty();
@@ -47,18 +47,18 @@ class RegistryWarningsTest {
         fixture.advance(Duration.ofMinutes(3));
         assertThat(linesWith("has not confirmed")).singleElement().asString().endsWith("etcd is down.");
 
-        registry.isUp();
+        registry.endOutage();
         fixture.advance(Duration.ofSeconds(30));
         assertThat(linesWith("confirms the lists again")).hasSize(1);
 
-        registry.isDown();
+        registry.startOutage();
         fixture.advance(Duration.ofMinutes(2));
         assertThat(linesWith("has not confirmed")).hasSize(2);
     }
 
     @Test
     void warnsIfRegistryOnlySendsOlderLists() {
-        registry.holds("incarnation-1", 4, up("b"));
+        registry.setView("incarnation-1", 4, up("b"));
         fixture.advance(Duration.ofMinutes(2));
 
         assertThat(linesWith("has not confirmed")).singleElement().asString().contains("older");
@@ -75,7 +75,7 @@ class RegistryWarningsTest {
     @Test
     void doesNotWarnAboutPausedWatch() {
         fixture.advance(Duration.ofMinutes(1));
-        registry.open.get(0).listener.onPause("users");
+        registry.openWatches.get(0).listener.onPause("users");
         registry.failure = new RegistryException(RegistryException.Kind.TIMEOUT, "timeout");
         fixture.advance(Duration.ofMinutes(5));
 
@@ -84,10 +84,11 @@ class RegistryWarningsTest {
 
     @Test
     void warnsOnceIfWatchIsRejectedForManyServices() {
-        fixture.followed("orders");
+        fixture.watchService("orders");
         RegistryException rejection = new RegistryException(RegistryException.Kind.UNAVAILABLE, "Rate limit.");
 
-        List.of("users", "orders").forEach(name -> registry.open.get(0).listener.onServiceFailure(name, rejection));
+        List.of("users", "orders")
+                .forEach(name -> registry.openWatches.get(0).listener.onServiceFailure(name, rejection));
         fixture.time.runDue();
 
         assertThat(linesWith("Rate limit.")).hasSize(1);

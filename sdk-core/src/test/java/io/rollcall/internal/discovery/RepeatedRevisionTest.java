@@ -20,7 +20,7 @@ class RepeatedRevisionTest {
     @BeforeEach
     void watchService() {
         listInstances(up("old"));
-        users = fixture.followed("users");
+        users = fixture.watchService("users");
     }
 
     @Test
@@ -55,7 +55,7 @@ class RepeatedRevisionTest {
     }
 
     private void listInstances(ServiceInstance... instances) {
-        fixture.registry.holds(viewOf(instances));
+        fixture.registry.setView(viewOf(instances));
         fixture.registry.endWatches();
         fixture.advance(Duration.ofSeconds(10));
     }

@@ -29,16 +29,16 @@ import org.junit.jupiter.api.Test;
 /** Uses two registries on virtual time, while instances migrate from the old registry to the new registry. */
 class SeveralRegistriesTest {
     private final VirtualScheduler time = new VirtualScheduler();
-    private final WatchedRegistry first = new WatchedRegistry(time);
-    private final WatchedRegistry second = new WatchedRegistry(time);
-    private final List<Boolean> watched = new ArrayList<>();
-    private final List<Runnable> hanging = new ArrayList<>();
+    private final FakeDiscoveryBackend first = new FakeDiscoveryBackend(time);
+    private final FakeDiscoveryBackend second = new FakeDiscoveryBackend(time);
+    private final List<Boolean> watchStates = new ArrayList<>();
+    private final List<Runnable> stalledRequests = new ArrayList<>();
     private boolean firstHangs;
     private final Discovery discovery = new Discovery(
             List.of(
                     new DiscoverySource(
                             first,
-                            this::runAtFirst,
+                            this::runFirstRegistryRequest,
                             view -> view,
                             service -> new SnapshotFile(null, service, time, time, time),
                             false,
@@ -59,13 +59,13 @@ class SeveralRegistriesTest {
             new Listeners(List.of(new RollcallListener() {
                 @Override
                 public void onWatchChanged(WatchChangedEvent event) {
-                    watched.add(event.connected());
+                    watchStates.add(event.connected());
                 }
             })));
 
-    private void runAtFirst(Runnable request) {
+    private void runFirstRegistryRequest(Runnable request) {
         if (firstHangs) {
-            hanging.add(request);
+            stalledRequests.add(request);
         } else {
             time.execute(request);
         }
@@ -76,84 +76,86 @@ class SeveralRegistriesTest {
         discovery.close();
     }
 
-    private CachedService followed() {
-        CachedService users = discovery.follow("users");
+    private CachedService watchService() {
+        CachedService users = discovery.getOrCreate("users");
         time.advance(ofMillis(500));
         return users;
     }
 
-    private static ServiceInstance of(ServiceInstance.Builder instance, long registeredAt) {
+    private static ServiceInstance registeredAt(ServiceInstance.Builder instance, long registeredAt) {
         return instance.registeredAt(registeredAt).build();
     }
 
     @Test
     void mergesAndDeduplicatesInstancesOfBothRegistries() {
-        first.holds("x", 7, up("a"), up("b"));
-        second.holds(
+        first.setView("x", 7, up("a"), up("b"));
+        second.setView(
                 "y",
                 3,
                 up("b"),
                 up("c"),
                 instance("other-name-of-a").port(up("a").port()).build());
 
-        CachedService users = followed();
+        CachedService users = watchService();
 
         assertThat(ids(users)).containsExactly("a", "b", "c");
-        assertThat(watched).containsExactly(true);
+        assertThat(watchStates).containsExactly(true);
         first.endWatches();
         time.runDue();
-        assertThat(watched).containsExactly(true, false);
+        assertThat(watchStates).containsExactly(true, false);
     }
 
     @Test
     void waitsForOtherRegistryIfOneDoesNotKnowService() {
         firstHangs = true;
-        first.holds("x", 7, up("a"));
+        first.setView("x", 7, up("a"));
 
-        CompletableFuture<?> ready = discovery.follow("users").ready().toCompletableFuture();
+        CompletableFuture<?> ready = discovery.getOrCreate("users").ready().toCompletableFuture();
         time.advance(ofMillis(1_900));
         assertThat(ready).isNotDone();
         firstHangs = false;
-        hanging.forEach(Runnable::run);
+        stalledRequests.forEach(Runnable::run);
         time.runDue();
 
         assertThat(ready).isDone();
-        assertThat(ids(discovery.follow("users"))).containsExactly("a");
+        assertThat(ids(discovery.getOrCreate("users"))).containsExactly("a");
     }
 
     @Test
     void waitsForHangingRegistryOnlyIfOtherHasNoInstances() {
         firstHangs = true;
-        second.holds("y", 3, up("c"));
+        second.setView("y", 3, up("c"));
 
-        assertThat(ids(followed())).containsExactly("c");
+        assertThat(ids(watchService())).containsExactly("c");
 
-        CachedService unknown = discovery.follow("unknown");
-        assertThat(unknown.isKnown()).isFalse();
+        CachedService unknownService = discovery.getOrCreate("unknown");
+        assertThat(unknownService.hasSnapshot()).isFalse();
         time.advance(ofSeconds(2));
-        assertThat(unknown.isKnown()).as("the request is still running").isFalse();
+        assertThat(unknownService.hasSnapshot())
+                .as("the request is still running")
+                .isFalse();
 
-        first.isDown();
+        first.startOutage();
         firstHangs = false;
-        hanging.forEach(Runnable::run);
+        stalledRequests.forEach(Runnable::run);
         time.runDue();
-        assertThat(unknown.isKnown()).as("the request has failed").isTrue();
+        assertThat(unknownService.hasSnapshot()).as("the request has failed").isTrue();
     }
 
     @Test
     @Tag("F12")
     @Tag("F26")
     void failureOfOneRegistryDoesNotAffectOther() {
-        first.holds("x", 7, up("a"), up("b"));
-        second.holds("y", 3, up("b"), up("c"));
-        CachedService users = followed();
+        first.setView("x", 7, up("a"), up("b"));
+        second.setView("y", 3, up("b"), up("c"));
+        CachedService users = watchService();
 
-        first.isDown();
+        first.startOutage();
         time.advance(ofSeconds(300));
         assertThat(ids(users)).containsExactly("a", "b", "c");
 
-        first.isUp();
-        first.holds("x2", 1);
+        first.endOutage();
+        first.setView("x2", 1);
         time.advance(ofSeconds(10));
         assertThat(ids(users)).as("a is retained, b is listed elsewhere").containsExactly("a", "b", "c");
         assertThat(users.balancer().snapshot().unconfirmed().retained()).containsExactly("a");
@@ -164,50 +166,50 @@ class SeveralRegistriesTest {
 
     @Test
     void skipsDrainingOrRemovedInstanceThatLaggingRegistryLists() {
-        ServiceInstance a = of(instance("a"), 1_000);
-        first.holds("x", 7, a, up("b"));
-        second.holds("y", 3, a, up("b"));
-        CachedService users = followed();
+        ServiceInstance a = registeredAt(instance("a"), 1_000);
+        first.setView("x", 7, a, up("b"));
+        second.setView("y", 3, a, up("b"));
+        CachedService users = watchService();
 
-        second.pushes("y", 4, of(instance("a").status(InstanceStatus.DRAINING), 1_000), up("b"));
+        second.setAndPush("y", 4, registeredAt(instance("a").status(InstanceStatus.DRAINING), 1_000), up("b"));
         assertThat(users.balancer().snapshot().instances())
-                .filteredOn(one -> one.id().equals("a"))
+                .filteredOn(instance -> instance.id().equals("a"))
                 .singleElement()
                 .extracting(ServiceInstance::status)
                 .isEqualTo(InstanceStatus.DRAINING);
 
-        second.pushes("y", 5, up("b"));
+        second.setAndPush("y", 5, up("b"));
         assertThat(ids(users)).containsExactly("b");
 
         // The instance has restarted, and registers only in the first registry.
-        first.pushes("x", 8, of(instance("a"), 2_000), up("b"));
+        first.setAndPush("x", 8, registeredAt(instance("a"), 2_000), up("b"));
         assertThat(ids(users)).containsExactly("a", "b");
     }
 
     @Test
     void skipsRemovedInstanceAfterManyRemovals() {
-        ServiceInstance a = of(instance("a"), 1_000);
-        first.holds("x", 7, a, up("b"));
-        second.holds(
+        ServiceInstance a = registeredAt(instance("a"), 1_000);
+        first.setView("x", 7, a, up("b"));
+        second.setView(
                 "y",
                 3,
                 IntStream.range(0, 1_000).mapToObj(i -> draining("former-" + i)).toArray(ServiceInstance[]::new));
-        CachedService users = followed();
+        CachedService users = watchService();
 
-        second.pushes("y", 4, of(instance("a").status(InstanceStatus.DRAINING), 1_000));
-        second.pushes("y", 5);
+        second.setAndPush("y", 4, registeredAt(instance("a").status(InstanceStatus.DRAINING), 1_000));
+        second.setAndPush("y", 5);
 
         assertThat(ids(users)).containsExactly("b");
     }
 
     @Test
     void newerProcessReplacesStaleEntryOfDeadRegistry() {
-        first.holds("x", 7, instance("a").generation(1).build());
-        second.holds("y", 3, draining("b"));
-        CachedService users = followed();
-        first.isDown();
+        first.setView("x", 7, instance("a").generation(1).build());
+        second.setView("y", 3, draining("b"));
+        CachedService users = watchService();
+        first.startOutage();
 
-        second.pushes("y", 4, instance("a").port(9).generation(2).build());
+        second.setAndPush("y", 4, instance("a").port(9).generation(2).build());
 
         assertThat(users.balancer().snapshot().instances())
                 .singleElement()
@@ -217,23 +219,23 @@ class SeveralRegistriesTest {
 
     @Test
     void keepsSameIdsInTwoRegionsSeparate() {
-        first.holds("x", 7, instance("a").generation(1).build(), up("b"));
-        second.holds("y", 3, instance("a").port(9).generation(2).build());
+        first.setView("x", 7, instance("a").generation(1).build(), up("b"));
+        second.setView("y", 3, instance("a").port(9).generation(2).build());
 
-        CachedService users = followed();
+        CachedService users = watchService();
         assertThat(ids(users)).containsExactly("a", "a.10.0.0.1-9", "b");
 
-        first.pushes("x", 8, up("b"));
+        first.setAndPush("x", 8, up("b"));
         assertThat(ids(users)).as("the other one keeps its id").contains("a.10.0.0.1-9");
-        first.pushes("x", 9, instance("a").generation(3).build(), up("b"));
+        first.setAndPush("x", 9, instance("a").generation(3).build(), up("b"));
         assertThat(ids(users)).containsExactly("a", "a.10.0.0.1-9", "b");
     }
 
     @Test
     void treatsOneRegistrationAtTwoAddressesAsOneInstance() {
-        first.holds("x", 7, of(instance("a").generation(1), 1_000));
-        second.holds("y", 3, of(instance("a").host("a.example").generation(1), 1_000));
+        first.setView("x", 7, registeredAt(instance("a").generation(1), 1_000));
+        second.setView("y", 3, registeredAt(instance("a").host("a.example").generation(1), 1_000));
 
-        assertThat(ids(followed())).containsExactly("a");
+        assertThat(ids(watchService())).containsExactly("a");
     }
 }

@@ -30,16 +30,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests instances whose heartbeats the registry has missed: their listing, and the effect of a refused connection. */
 class UnconfirmedInstancesTest {
-    private static final Duration JUST_WITHIN = DiscoveryFixture.PROTECTION.minusSeconds(2);
-    private static final Duration BEYOND = Duration.ofSeconds(3);
+    private static final Duration TIME_WITHIN_RETENTION = DiscoveryFixture.RETENTION.minusSeconds(2);
+    private static final Duration RETENTION_MARGIN = Duration.ofSeconds(3);
 
     private final DiscoveryFixture fixture = new DiscoveryFixture();
-    private final WatchedRegistry registry = fixture.registry;
+    private final FakeDiscoveryBackend registry = fixture.registry;
 
     @Test
     @Tag("F36")
     void refusedConnectionDropsARetainedInstance() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
         assertThat(ids(users)).containsExactly("a", "b", "c", "d");
 
@@ -54,8 +54,8 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void refusedConnectionDropsAnInstanceLostInARestart() {
-        CachedService users = followedWith(up("a"), up("b"));
-        registry.pushes("incarnation-2", 0);
+        CachedService users = watchWith(up("a"), up("b"));
+        registry.setAndPush("incarnation-2", 0);
 
         call(users, "b", Outcome.CONNECTION_REFUSED);
 
@@ -66,21 +66,21 @@ class UnconfirmedInstancesTest {
     @EnumSource(names = {"EXPIRED", "UNKNOWN"})
     void retainsOnlyUsableInstanceIfInstancesOfWeightZeroReturn(Departure reason) {
         ServiceInstance standby = DiscoveryFixture.instance("standby").weight(0).build();
-        CachedService users = followedWith(up("a"), standby);
+        CachedService users = watchWith(up("a"), standby);
         push(view(2, Map.of("a", reason, "standby", reason), Set.of()));
 
         push(view(3, Map.of("a", reason), Set.of(), standby));
-        fixture.advance(JUST_WITHIN);
+        fixture.advance(TIME_WITHIN_RETENTION);
         assertThat(ids(users)).containsExactly("a", "standby");
 
-        fixture.advance(BEYOND);
+        fixture.advance(RETENTION_MARGIN);
         assertThat(ids(users)).containsExactly("standby");
     }
 
     @Test
     void endsRetentionIfReturnedInstanceGetsWeight() {
         ServiceInstance standby = DiscoveryFixture.instance("standby").weight(0).build();
-        CachedService users = followedWith(up("a"), standby);
+        CachedService users = watchWith(up("a"), standby);
         expire(2, "a", "standby");
         expire(3, List.of(standby), "a");
 
@@ -92,14 +92,14 @@ class UnconfirmedInstancesTest {
     @Test
     void dropsManyUnreachableInstancesTogether() {
         CachedService users =
-                followedWith(IntStream.range(0, 300).mapToObj(i -> up("i" + i)).toArray(ServiceInstance[]::new));
-        registry.pushes("incarnation-2", 0);
+                watchWith(IntStream.range(0, 300).mapToObj(i -> up("i" + i)).toArray(ServiceInstance[]::new));
+        registry.setAndPush("incarnation-2", 0);
         fixture.events.clear();
 
         users.balancer().snapshot().instances().stream()
                 .limit(200)
-                .forEach(dead -> users.balancer()
-                        .select(RequestContext.empty(), dead)
+                .forEach(instance -> users.balancer()
+                        .select(RequestContext.empty(), instance)
                         .orElseThrow()
                         .complete(Outcome.CONNECTION_REFUSED));
         assertThat(fixture.events).isEmpty();
@@ -114,7 +114,7 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void deadInstancesDoNotEndPreservation() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
 
         call(users, "a", Outcome.CONNECTION_REFUSED);
@@ -129,7 +129,7 @@ class UnconfirmedInstancesTest {
             names = {"UNREACHABLE", "CONNECTION_ERROR", "TIMEOUT", "GATEWAY_ERROR", "SERVER_ERROR"})
     @Tag("F36")
     void otherFailuresDropNoInstance(Outcome outcome) {
-        CachedService users = followedWith(up("a"), up("b"));
+        CachedService users = watchWith(up("a"), up("b"));
         expire(2, "a", "b");
 
         call(users, "b", outcome);
@@ -140,7 +140,7 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void refusedConnectionDoesNotDropConfirmedInstance() {
-        CachedService users = followedWith(up("a"), up("b"));
+        CachedService users = watchWith(up("a"), up("b"));
 
         call(users, "b", Outcome.CONNECTION_REFUSED);
 
@@ -150,7 +150,7 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void restoresDroppedInstanceWhenRegistryConfirmsIt() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
         call(users, "b", Outcome.CONNECTION_REFUSED);
 
@@ -166,8 +166,8 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void refusedConnectionDropsASuspect() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
-        suspect(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+        pushSuspects(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
         assertThat(ids(users)).containsExactly("a", "b", "c");
         assertThat(unconfirmed(users)).isEqualTo(new UnconfirmedInstances(Set.of(), Set.of("a", "b", "c"), Set.of()));
 
@@ -175,10 +175,10 @@ class UnconfirmedInstancesTest {
 
         assertThat(ids(users)).containsExactly("a", "c");
         assertThat(unconfirmed(users)).isEqualTo(new UnconfirmedInstances(Set.of(), Set.of("a", "c"), Set.of("b")));
-        suspect(3, Set.of("b", "c"), up("a"), up("b"), up("c"));
+        pushSuspects(3, Set.of("b", "c"), up("a"), up("b"), up("c"));
         assertThat(ids(users)).as("still not heard from").containsExactly("a", "c");
 
-        suspect(4, Set.of(), up("a"), up("b"), up("c"));
+        pushSuspects(4, Set.of(), up("a"), up("b"), up("c"));
         assertThat(ids(users)).containsExactly("a", "b", "c");
         assertThat(unconfirmed(users)).isEqualTo(UnconfirmedInstances.NONE);
     }
@@ -187,13 +187,13 @@ class UnconfirmedInstancesTest {
     @CsvSource({"7, 10.0.0.1", "0, 10.0.0.2"})
     @Tag("F36")
     void successorOfADroppedSuspectIsServed(long generation, String host) {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
-        suspect(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+        pushSuspects(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
         call(users, "b", Outcome.CONNECTION_REFUSED);
 
         ServiceInstance successor =
                 instance("b").generation(generation).host(host).build();
-        suspect(3, Set.of("a", "b", "c"), up("a"), successor, up("c"));
+        pushSuspects(3, Set.of("a", "b", "c"), up("a"), successor, up("c"));
 
         assertThat(ids(users)).containsExactly("a", "b", "c");
     }
@@ -201,9 +201,9 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void lateRefusalChangesNothing() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
         fixture.discovery.onConnectionRefused(up("b"));
-        suspect(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
+        pushSuspects(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
         assertThat(ids(users)).containsExactly("a", "b", "c");
         fixture.discovery.onConnectionRefused(up("b"));
         fixture.time.runDue();
@@ -219,7 +219,7 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void reportsOnlyUnconfirmedInstancesAsDropped() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
         expire(2, List.of(up("d")), "a", "b", "c");
         call(users, "b", Outcome.CONNECTION_REFUSED);
 
@@ -231,8 +231,8 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void droppedSuspectIsNotRetained() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
-        suspect(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+        pushSuspects(2, Set.of("a", "b", "c"), up("a"), up("b"), up("c"));
         call(users, "b", Outcome.CONNECTION_REFUSED);
 
         expire(3, "a", "b", "c");
@@ -243,18 +243,18 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void fleetThatIsListedAsExpiredIsServed() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
 
-        suspect(2, Set.of("a"), down("a"), up("b"), up("c"), up("d"));
+        pushSuspects(2, Set.of("a"), down("a"), up("b"), up("c"), up("d"));
         assertThat(statuses(users)).containsEntry("a", InstanceStatus.DOWN);
-        suspect(3, Set.of("a", "b", "c"), down("a"), down("b"), down("c"), up("d"));
+        pushSuspects(3, Set.of("a", "b", "c"), down("a"), down("b"), down("c"), up("d"));
         assertThat(statuses(users).values()).containsOnly(InstanceStatus.UP);
-        suspect(4, Set.of("a", "b", "c", "d"), down("a"), down("b"), down("c"), down("d"));
+        pushSuspects(4, Set.of("a", "b", "c", "d"), down("a"), down("b"), down("c"), down("d"));
 
         assertThat(statuses(users).values()).hasSize(4).containsOnly(InstanceStatus.UP);
         assertThat(users.retainedInstances()).hasSize(4);
 
-        suspect(5, Set.of("a"), down("a"), up("b"), up("c"), up("d"));
+        pushSuspects(5, Set.of("a"), down("a"), up("b"), up("c"), up("d"));
         assertThat(statuses(users)).containsEntry("a", InstanceStatus.DOWN);
         assertThat(users.retainedInstances()).isEmpty();
     }
@@ -262,11 +262,11 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void expiredInstancesAreServedThoughTheyAreRemoved() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
-        suspect(2, Set.of("a", "b", "c"), down("a"), down("b"), down("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+        pushSuspects(2, Set.of("a", "b", "c"), down("a"), down("b"), down("c"));
         assertThat(statuses(users).values()).hasSize(3).containsOnly(InstanceStatus.UP);
 
-        suspect(3, Set.of("b"), down("b"), down("c"));
+        pushSuspects(3, Set.of("b"), down("b"), down("c"));
 
         assertThat(statuses(users))
                 .isEqualTo(Map.of("a", InstanceStatus.UP, "b", InstanceStatus.UP, "c", InstanceStatus.DOWN));
@@ -275,15 +275,15 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void endsProtectionOfListedInstancesAtTimeLimit() {
-        CachedService users = followedWith(up("a"), up("b"));
-        suspect(2, Set.of("a", "b"), down("a"), down("b"));
-        fixture.advance(JUST_WITHIN);
-        suspect(3, Set.of("a", "b"), down("a"), down("b"));
+        CachedService users = watchWith(up("a"), up("b"));
+        pushSuspects(2, Set.of("a", "b"), down("a"), down("b"));
+        fixture.advance(TIME_WITHIN_RETENTION);
+        pushSuspects(3, Set.of("a", "b"), down("a"), down("b"));
         assertThat(statuses(users).values()).containsOnly(InstanceStatus.UP);
 
-        fixture.advance(BEYOND);
+        fixture.advance(RETENTION_MARGIN);
         assertThat(statuses(users).values()).containsOnly(InstanceStatus.DOWN);
-        suspect(4, Set.of("a", "b"), down("a"), down("b"));
+        pushSuspects(4, Set.of("a", "b"), down("a"), down("b"));
 
         assertThat(statuses(users).values()).hasSize(2).containsOnly(InstanceStatus.DOWN);
         assertThat(users.retainedInstances()).isEmpty();
@@ -292,7 +292,7 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void doesNotTreatListedExpiredInstanceAsLost() {
-        CachedService users = followedWith(up("a"), up("b"));
+        CachedService users = watchWith(up("a"), up("b"));
 
         push(view(1, Map.of(), Set.of("a"), down("a"), up("b")).toBuilder()
                 .incarnation("incarnation-2")
@@ -304,9 +304,9 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void newCallerAlsoUsesExpiredInstances() {
-        registry.holds(view(1, Map.of(), Set.of("a", "b"), down("a"), down("b")));
+        registry.setView(view(1, Map.of(), Set.of("a", "b"), down("a"), down("b")));
 
-        CachedService users = fixture.followed("users");
+        CachedService users = fixture.watchService("users");
 
         assertThat(statuses(users).values()).hasSize(2).containsOnly(InstanceStatus.UP);
     }
@@ -314,8 +314,8 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void refusedConnectionMakesAListedInstanceDown() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
-        suspect(2, Set.of("a", "b", "c"), down("a"), down("b"), down("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+        pushSuspects(2, Set.of("a", "b", "c"), down("a"), down("b"), down("c"));
 
         call(users, "b", Outcome.CONNECTION_REFUSED);
 
@@ -326,11 +326,11 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void protectionCanBeDisabled() {
-        try (DiscoveryFixture trusting = new DiscoveryFixture(1, Duration.ZERO)) {
-            trusting.registry.holds("incarnation-1", 1, up("a"), up("b"));
-            CachedService users = trusting.followed("users");
+        try (DiscoveryFixture noRetention = new DiscoveryFixture(1, Duration.ZERO)) {
+            noRetention.registry.setView("incarnation-1", 1, up("a"), up("b"));
+            CachedService users = noRetention.watchService("users");
 
-            trusting.registry.push(view(2, Map.of(), Set.of("a", "b"), down("a"), down("b")));
+            noRetention.registry.push(view(2, Map.of(), Set.of("a", "b"), down("a"), down("b")));
 
             assertThat(statuses(users).values()).containsOnly(InstanceStatus.DOWN);
         }
@@ -339,25 +339,25 @@ class UnconfirmedInstancesTest {
     @Test
     @Tag("F36")
     void notifiesListenersOfUnconfirmedAndDroppedInstances() {
-        CachedService users = followedWith(up("a"), up("b"));
-        UnconfirmedInstances two = new UnconfirmedInstances(Set.of("a", "b"), Set.of(), Set.of());
-        UnconfirmedInstances one = new UnconfirmedInstances(Set.of("a"), Set.of(), Set.of("b"));
+        CachedService users = watchWith(up("a"), up("b"));
+        UnconfirmedInstances bothRetained = new UnconfirmedInstances(Set.of("a", "b"), Set.of(), Set.of());
+        UnconfirmedInstances oneDropped = new UnconfirmedInstances(Set.of("a"), Set.of(), Set.of("b"));
 
         expire(2, "a", "b");
         call(users, "b", Outcome.CONNECTION_REFUSED);
         fixture.time.runDue();
-        fixture.advance(JUST_WITHIN.plus(BEYOND));
+        fixture.advance(TIME_WITHIN_RETENTION.plus(RETENTION_MARGIN));
 
         assertThat(fixture.retentions)
                 .containsExactly(
-                        new UnconfirmedChangedEvent("users", UnconfirmedInstances.NONE, two),
-                        new UnconfirmedChangedEvent("users", two, one),
-                        new UnconfirmedChangedEvent("users", one, UnconfirmedInstances.NONE));
+                        new UnconfirmedChangedEvent("users", UnconfirmedInstances.NONE, bothRetained),
+                        new UnconfirmedChangedEvent("users", bothRetained, oneDropped),
+                        new UnconfirmedChangedEvent("users", oneDropped, UnconfirmedInstances.NONE));
     }
 
     @Test
     void removedInstancesStayRemovedWhileAnotherIsUp() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
 
         remove(2, Set.of("a"), up("b"), up("c"));
         remove(3, Set.of("a", "b"), up("c"));
@@ -367,7 +367,7 @@ class UnconfirmedInstancesTest {
 
     @Test
     void retainsRemovedInstancesOnlyWhileNoneIsUp() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
 
         remove(2, Set.of("a", "b"), up("c"));
         remove(3, Set.of("a", "b", "c"));
@@ -381,52 +381,52 @@ class UnconfirmedInstancesTest {
     @CsvSource({"env, staging", "lane, pr-1", "weight, 0"})
     void retainsRemovedInstancesIfRemainingInstanceCannotReplaceThem(String key, String value) {
         ServiceInstance other = instance("c").metadata(key, value).build();
-        CachedService users = followedWith(up("a"), up("b"), other);
+        CachedService users = watchWith(up("a"), up("b"), other);
 
         remove(2, Set.of("a", "b"), other);
         assertThat(ids(users)).containsExactly("a", "b", "c");
 
-        fixture.advance(JUST_WITHIN.plus(BEYOND));
+        fixture.advance(TIME_WITHIN_RETENTION.plus(RETENTION_MARGIN));
         assertThat(ids(users)).containsExactly("c");
     }
 
     @Test
     void massExpiryDoesNotRestoreRemovedInstance() {
-        CachedService users = followedWith(up("a"), up("b"), up("c"), up("d"));
+        CachedService users = watchWith(up("a"), up("b"), up("c"), up("d"));
         remove(2, Set.of("a"), up("b"), up("c"), up("d"));
 
-        suspect(3, Set.of("b", "c"), down("b"), down("c"), up("d"));
+        pushSuspects(3, Set.of("b", "c"), down("b"), down("c"), up("d"));
 
         assertThat(users.retainedInstances()).extracting(ServiceInstance::id).containsExactly("b", "c");
     }
 
-    private CachedService followedWith(ServiceInstance... instances) {
-        registry.holds("incarnation-1", 1, instances);
-        return fixture.followed("users");
+    private CachedService watchWith(ServiceInstance... instances) {
+        registry.setView("incarnation-1", 1, instances);
+        return fixture.watchService("users");
     }
 
-    private void expire(long revision, String... expired) {
-        expire(revision, List.of(), expired);
+    private void expire(long revision, String... expiredIds) {
+        expire(revision, List.of(), expiredIds);
     }
 
-    private void expire(long revision, List<ServiceInstance> left, String... expired) {
+    private void expire(long revision, List<ServiceInstance> remainingInstances, String... expiredIds) {
         Map<String, Departure> departures =
-                Stream.of(expired).collect(Collectors.toMap(Function.identity(), id -> Departure.EXPIRED));
-        push(view(revision, departures, Set.of(), left.toArray(ServiceInstance[]::new)));
+                Stream.of(expiredIds).collect(Collectors.toMap(Function.identity(), id -> Departure.EXPIRED));
+        push(view(revision, departures, Set.of(), remainingInstances.toArray(ServiceInstance[]::new)));
     }
 
-    private void remove(long revision, Set<String> removed, ServiceInstance... remaining) {
+    private void remove(long revision, Set<String> removedIds, ServiceInstance... remaining) {
         Map<String, Departure> departures =
-                removed.stream().collect(Collectors.toMap(Function.identity(), id -> Departure.UNKNOWN));
+                removedIds.stream().collect(Collectors.toMap(Function.identity(), id -> Departure.UNKNOWN));
         push(view(revision, departures, Set.of(), remaining));
     }
 
-    private void suspect(long revision, Set<String> suspects, ServiceInstance... instances) {
+    private void pushSuspects(long revision, Set<String> suspects, ServiceInstance... instances) {
         push(view(revision, Map.of(), suspects, instances));
     }
 
     private void push(ServiceView view) {
-        registry.push(registry.holds(view));
+        registry.push(registry.setView(view));
         fixture.time.runDue();
     }
 

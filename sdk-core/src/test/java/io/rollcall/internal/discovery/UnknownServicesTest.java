@@ -15,15 +15,15 @@ import org.junit.jupiter.api.Test;
 /** Tests services that are requested repeatedly but never registered. */
 class UnknownServicesTest {
     private static final int MAX_EMPTY = 2_000;
-    private static final int FLOOD = 5 * MAX_EMPTY / 2;
+    private static final int FLOOD_SIZE = 5 * MAX_EMPTY / 2;
 
     private final DiscoveryFixture fixture = new DiscoveryFixture();
-    private final WatchedRegistry registry = fixture.registry;
+    private final FakeDiscoveryBackend registry = fixture.registry;
 
     @Test
     void coalescesManyLookupsOfOneName() {
         for (int i = 0; i < 6_000; i++) {
-            fixture.discovery.follow("unknown").ready();
+            fixture.discovery.getOrCreate("unknown").ready();
             fixture.advance(Duration.ofMillis(10));
         }
 
@@ -32,8 +32,8 @@ class UnknownServicesTest {
 
     @Test
     void backsOffFetchingServiceThatStaysEmpty() {
-        registry.pushes = false;
-        fixture.followed("unknown");
+        registry.pushEnabled = false;
+        fixture.watchService("unknown");
 
         fixture.advance(Duration.ofMinutes(9));
 
@@ -41,16 +41,16 @@ class UnknownServicesTest {
     }
 
     @Test
-    void theFirstInstanceIsSeenWhetherPushedOrNot() {
-        CachedService users = fixture.followed("users");
+    void discoversFirstInstanceByPushOrPoll() {
+        CachedService users = fixture.watchService("users");
         fixture.advance(Duration.ofMinutes(5));
-        registry.pushes("incarnation-1", 1, up("a"));
+        registry.setAndPush("incarnation-1", 1, up("a"));
         assertThat(ids(users)).containsExactly("a");
 
-        registry.pushes = false;
+        registry.pushEnabled = false;
         registry.endWatches();
-        CachedService others = fixture.followed("others");
-        registry.holds("others", "incarnation-1", 1, up("b"));
+        CachedService others = fixture.watchService("others");
+        registry.setView("others", "incarnation-1", 1, up("b"));
         fixture.advance(Duration.ofSeconds(6));
         assertThat(others.balancer().snapshot().instances()).hasSize(1);
     }
@@ -58,26 +58,26 @@ class UnknownServicesTest {
     @Test
     @Tag("F29")
     void boundsMemoryForManyDistinctNames() {
-        registry.holds("incarnation-1", 1, up("a"));
-        CachedService users = fixture.followed("users");
-        CachedService wanted = fixture.followed("wanted");
-        wanted.pin();
+        registry.setView("incarnation-1", 1, up("a"));
+        CachedService users = fixture.watchService("users");
+        CachedService pinnedService = fixture.watchService("wanted");
+        pinnedService.pin();
 
-        storm(FLOOD);
+        lookUpUnknownServices(FLOOD_SIZE);
 
-        assertThat(fixture.forgotten).hasSizeBetween(FLOOD - MAX_EMPTY - 256, FLOOD - MAX_EMPTY);
-        assertThat(fixture.forgotten).doesNotContain("users", "wanted").contains("unknown-0");
+        assertThat(fixture.evictedServices).hasSizeBetween(FLOOD_SIZE - MAX_EMPTY - 256, FLOOD_SIZE - MAX_EMPTY);
+        assertThat(fixture.evictedServices).doesNotContain("users", "wanted").contains("unknown-0");
         assertThat(ids(users)).containsExactly("a");
-        assertThat(fixture.discovery.follow("users")).isSameAs(users);
-        assertThat(fixture.discovery.follow("wanted")).isSameAs(wanted);
+        assertThat(fixture.discovery.getOrCreate("users")).isSameAs(users);
+        assertThat(fixture.discovery.getOrCreate("wanted")).isSameAs(pinnedService);
     }
 
     @Test
     @Tag("F29")
     @Tag("extended")
     void boundsRequestsForManyDistinctNames() {
-        storm(FLOOD);
-        assertThat(registry.fetches).hasSizeLessThanOrEqualTo(FLOOD + MAX_EMPTY);
+        lookUpUnknownServices(FLOOD_SIZE);
+        assertThat(registry.fetches).hasSizeLessThanOrEqualTo(FLOOD_SIZE + MAX_EMPTY);
         registry.fetches.clear();
 
         fixture.advance(Duration.ofMinutes(1));
@@ -95,7 +95,7 @@ class UnknownServicesTest {
     @Tag("extended")
     void manyDistinctNamesOpenFewWatches() {
         IntStream.range(0, 3_000).forEach(i -> {
-            fixture.discovery.follow("unknown-" + i);
+            fixture.discovery.getOrCreate("unknown-" + i);
             fixture.advance(Duration.ofMillis(10));
         });
 
@@ -104,20 +104,20 @@ class UnknownServicesTest {
 
     @Test
     void waitingForEvictedServiceFails() {
-        registry.isDown();
-        CachedService first = fixture.discovery.follow("first");
+        registry.startOutage();
+        CachedService first = fixture.discovery.getOrCreate("first");
         fixture.advance(Duration.ofMillis(1));
 
-        IntStream.range(0, 2 * MAX_EMPTY).forEach(i -> fixture.discovery.follow("unknown-" + i));
+        IntStream.range(0, 2 * MAX_EMPTY).forEach(i -> fixture.discovery.getOrCreate("unknown-" + i));
 
-        assertThatThrownBy(() -> first.awaitKnown(new CompletableFuture<>()))
+        assertThatThrownBy(() -> first.awaitSnapshot(new CompletableFuture<>()))
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContaining("Too many other services");
     }
 
-    private void storm(int names) {
+    private void lookUpUnknownServices(int names) {
         IntStream.range(0, names).forEach(i -> {
-            fixture.discovery.follow("unknown-" + i);
+            fixture.discovery.getOrCreate("unknown-" + i);
             if (i % 100 == 0) {
                 fixture.advance(Duration.ofMillis(10));
             }

@@ -4,7 +4,7 @@ import static io.rollcall.internal.discovery.DiscoveryFixture.ids;
 import static io.rollcall.internal.discovery.DiscoveryFixture.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.internal.discovery.WatchedRegistry.FetchRequest;
+import io.rollcall.internal.discovery.FakeDiscoveryBackend.FetchRequest;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import java.time.Duration;
@@ -16,20 +16,20 @@ import org.junit.jupiter.api.Test;
 /** Tests a watch that stays open but receives unusable events, for a known or an unidentifiable service. */
 class UnusablePushesTest {
     private static final RegistryException UNREADABLE = new RegistryException(Kind.UNAVAILABLE, "It is not JSON.");
-    private static final RegistryException REFUSED = new RegistryException(Kind.UNAUTHORIZED, "It is hidden.");
+    private static final RegistryException REJECTION = new RegistryException(Kind.UNAUTHORIZED, "It is hidden.");
 
     private final DiscoveryFixture fixture = new DiscoveryFixture();
-    private final WatchedRegistry registry = fixture.registry;
+    private final FakeDiscoveryBackend registry = fixture.registry;
 
     @Test
     @Tag("F37")
     void fetchesServiceAfterUnusablePush() {
-        CachedService users = watched("users");
-        watched("orders");
+        CachedService users = watchService("users");
+        watchService("orders");
         registry.fetches.clear();
-        registry.holds("incarnation-1", 2, up("b"));
+        registry.setView("incarnation-1", 2, up("b"));
 
-        fails("users", UNREADABLE);
+        reportFailure("users", UNREADABLE);
         fixture.advance(Duration.ofMillis(500));
 
         assertThat(ids(users)).containsExactly("b");
@@ -41,29 +41,29 @@ class UnusablePushesTest {
     @Test
     @Tag("F37")
     void fetchesAgainIfUnusablePushArrivesDuringFetch() {
-        CachedService users = watched("users");
+        CachedService users = watchService("users");
         registry.fetches.clear();
         registry.onFetch = () -> {
             registry.onFetch = () -> {};
-            registry.holds("incarnation-1", 2, up("b"));
-            fails("users", UNREADABLE);
+            registry.setView("incarnation-1", 2, up("b"));
+            reportFailure("users", UNREADABLE);
         };
 
         fixture.advance(Duration.ofSeconds(31));
 
         assertThat(ids(users)).containsExactly("b");
-        Duration first = registry.fetches.get(0).at();
-        assertThat(registry.fetches.get(1).at()).isLessThan(first.plusMillis(500));
+        Duration first = registry.fetches.get(0).time();
+        assertThat(registry.fetches.get(1).time()).isLessThan(first.plusMillis(500));
     }
 
     @Test
     @Tag("F37")
     void rateLimitsFetches() {
-        CachedService users = watched("users");
+        CachedService users = watchService("users");
         registry.fetches.clear();
 
         for (int i = 0; i < 6_000; i++) {
-            fails("users", UNREADABLE);
+            reportFailure("users", UNREADABLE);
             fixture.advance(Duration.ofMillis(10));
         }
 
@@ -74,19 +74,19 @@ class UnusablePushesTest {
     @Test
     @Tag("F37")
     void usablePushMakesFetchUnnecessary() {
-        CachedService users = watched("users");
+        CachedService users = watchService("users");
         for (int i = 0; i < 1_000; i++) {
-            fails("users", UNREADABLE);
+            reportFailure("users", UNREADABLE);
             fixture.advance(Duration.ofMillis(10));
         }
-        fails("users", UNREADABLE);
-        registry.pushes("incarnation-1", 2, up("b"));
+        reportFailure("users", UNREADABLE);
+        registry.setAndPush("incarnation-1", 2, up("b"));
         registry.fetches.clear();
         fixture.advance(Duration.ofSeconds(20));
         assertThat(ids(users)).containsExactly("b");
         assertThat(registry.fetches).isEmpty();
 
-        fails("users", UNREADABLE);
+        reportFailure("users", UNREADABLE);
         fixture.advance(Duration.ofMillis(500));
 
         assertThat(registry.fetches).hasSize(1);
@@ -96,27 +96,27 @@ class UnusablePushesTest {
     @Tag("F37")
     void staggersFetchesOfAllServicesIfAffectedServiceIsUnknown() {
         IntStream.range(0, 100).forEach(i -> {
-            registry.holds("s-" + i, "incarnation-1", 1, up("a"));
-            fixture.discovery.follow("s-" + i);
+            registry.setView("s-" + i, "incarnation-1", 1, up("a"));
+            fixture.discovery.getOrCreate("s-" + i);
         });
         fixture.advance(Duration.ofSeconds(2));
         registry.watchRequests.clear();
         registry.fetches.clear();
 
-        fails("", UNREADABLE);
+        reportFailure("", UNREADABLE);
         fixture.advance(Duration.ofMillis(5_500));
 
         assertThat(registry.fetches.stream().map(FetchRequest::service).distinct())
                 .hasSize(100);
         assertThat(registry.fetches.stream()
-                        .map(request -> request.at().toSeconds())
+                        .map(request -> request.time().toSeconds())
                         .distinct())
                 .as("seconds in which services are fetched")
                 .hasSizeGreaterThanOrEqualTo(4);
 
         registry.fetches.clear();
         for (int i = 0; i < 3_000; i++) {
-            fails("", UNREADABLE);
+            reportFailure("", UNREADABLE);
             fixture.advance(Duration.ofMillis(100));
         }
 
@@ -130,12 +130,12 @@ class UnusablePushesTest {
     @Tag("F12")
     @Tag("F37")
     void keepsInstancesOfServiceThatRegistryRejects() {
-        CachedService users = watched("users");
+        CachedService users = watchService("users");
         registry.fetches.clear();
-        registry.failure = REFUSED;
+        registry.failure = REJECTION;
 
         for (int minutes = 0; minutes < 10; minutes++) {
-            fails("users", REFUSED);
+            reportFailure("users", REJECTION);
             fixture.advance(Duration.ofMinutes(1));
         }
 
@@ -147,12 +147,12 @@ class UnusablePushesTest {
     @Test
     @Tag("F37")
     void failuresOfAClosedWatchAreIgnored() {
-        watched("users");
-        WatchedRegistry.OpenWatch before = registry.open.get(0);
-        watched("orders");
+        watchService("users");
+        FakeDiscoveryBackend.OpenWatch oldWatch = registry.openWatches.get(0);
+        watchService("orders");
         registry.fetches.clear();
 
-        before.listener.onServiceFailure("users", UNREADABLE);
+        oldWatch.listener.onServiceFailure("users", UNREADABLE);
         fixture.advance(Duration.ofSeconds(5));
 
         assertThat(registry.fetches).isEmpty();
@@ -162,21 +162,21 @@ class UnusablePushesTest {
     @Test
     @Tag("F37")
     void unknownServicesAreIgnored() {
-        watched("users");
+        watchService("users");
         registry.fetches.clear();
 
-        fails("strangers", UNREADABLE);
+        reportFailure("strangers", UNREADABLE);
         fixture.advance(Duration.ofSeconds(5));
 
         assertThat(registry.fetches).isEmpty();
     }
 
-    private CachedService watched(String service) {
-        registry.holds(service, "incarnation-1", 1, up("a"));
-        return fixture.followed(service);
+    private CachedService watchService(String service) {
+        registry.setView(service, "incarnation-1", 1, up("a"));
+        return fixture.watchService(service);
     }
 
-    private void fails(String service, RegistryException cause) {
-        List.copyOf(registry.open).forEach(watch -> watch.listener.onServiceFailure(service, cause));
+    private void reportFailure(String service, RegistryException cause) {
+        List.copyOf(registry.openWatches).forEach(watch -> watch.listener.onServiceFailure(service, cause));
     }
 }

@@ -4,8 +4,8 @@ import static io.rollcall.internal.discovery.DiscoveryFixture.ids;
 import static io.rollcall.internal.discovery.DiscoveryFixture.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.internal.discovery.WatchedRegistry.FetchRequest;
-import io.rollcall.internal.discovery.WatchedRegistry.OpenWatch;
+import io.rollcall.internal.discovery.FakeDiscoveryBackend.FetchRequest;
+import io.rollcall.internal.discovery.FakeDiscoveryBackend.OpenWatch;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -16,72 +16,74 @@ import org.junit.jupiter.api.Test;
 
 class WatchFeedTest {
     private final DiscoveryFixture fixture = new DiscoveryFixture();
-    private final WatchedRegistry registry = fixture.registry;
+    private final FakeDiscoveryBackend registry = fixture.registry;
 
     @Test
     void servicesRequestedTogetherShareOneWatch() {
-        fixture.discovery.follow("orders");
-        fixture.discovery.follow("users");
+        fixture.discovery.getOrCreate("orders");
+        fixture.discovery.getOrCreate("users");
         fixture.advance(Duration.ofSeconds(1));
 
         assertThat(registry.watchRequests).hasSize(1);
-        assertThat(registry.open)
+        assertThat(registry.openWatches)
                 .singleElement()
                 .satisfies(watch -> assertThat(watch.services).containsExactlyInAnyOrder("orders", "users"));
     }
 
     @Test
-    void aServiceThatItsWatchConfirmsIsNotFetchedAsWell() {
-        registry.confirms = true;
-        registry.holds("incarnation-1", 1, up("a"));
-        CachedService users = fixture.followed("users");
+    void skipsFetchIfWatchConfirmsService() {
+        registry.confirmsServices = true;
+        registry.setView("incarnation-1", 1, up("a"));
+        CachedService users = fixture.watchService("users");
         registry.fetches.clear();
 
         fixture.advance(Duration.ofMinutes(5));
         assertThat(registry.fetches).isEmpty();
         assertThat(users.balancer().snapshot().age()).isLessThan(Duration.ofSeconds(6));
 
-        registry.isDown();
+        registry.startOutage();
         fixture.advance(Duration.ofMinutes(1));
         assertThat(registry.fetches).isNotEmpty();
     }
 
     @Test
     void addingServiceKeepsOtherServicesWatched() {
-        fixture.followed("users");
-        OpenWatch before = registry.open.get(0);
-        fixture.discovery.follow("orders");
-        registry.onFetch = () -> assertThat(before.closed).isFalse();
+        fixture.watchService("users");
+        OpenWatch oldWatch = registry.openWatches.get(0);
+        fixture.discovery.getOrCreate("orders");
+        registry.onFetch = () -> assertThat(oldWatch.closed).isFalse();
 
         fixture.advance(Duration.ofSeconds(1));
 
-        assertThat(before.closed).isTrue();
-        assertThat(registry.open)
+        assertThat(oldWatch.closed).isTrue();
+        assertThat(registry.openWatches)
                 .singleElement()
                 .satisfies(watch -> assertThat(watch.services).contains("orders", "users"));
     }
 
     @Test
     void lateLookupsDoNotReadAllServicesEachTime() {
-        Set<OpenWatch> opened = new HashSet<>();
+        Set<OpenWatch> openedWatches = new HashSet<>();
         for (int i = 0; i < 30; i++) {
-            fixture.followed("service-" + i);
-            opened.addAll(registry.open);
+            fixture.watchService("service-" + i);
+            openedWatches.addAll(registry.openWatches);
         }
         fixture.advance(Duration.ofSeconds(11));
 
-        assertThat(opened.stream().mapToInt(watch -> watch.services.size()).sum())
+        assertThat(openedWatches.stream()
+                        .mapToInt(watch -> watch.services.size())
+                        .sum())
                 .isLessThanOrEqualTo(3 * 30);
-        assertThat(registry.open.get(0).services).hasSize(30);
+        assertThat(registry.openWatches.get(0).services).hasSize(30);
     }
 
     @Test
     void pollsNewServiceUntilLargeWatchIsReplaced() {
-        List.of("a", "b", "c", "d", "e").forEach(fixture.discovery::follow);
+        List.of("a", "b", "c", "d", "e").forEach(fixture.discovery::getOrCreate);
         fixture.advance(Duration.ofSeconds(1));
-        CachedService users = fixture.followed("users");
+        CachedService users = fixture.watchService("users");
 
-        registry.holds("incarnation-1", 1, up("a"));
+        registry.setView("incarnation-1", 1, up("a"));
         fixture.advance(Duration.ofSeconds(5));
 
         assertThat(ids(users)).containsExactly("a");
@@ -90,12 +92,12 @@ class WatchFeedTest {
 
     @Test
     void replacesLargeWatchForLookupWhoseFetchIsStuck() {
-        List.of("a", "b", "c", "d", "e").forEach(fixture.discovery::follow);
+        List.of("a", "b", "c", "d", "e").forEach(fixture.discovery::getOrCreate);
         fixture.advance(Duration.ofSeconds(1));
-        registry.holds("incarnation-1", 1, up("a"));
+        registry.setView("incarnation-1", 1, up("a"));
 
-        fixture.io = neverRuns -> {};
-        CachedService users = fixture.discovery.follow("users");
+        fixture.io = droppedTask -> {};
+        CachedService users = fixture.discovery.getOrCreate("users");
         fixture.io = fixture.time;
         fixture.advance(Duration.ofSeconds(2));
 
@@ -104,11 +106,11 @@ class WatchFeedTest {
 
     @Test
     void replacesLargeWatchWithoutDelayIfManyLookupsWait() {
-        IntStream.range(0, 20).forEach(i -> fixture.discovery.follow("early" + i));
+        IntStream.range(0, 20).forEach(i -> fixture.discovery.getOrCreate("early" + i));
         fixture.advance(Duration.ofSeconds(1));
 
-        fixture.io = neverRuns -> {};
-        IntStream.range(0, 11).forEach(i -> fixture.discovery.follow("late" + i));
+        fixture.io = droppedTask -> {};
+        IntStream.range(0, 11).forEach(i -> fixture.discovery.getOrCreate("late" + i));
         fixture.io = fixture.time;
         fixture.advance(Duration.ofMillis(200));
 
@@ -117,10 +119,10 @@ class WatchFeedTest {
 
     @Test
     void replacesLargeWatchWithoutDelayWhenRegistryMoves() {
-        List.of("a", "b", "c", "d", "e").forEach(fixture.discovery::follow);
+        List.of("a", "b", "c", "d", "e").forEach(fixture.discovery::getOrCreate);
         fixture.advance(Duration.ofSeconds(1));
 
-        registry.open.get(0).listener.onAddressChange();
+        registry.openWatches.get(0).listener.onAddressChange();
         fixture.advance(Duration.ofSeconds(1));
 
         assertThat(registry.watchRequests).hasSize(2);
@@ -128,43 +130,43 @@ class WatchFeedTest {
 
     @Test
     void opensOverlappingWatchWhenRegistryMoves() {
-        fixture.followed("users");
-        OpenWatch before = registry.open.get(0);
-        registry.onWatch = () -> assertThat(before.closed).isFalse();
+        fixture.watchService("users");
+        OpenWatch oldWatch = registry.openWatches.get(0);
+        registry.onWatch = () -> assertThat(oldWatch.closed).isFalse();
 
-        before.listener.onAddressChange();
+        oldWatch.listener.onAddressChange();
         fixture.advance(Duration.ofSeconds(1));
 
-        assertThat(before.closed).isTrue();
-        assertThat(registry.open).singleElement().isNotSameAs(before);
+        assertThat(oldWatch.closed).isTrue();
+        assertThat(registry.openWatches).singleElement().isNotSameAs(oldWatch);
         fixture.advance(Duration.ofMinutes(1));
         assertThat(registry.watchRequests).hasSize(2);
     }
 
     @Test
-    void theOldWatchStaysUntilTheNewOneIsConnected() {
-        registry.holds("incarnation-1", 1, up("a"));
-        CachedService users = fixture.followed("users");
+    void keepsOldWatchUntilNewWatchConnects() {
+        registry.setView("incarnation-1", 1, up("a"));
+        CachedService users = fixture.watchService("users");
         registry.failure = new IllegalStateException("no further watch");
-        fixture.discovery.follow("orders");
+        fixture.discovery.getOrCreate("orders");
         fixture.advance(Duration.ofSeconds(30));
 
-        registry.pushes("incarnation-1", 2, up("b"));
+        registry.setAndPush("incarnation-1", 2, up("b"));
 
         assertThat(ids(users)).containsExactly("b");
-        assertThat(registry.open)
+        assertThat(registry.openWatches)
                 .singleElement()
                 .satisfies(watch -> assertThat(watch.services).containsExactly("users"));
     }
 
     @Test
     void eventsOfAClosedWatchAreIgnored() {
-        registry.holds("incarnation-1", 1, up("a"));
-        CachedService users = fixture.followed("users");
-        OpenWatch before = registry.open.get(0);
-        fixture.followed("orders");
+        registry.setView("incarnation-1", 1, up("a"));
+        CachedService users = fixture.watchService("users");
+        OpenWatch oldWatch = registry.openWatches.get(0);
+        fixture.watchService("orders");
 
-        before.listener.onChange(registry.holds("incarnation-1", 9, up("z")));
+        oldWatch.listener.onChange(registry.setView("incarnation-1", 9, up("z")));
 
         assertThat(ids(users)).containsExactly("a");
     }
@@ -172,13 +174,13 @@ class WatchFeedTest {
     @Test
     @Tag("F09")
     void reopensCompletedWatch() {
-        registry.holds("incarnation-1", 1, up("a"));
-        CachedService users = fixture.followed("users");
+        registry.setView("incarnation-1", 1, up("a"));
+        CachedService users = fixture.watchService("users");
         fixture.advance(Duration.ofSeconds(20));
         registry.endWatches();
 
         fixture.advance(Duration.ofSeconds(1));
-        registry.pushes("incarnation-1", 2, up("b"));
+        registry.setAndPush("incarnation-1", 2, up("b"));
 
         assertThat(ids(users)).containsExactly("b");
     }
@@ -186,23 +188,23 @@ class WatchFeedTest {
     @Test
     @Tag("F11")
     void retriesWatchAfterBackendError() {
-        registry.holds("incarnation-1", 1, up("a"));
+        registry.setView("incarnation-1", 1, up("a"));
         registry.onWatch = () -> {
             throw new NoSuchMethodError("of another version");
         };
-        fixture.followed("users");
+        fixture.watchService("users");
 
         registry.onWatch = () -> {};
         fixture.advance(Duration.ofSeconds(2));
 
-        assertThat(registry.open).hasSize(1);
+        assertThat(registry.openWatches).hasSize(1);
     }
 
     @Test
     @Tag("F20")
     void rateLimitsWatchThatReturnsImmediately() {
-        registry.pushes = false;
-        fixture.followed("users");
+        registry.pushEnabled = false;
+        fixture.watchService("users");
         registry.watchRequests.clear();
 
         fixture.advance(Duration.ofMinutes(10));
@@ -213,7 +215,7 @@ class WatchFeedTest {
     @Test
     @Tag("F20")
     void rateLimitsWatchThatConnectsOnlyBriefly() {
-        fixture.followed("users");
+        fixture.watchService("users");
         registry.watchRequests.clear();
 
         for (int tenths = 0; tenths < 6_000; tenths++) {
@@ -227,34 +229,35 @@ class WatchFeedTest {
     @Test
     @Tag("F80")
     void replacesWatchWithoutKeepAlive() {
-        fixture.followed("users");
-        OpenWatch silent = registry.open.get(0);
-        registry.silent = true;
+        fixture.watchService("users");
+        OpenWatch stalledWatch = registry.openWatches.get(0);
+        registry.unresponsive = true;
 
         fixture.advance(Duration.ofSeconds(36));
 
-        assertThat(silent.closed).isTrue();
-        assertThat(registry.open).hasSize(1);
+        assertThat(stalledWatch.closed).isTrue();
+        assertThat(registry.openWatches).hasSize(1);
     }
 
     @Test
     @Tag("F19")
     void fetchesAfterAnOutageAreSpread() {
         IntStream.range(0, 200).forEach(i -> {
-            registry.holds("s-" + i, "incarnation-1", 1, up("a"));
-            fixture.discovery.follow("s-" + i);
+            registry.setView("s-" + i, "incarnation-1", 1, up("a"));
+            fixture.discovery.getOrCreate("s-" + i);
         });
         fixture.advance(Duration.ofSeconds(2));
         registry.fetches.clear();
-        registry.pushes = false;
+        registry.pushEnabled = false;
 
         registry.endWatches();
         fixture.advance(Duration.ofSeconds(5));
 
-        List<Duration> moments = registry.fetches.stream().map(FetchRequest::at).toList();
+        List<Duration> requestTimes =
+                registry.fetches.stream().map(FetchRequest::time).toList();
         IntStream.range(0, 4)
-                .forEach(second -> assertThat(moments)
-                        .filteredOn(at -> at.minusSeconds(2).toSeconds() == second)
+                .forEach(second -> assertThat(requestTimes)
+                        .filteredOn(time -> time.minusSeconds(2).toSeconds() == second)
                         .hasSizeBetween(15, 90));
     }
 
@@ -262,8 +265,8 @@ class WatchFeedTest {
     @Tag("F19")
     void refreshesAreSpread() {
         IntStream.range(0, 200).forEach(i -> {
-            registry.holds("s-" + i, "incarnation-1", 1, up("a"));
-            fixture.discovery.follow("s-" + i);
+            registry.setView("s-" + i, "incarnation-1", 1, up("a"));
+            fixture.discovery.getOrCreate("s-" + i);
         });
         fixture.advance(Duration.ofSeconds(2));
         registry.fetches.clear();
@@ -271,7 +274,7 @@ class WatchFeedTest {
         fixture.advance(Duration.ofSeconds(30));
 
         assertThat(registry.fetches.stream()
-                        .map(requestsBefore -> requestsBefore.at().toSeconds())
+                        .map(request -> request.time().toSeconds())
                         .distinct())
                 .as("seconds in which services are fetched, of the last fifth of 30 s")
                 .hasSizeGreaterThanOrEqualTo(5);
@@ -280,17 +283,17 @@ class WatchFeedTest {
     @Test
     @Tag("F19")
     void staggersClientReconnectsAfterOutage() {
-        Set<Duration> moments = new HashSet<>();
+        Set<Duration> requestTimes = new HashSet<>();
         for (int seed = 1; seed <= 20; seed++) {
-            try (DiscoveryFixture client = new DiscoveryFixture(seed, DiscoveryFixture.PROTECTION)) {
-                client.followed("users");
+            try (DiscoveryFixture client = new DiscoveryFixture(seed, DiscoveryFixture.RETENTION)) {
+                client.watchService("users");
                 client.advance(Duration.ofSeconds(20));
                 client.registry.watchRequests.clear();
                 client.registry.endWatches();
                 client.advance(Duration.ofSeconds(1));
-                moments.add(client.registry.watchRequests.get(0));
+                requestTimes.add(client.registry.watchRequests.get(0));
             }
         }
-        assertThat(moments).hasSizeGreaterThan(18);
+        assertThat(requestTimes).hasSizeGreaterThan(18);
     }
 }

@@ -12,25 +12,25 @@ import org.junit.jupiter.api.Test;
 
 class LogThreadTest {
     private final LogThread log = new LogThread(DaemonThreads.newFactory("log-test"));
-    private final List<Integer> written = new CopyOnWriteArrayList<>();
+    private final List<Integer> writtenLines = new CopyOnWriteArrayList<>();
 
     @Test
     void keepsOldestLinesInOrderWhileLogIsBlockedAndExitsAfterClose() throws Exception {
-        CompletableFuture<Thread> started = new CompletableFuture<>();
+        CompletableFuture<Thread> writerThread = new CompletableFuture<>();
         CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
         log.execute(() -> {
-            started.complete(Thread.currentThread());
+            writerThread.complete(Thread.currentThread());
             unblocked.join();
         });
-        Thread thread = started.get(1, TimeUnit.MINUTES);
+        Thread thread = writerThread.get(1, TimeUnit.MINUTES);
 
-        IntStream.range(0, 2 * LogThread.MAX_WAITING_LINES).forEach(line -> log.execute(() -> written.add(line)));
+        IntStream.range(0, 2 * LogThread.MAX_WAITING_LINES).forEach(line -> log.execute(() -> writtenLines.add(line)));
         unblocked.complete(true);
         log.close();
         thread.join(TimeUnit.MINUTES.toMillis(1));
 
         assertThat(thread.isAlive()).isFalse();
-        assertThat(written)
+        assertThat(writtenLines)
                 .isEqualTo(
                         IntStream.range(0, LogThread.MAX_WAITING_LINES).boxed().toList());
     }
@@ -39,8 +39,8 @@ class LogThreadTest {
     void dropsLinesAfterClose() {
         log.close();
 
-        log.execute(() -> written.add(1));
+        log.execute(() -> writtenLines.add(1));
 
-        assertThat(written).isEmpty();
+        assertThat(writtenLines).isEmpty();
     }
 }

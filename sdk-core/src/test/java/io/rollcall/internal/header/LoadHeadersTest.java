@@ -10,6 +10,6 @@ class LoadHeadersTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "-1", "many", "99999999999", "1e3", "9999999"})
     void invalidValuesAreIgnored(String value) {
-        assertThat(LoadHeaders.inFlight(value)).isEmpty();
+        assertThat(LoadHeaders.parseInFlight(value)).isEmpty();
     }
 }

@@ -32,31 +32,31 @@ import org.junit.jupiter.api.Test;
 class HealthMonitorTest {
     private final VirtualScheduler time = new VirtualScheduler();
     private final Map<String, HealthCheck> checks = new LinkedHashMap<>();
-    private final List<Health> notified = new ArrayList<>();
+    private final List<Health> notifications = new ArrayList<>();
     private final Map<String, Result> results = new LinkedHashMap<>();
-    private Executor threads = Runnable::run;
+    private Executor executor = Runnable::run;
 
     @Test
     void isUpAndRunsNothingWithoutChecks() {
-        assertThat(started().health()).isEqualTo(Health.UNCHECKED);
+        assertThat(startMonitor().health()).isEqualTo(Health.UNCHECKED);
         assertThat(time.pending()).isZero();
     }
 
     @Test
     void isStartingUntilEveryCheckHasAResult() {
-        List<Runnable> waiting = new ArrayList<>();
-        threads = waiting::add;
-        finds("db", Result.up());
-        finds("cache", Result.up());
-        HealthMonitor monitor = started();
+        List<Runnable> queuedTasks = new ArrayList<>();
+        executor = queuedTasks::add;
+        setResult("db", Result.up());
+        setResult("cache", Result.up());
+        HealthMonitor monitor = startMonitor();
         time.runDue();
 
-        waiting.get(0).run();
+        queuedTasks.get(0).run();
         assertThat(monitor.health()).isEqualTo(Health.of(InstanceStatus.STARTING, "cache: no result yet"));
-        waiting.get(1).run();
+        queuedTasks.get(1).run();
 
         assertThat(monitor.health()).isEqualTo(Health.of(InstanceStatus.UP, ""));
-        assertThat(notified).containsExactly(monitor.health());
+        assertThat(notifications).containsExactly(monitor.health());
     }
 
     @Test
@@ -64,7 +64,7 @@ class HealthMonitorTest {
         checks.put("db", () -> {
             throw new IllegalStateException("connection\nrefused");
         });
-        HealthMonitor monitor = started();
+        HealthMonitor monitor = startMonitor();
         time.runDue();
 
         assertThat(monitor.health())
@@ -73,9 +73,9 @@ class HealthMonitorTest {
 
     @Test
     void acceptsChecksWithDifferentReturnTypes() {
-        AtomicInteger closed = new AtomicInteger();
-        Connection connection = made(Connection.class, closed::incrementAndGet);
-        DataSource dataSource = made(DataSource.class, () -> connection);
+        AtomicInteger closeCount = new AtomicInteger();
+        Connection connection = stub(Connection.class, closeCount::incrementAndGet);
+        DataSource dataSource = stub(DataSource.class, () -> connection);
         AtomicBoolean db = new AtomicBoolean();
         checks.putAll(RegistrationOptions.builder()
                 .healthCheck("connection", HealthCheck.doesNotThrow(dataSource::getConnection))
@@ -88,19 +88,19 @@ class HealthMonitorTest {
                 .healthCheck("details", () -> db.get() ? Result.up() : Result.down("lag 31 s"))
                 .build()
                 .healthChecks());
-        HealthMonitor monitor = started();
+        HealthMonitor monitor = startMonitor();
         time.runDue();
 
         assertThat(monitor.health().reason())
                 .isEqualTo("condition: returned false; nothing: returned null;"
                         + " failure: SQLException: refused; details: lag 31 s");
-        assertThat(closed).hasValue(2);
+        assertThat(closeCount).hasValue(2);
     }
 
     @Test
     void treatsFutureCompletedWithoutValueAsUp() {
         checks.put("ping", HealthCheck.doesNotThrow(() -> CompletableFuture.runAsync(() -> {}, Runnable::run)));
-        HealthMonitor monitor = started();
+        HealthMonitor monitor = startMonitor();
         time.runDue();
 
         assertThat(monitor.health().isUp()).isTrue();
@@ -110,48 +110,48 @@ class HealthMonitorTest {
     void awaitsCompletionStageLikeFuture() {
         checks.put("up", HealthCheck.doesNotThrow(() -> CompletableFuture.completedStage(true)));
         checks.put("down", HealthCheck.doesNotThrow(() -> CompletableFuture.failedStage(new SQLException("refused"))));
-        HealthMonitor monitor = started();
+        HealthMonitor monitor = startMonitor();
         time.runDue();
 
         assertThat(monitor.health().reason()).startsWith("down: ").endsWith("SQLException: refused");
     }
 
-    private static <T> T made(Class<T> type, Callable<?> result) {
+    private static <T> T stub(Class<T> type, Callable<?> result) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> result.call()));
     }
 
     @Test
     void goesDownAfterThreeConsecutiveFailuresAndUpAfterTwoSuccesses() {
-        finds("db", Result.up());
-        HealthMonitor monitor = started();
+        setResult("db", Result.up());
+        HealthMonitor monitor = startMonitor();
         time.runDue();
-        finds("db", Result.down("slow"));
+        setResult("db", Result.down("slow"));
         time.advance(ofSeconds(10));
-        finds("db", Result.up());
+        setResult("db", Result.up());
         time.advance(ofSeconds(5));
-        finds("db", Result.down("slow"));
+        setResult("db", Result.down("slow"));
         time.advance(ofSeconds(10));
         assertThat(monitor.health().isUp()).isTrue();
 
         time.advance(ofSeconds(5));
         assertThat(monitor.health()).isEqualTo(Health.of(InstanceStatus.DOWN, "db: slow"));
-        finds("db", Result.up());
+        setResult("db", Result.up());
         time.advance(ofSeconds(5));
         assertThat(monitor.health().isUp()).isFalse();
         time.advance(ofSeconds(5));
 
         assertThat(monitor.health().isUp()).isTrue();
-        assertThat(notified)
+        assertThat(notifications)
                 .extracting(Health::status)
                 .containsExactly(InstanceStatus.UP, InstanceStatus.DOWN, InstanceStatus.UP);
     }
 
     @Test
     void reportsDownAndNamesCheckIfOneCheckIsDown() {
-        finds("db", Result.up());
-        finds("cache", Result.down("full"));
-        HealthMonitor monitor = started();
+        setResult("db", Result.up());
+        setResult("cache", Result.down("full"));
+        HealthMonitor monitor = startMonitor();
         time.runDue();
 
         assertThat(monitor.health()).isEqualTo(Health.of(InstanceStatus.DOWN, "cache: full"));
@@ -165,7 +165,7 @@ class HealthMonitorTest {
             hang[0].run();
             return Result.up();
         });
-        HealthMonitor monitor = started(runs::add);
+        HealthMonitor monitor = startMonitor(runs::add);
         time.runDue();
         runs.get(0).run();
         time.advance(ofSeconds(5));
@@ -183,8 +183,8 @@ class HealthMonitorTest {
     @Test
     void countsQueuedCheckEachIntervalWithoutTimingItOut() {
         List<Runnable> runs = new ArrayList<>();
-        finds("db", Result.up());
-        HealthMonitor monitor = started(runs::add);
+        setResult("db", Result.up());
+        HealthMonitor monitor = startMonitor(runs::add);
         time.runDue();
         runs.get(0).run();
 
@@ -201,30 +201,32 @@ class HealthMonitorTest {
 
     @Test
     void interruptsHungCheckAndReusesItsThread() throws Exception {
-        ExecutorService one = Executors.newSingleThreadExecutor();
-        CountDownLatch hanging = new CountDownLatch(1);
-        AtomicInteger interrupted = new AtomicInteger();
+        ExecutorService singleThread = Executors.newSingleThreadExecutor();
+        CountDownLatch checkStarted = new CountDownLatch(1);
+        AtomicInteger interrupts = new AtomicInteger();
         checks.put("db", () -> {
-            hanging.countDown();
+            checkStarted.countDown();
             try {
                 new CountDownLatch(1).await();
             } catch (InterruptedException e) {
-                interrupted.incrementAndGet();
+                interrupts.incrementAndGet();
                 Thread.currentThread().interrupt();
             }
             return Result.up();
         });
-        HealthMonitor monitor = started(one::execute);
+        HealthMonitor monitor = startMonitor(singleThread::execute);
         time.runDue();
-        hanging.await();
+        checkStarted.await();
 
         time.advance(ofSeconds(1));
 
         assertThat(monitor.health().reason()).isEqualTo("db: no result within 1s");
-        await().atMost(ofSeconds(60)).until(() -> interrupted.get() == 1);
-        assertThat(one.submit(() -> Thread.currentThread().isInterrupted()).get())
+        await().atMost(ofSeconds(60)).until(() -> interrupts.get() == 1);
+        assertThat(singleThread
+                        .submit(() -> Thread.currentThread().isInterrupted())
+                        .get())
                 .isFalse();
-        one.shutdownNow();
+        singleThread.shutdownNow();
     }
 
     @Test
@@ -235,7 +237,7 @@ class HealthMonitorTest {
             time.advance(ofSeconds(1));
             return Result.up();
         });
-        HealthMonitor monitor = started();
+        HealthMonitor monitor = startMonitor();
 
         time.runDue();
 
@@ -249,8 +251,8 @@ class HealthMonitorTest {
     @Tag("F11")
     void checkWithoutAThreadIsRetried() {
         AtomicInteger executions = new AtomicInteger();
-        finds("db", Result.up());
-        HealthMonitor monitor = started(task -> {
+        setResult("db", Result.up());
+        HealthMonitor monitor = startMonitor(task -> {
             if (executions.incrementAndGet() == 1) {
                 throw new OutOfMemoryError("unable to create native thread");
             }
@@ -266,43 +268,43 @@ class HealthMonitorTest {
 
     @Test
     void closedMonitorRunsAndNotifiesNothing() {
-        finds("db", Result.up());
-        HealthMonitor monitor = started();
+        setResult("db", Result.up());
+        HealthMonitor monitor = startMonitor();
         time.runDue();
         monitor.close();
-        finds("db", Result.down("gone"));
+        setResult("db", Result.down("gone"));
 
         time.advance(ofSeconds(60));
 
-        assertThat(notified).hasSize(1);
+        assertThat(notifications).hasSize(1);
         assertThat(time.pending()).isZero();
     }
 
     @Test
     void skipsQueuedCheckAfterClose() {
-        List<Runnable> waiting = new ArrayList<>();
+        List<Runnable> queuedTasks = new ArrayList<>();
         AtomicInteger runs = new AtomicInteger();
         checks.put("db", () -> {
             runs.incrementAndGet();
             return Result.up();
         });
-        HealthMonitor monitor = started(waiting::add);
+        HealthMonitor monitor = startMonitor(queuedTasks::add);
         time.runDue();
 
         monitor.close();
-        waiting.get(0).run();
+        queuedTasks.get(0).run();
 
         assertThat(runs).hasValue(0);
     }
 
     @Test
     void neverRunsIfClosedBeforeStart() {
-        finds("db", Result.up());
+        setResult("db", Result.up());
         HealthMonitor monitor =
-                new HealthMonitor("orders", checks, HealthConfig.defaults(), time, threads::execute, Runnable::run);
+                new HealthMonitor("orders", checks, HealthConfig.defaults(), time, executor::execute, Runnable::run);
         monitor.close();
 
-        monitor.start(() -> notified.add(monitor.health()));
+        monitor.start(() -> notifications.add(monitor.health()));
 
         assertThat(time.pending()).isZero();
     }
@@ -323,18 +325,19 @@ class HealthMonitorTest {
                 .isEqualTo("cache: full; ldap: refused");
     }
 
-    private void finds(String check, Result result) {
+    private void setResult(String check, Result result) {
         results.put(check, result);
         checks.putIfAbsent(check, () -> results.get(check));
     }
 
-    private HealthMonitor started() {
-        return started(threads::execute);
+    private HealthMonitor startMonitor() {
+        return startMonitor(executor::execute);
     }
 
-    private HealthMonitor started(Executor on) {
-        HealthMonitor monitor = new HealthMonitor("orders", checks, HealthConfig.defaults(), time, on, Runnable::run);
-        monitor.start(() -> notified.add(monitor.health()));
+    private HealthMonitor startMonitor(Executor checkExecutor) {
+        HealthMonitor monitor =
+                new HealthMonitor("orders", checks, HealthConfig.defaults(), time, checkExecutor, Runnable::run);
+        monitor.start(() -> notifications.add(monitor.health()));
         return monitor;
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.internal.jdkclient;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -61,8 +62,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests typical uses of the JDK's client against real servers. */
 class BalancedHttpClientTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final String LARGE = "0123456789".repeat(100_000);
+    private static final String LARGE_BODY = "0123456789".repeat(100_000);
 
     private final LoadBalancer balancer = LoadBalancer.builder("user-service")
             .randomness(Randomness.seeded(1))
@@ -78,36 +78,35 @@ class BalancedHttpClientTest {
             service -> balancer,
             ServiceNames.declared(Set.of()),
             new SdkRuntime(TimeSource.system(), Randomness.perThread(), scheduler, Runnable::run, Runnable::run),
-            CallConfig.on(Thread::new).withAttempts(attempts::add));
-    private final BalancedHttpClient client = BalancedHttpClient.over(clients.builtInClient());
-    /** A client without a read timeout. */
-    private final BalancedHttpClient patient = BalancedHttpClient.over(clients.builtInClient()
+            CallConfig.defaults(Thread::new).withAttemptListener(attempts::add));
+    private final BalancedHttpClient client = BalancedHttpClient.wrap(clients.builtInClient());
+    private final BalancedHttpClient longTimeoutClient = BalancedHttpClient.wrap(clients.builtInClient()
             .newBuilder()
             .readTimeout(Duration.ofMinutes(2))
             .build());
 
-    private final List<HttpInstance> running = new ArrayList<>();
+    private final List<HttpInstance> servers = new ArrayList<>();
 
     @AfterEach
-    void end() {
-        running.forEach(HttpInstance::close);
+    void tearDown() {
+        servers.forEach(HttpInstance::close);
         clients.close();
         scheduler.shutdownNow();
     }
 
     @Test
     void callsGoToAllInstances() throws Exception {
-        offer(start("u-1"), start("u-2"));
+        setInstances(start("u-1"), start("u-2"));
 
         assertThat(Set.of(get(client, "/").body(), get(client, "/").body())).containsExactlyInAnyOrder("u-1", "u-2");
     }
 
     @Test
-    void aResponseTellsWhatTheJdksClientWouldTell() throws Exception {
-        offer(HttpInstance.start("user-service", "u-1", exchange -> {
+    void exposesSameResponsePropertiesAsJdkClient() throws Exception {
+        setInstances(HttpInstance.start("user-service", "u-1", exchange -> {
             exchange.getResponseHeaders().add("X-Two", "a");
             exchange.getResponseHeaders().add("X-Two", "b");
-            HttpInstance.answer(exchange, 404, "none");
+            HttpInstance.sendResponse(exchange, 404, "none");
         }));
 
         HttpResponse<String> response = get(client, "/users/1?full=yes");
@@ -120,33 +119,34 @@ class BalancedHttpClientTest {
     }
 
     @Test
-    void aLargeBodyIsSentAndReceivedWhole() throws Exception {
-        offer(echo());
+    void sendsAndReceivesLargeBody() throws Exception {
+        setInstances(startEchoServer());
 
-        HttpResponse<String> known = client.send(post(BodyPublishers.ofString(LARGE)), BodyHandlers.ofString());
-        HttpResponse<String> streamed = client.send(
+        HttpResponse<String> fixedLengthResponse =
+                client.send(post(BodyPublishers.ofString(LARGE_BODY)), BodyHandlers.ofString());
+        HttpResponse<String> chunkedResponse = client.send(
                 post(BodyPublishers.ofInputStream(
-                        () -> new ByteArrayInputStream(LARGE.getBytes(StandardCharsets.UTF_8)))),
+                        () -> new ByteArrayInputStream(LARGE_BODY.getBytes(StandardCharsets.UTF_8)))),
                 BodyHandlers.ofString());
 
-        assertThat(known.body()).isEqualTo(LARGE);
-        assertThat(streamed.body()).isEqualTo(LARGE);
+        assertThat(fixedLengthResponse.body()).isEqualTo(LARGE_BODY);
+        assertThat(chunkedResponse.body()).isEqualTo(LARGE_BODY);
     }
 
     @Test
-    void aStreamedBodyIsReadPieceByPiece() throws Exception {
-        offer(echo());
+    void streamsResponseBody() throws Exception {
+        setInstances(startEchoServer());
 
-        try (InputStream body = client.send(post(BodyPublishers.ofString(LARGE)), BodyHandlers.ofInputStream())
+        try (InputStream body = client.send(post(BodyPublishers.ofString(LARGE_BODY)), BodyHandlers.ofInputStream())
                 .body()) {
             assertThat(new String(body.readNBytes(10), StandardCharsets.UTF_8)).isEqualTo("0123456789");
-            assertThat(body.readAllBytes()).hasSize(LARGE.length() - 10);
+            assertThat(body.readAllBytes()).hasSize(LARGE_BODY.length() - 10);
         }
     }
 
     @Test
-    void mappedStream() throws Exception {
-        offer(start("u-1"));
+    void allowsMapperToReadBodyStream() throws Exception {
+        setInstances(start("u-1"));
 
         BodyHandler<Integer> firstByte = info -> BodySubscribers.mapping(BodySubscribers.ofInputStream(), body -> {
             try (body) {
@@ -156,14 +156,14 @@ class BalancedHttpClientTest {
             }
         });
 
-        assertThat(client.sendAsync(to("/").build(), firstByte))
-                .succeedsWithin(SOON)
+        assertThat(client.sendAsync(requestTo("/").build(), firstByte))
+                .succeedsWithin(AWAIT_TIMEOUT)
                 .returns((int) 'u', HttpResponse::body);
     }
 
     @Test
-    void stageThatReads() throws Exception {
-        offer(start("u-1"));
+    void allowsDependentStageToReadBody() throws Exception {
+        setInstances(start("u-1"));
         AtomicInteger tasks = new AtomicInteger();
         ExecutorService threads = new ThreadPoolExecutor(0, 9, 1, TimeUnit.SECONDS, new SynchronousQueue<>()) {
             @Override
@@ -176,80 +176,82 @@ class BalancedHttpClientTest {
                 }
             }
         };
-        HttpClient eager = BalancedHttpClient.over(clients.builtInClient()
+        HttpClient inlineClient = BalancedHttpClient.wrap(clients.builtInClient()
                 .newBuilder()
                 .dispatcher(new Dispatcher(threads))
                 .build());
 
-        assertThat(eager.sendAsync(to("/").build(), BodyHandlers.ofLines())
+        assertThat(inlineClient
+                        .sendAsync(requestTo("/").build(), BodyHandlers.ofLines())
                         .thenApply(response -> response.body().toList()))
-                .succeedsWithin(SOON)
+                .succeedsWithin(AWAIT_TIMEOUT)
                 .isEqualTo(List.of("u-1"));
     }
 
     @Test
-    void linesComeAsTheyAreSent() throws Exception {
-        offer(HttpInstance.start("user-service", "u-1", exchange -> HttpInstance.answer(exchange, 200, "a\nb\nc")));
+    void readsBodyAsLines() throws Exception {
+        setInstances(HttpInstance.start(
+                "user-service", "u-1", exchange -> HttpInstance.sendResponse(exchange, 200, "a\nb\nc")));
 
         try (Stream<String> lines =
-                client.send(to("/").build(), BodyHandlers.ofLines()).body()) {
+                client.send(requestTo("/").build(), BodyHandlers.ofLines()).body()) {
             assertThat(lines).containsExactly("a", "b", "c");
         }
     }
 
     @Test
-    void aPostWithoutBodyIsSent() throws Exception {
-        offer(echo());
+    void sendsPostWithoutBody() throws Exception {
+        setInstances(startEchoServer());
 
-        HttpRequest request = to("/").POST(BodyPublishers.noBody()).build();
+        HttpRequest request = requestTo("/").POST(BodyPublishers.noBody()).build();
 
         assertThat(client.send(request, BodyHandlers.ofString()).body()).isEmpty();
     }
 
     @Test
     @Tag("F32")
-    void aRefusedConnectionIsTriedElsewhere() throws Exception {
-        HttpInstance gone = start("u-0");
-        ServiceInstance refusing = gone.instance().build();
-        gone.close();
-        balancer.update(List.of(refusing, start("u-1").instance().build()));
+    void retriesRefusedConnectionOnOtherInstance() throws Exception {
+        HttpInstance stoppedServer = start("u-0");
+        ServiceInstance deadInstance = stoppedServer.instance().build();
+        stoppedServer.close();
+        balancer.update(List.of(deadInstance, start("u-1").instance().build()));
 
         assertThat(get(client, "/").body()).isEqualTo("u-1");
         assertThat(get(client, "/").body()).isEqualTo("u-1");
     }
 
     @Test
-    void routesGoByHeadersAndByAttributesOfTheClient() throws Exception {
-        HttpInstance old = start("u-1");
+    void routesByHeadersAndClientAttributes() throws Exception {
+        HttpInstance stableServer = start("u-1");
         HttpInstance canary = start("u-2");
         balancer.update(List.of(
-                old.instance().version("1.0.0").build(),
+                stableServer.instance().version("1.0.0").build(),
                 canary.instance().version("2.0.0").build()));
 
-        HttpRequest marked = to("/").header("x-canary", "true").build();
-        BalancedHttpClient forCanary = client.with(RequestContext.of("x-canary", "true"));
+        HttpRequest canaryRequest = requestTo("/").header("x-canary", "true").build();
+        BalancedHttpClient canaryClient = client.withContext(RequestContext.of("x-canary", "true"));
 
-        assertThat(client.send(marked, BodyHandlers.ofString()).body()).isEqualTo("u-2");
-        assertThat(get(forCanary, "/").body()).isEqualTo("u-2");
+        assertThat(client.send(canaryRequest, BodyHandlers.ofString()).body()).isEqualTo("u-2");
+        assertThat(get(canaryClient, "/").body()).isEqualTo("u-2");
     }
 
     @Test
-    void aServiceWithoutInstancesFailsTheCall() {
-        offer();
+    void failsIfServiceHasNoInstances() {
+        setInstances();
 
         assertThatThrownBy(() -> get(client, "/")).isInstanceOf(ServiceCallException.class);
-        assertThat(client.sendAsync(to("/").build(), BodyHandlers.ofString()))
+        assertThat(client.sendAsync(requestTo("/").build(), BodyHandlers.ofString()))
                 .failsWithin(Duration.ofSeconds(60))
                 .withThrowableThat()
                 .withCauseInstanceOf(ServiceCallException.class);
     }
 
     @Test
-    void aResponseThatDoesNotBeginInTimeIsATimeout() throws Exception {
-        CountDownLatch never = new CountDownLatch(1);
-        offer(silent(never));
+    void timesOutIfResponseDoesNotStart() throws Exception {
+        CountDownLatch release = new CountDownLatch(1);
+        setInstances(startHangingServer(release));
 
-        HttpRequest request = to("/").timeout(Duration.ofSeconds(2)).build();
+        HttpRequest request = requestTo("/").timeout(Duration.ofSeconds(2)).build();
 
         assertThatThrownBy(() -> client.send(request, BodyHandlers.ofString()))
                 .isInstanceOf(HttpTimeoutException.class)
@@ -258,15 +260,16 @@ class BalancedHttpClientTest {
                 .as("it counts against the instance")
                 .extracting(CallAttemptEvent::outcome)
                 .containsExactly(Outcome.TIMEOUT));
-        never.countDown();
+        release.countDown();
     }
 
     @Test
     void cancellingTheFutureEndsTheCall() throws Exception {
-        CountDownLatch never = new CountDownLatch(1);
-        offer(silent(never));
-        CompletableFuture<HttpResponse<String>> call = patient.sendAsync(to("/").build(), BodyHandlers.ofString());
-        await().until(() -> !running.get(0).requests().isEmpty());
+        CountDownLatch release = new CountDownLatch(1);
+        setInstances(startHangingServer(release));
+        CompletableFuture<HttpResponse<String>> call =
+                longTimeoutClient.sendAsync(requestTo("/").build(), BodyHandlers.ofString());
+        await().until(() -> !servers.get(0).requests().isEmpty());
 
         call.cancel(true);
 
@@ -274,34 +277,35 @@ class BalancedHttpClientTest {
                         () -> assertThat(clients.builtInClient().dispatcher().runningCallsCount())
                                 .isZero());
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
-        never.countDown();
+        release.countDown();
     }
 
     @Test
-    void closingASilentStreamEndsTheCall() throws Exception {
-        CountDownLatch ended = new CountDownLatch(1);
-        offer(HttpInstance.start("user-service", "u-1", exchange -> {
+    void closingIdleStreamEndsCall() throws Exception {
+        CountDownLatch release = new CountDownLatch(1);
+        setInstances(HttpInstance.start("user-service", "u-1", exchange -> {
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write("a".getBytes(StandardCharsets.UTF_8));
             exchange.getResponseBody().flush();
-            hold(ended);
+            awaitRelease(release);
         }));
 
-        InputStream body =
-                patient.send(to("/").build(), BodyHandlers.ofInputStream()).body();
+        InputStream body = longTimeoutClient
+                .send(requestTo("/").build(), BodyHandlers.ofInputStream())
+                .body();
         assertThat(body.read()).isEqualTo('a');
         body.close();
 
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(clients.builtInClient().dispatcher().runningCallsCount())
                                 .isZero());
-        ended.countDown();
+        release.countDown();
     }
 
     @Test
-    void aPublisherThatFailsFailsTheCall() {
-        offer(echo());
+    void failsIfPublisherFails() {
+        setInstances(startEchoServer());
 
         HttpRequest request = post(BodyPublishers.ofInputStream(() -> new InputStream() {
             @Override
@@ -316,28 +320,29 @@ class BalancedHttpClientTest {
     }
 
     @Test
-    void aCancelledCallDoesNotWaitForItsPublisher() throws Exception {
-        offer(echo());
-        CompletableFuture<Void> asked = new CompletableFuture<>();
+    void cancellationDoesNotWaitForPublisher() throws Exception {
+        setInstances(startEchoServer());
+        CompletableFuture<Void> demandSignal = new CompletableFuture<>();
         CompletableFuture<Void> cancelled = new CompletableFuture<>();
-        HttpRequest request = post(BodyPublishers.fromPublisher(pieces -> pieces.onSubscribe(new Flow.Subscription() {
-            @Override
-            public void request(long count) {
-                asked.complete(null);
-            }
+        HttpRequest request =
+                post(BodyPublishers.fromPublisher(subscriber -> subscriber.onSubscribe(new Flow.Subscription() {
+                    @Override
+                    public void request(long count) {
+                        demandSignal.complete(null);
+                    }
 
-            @Override
-            public void cancel() {
-                cancelled.complete(null);
-            }
-        })));
-        CompletableFuture<HttpResponse<String>> call = patient.sendAsync(request, BodyHandlers.ofString());
-        assertThat(asked).succeedsWithin(SOON);
+                    @Override
+                    public void cancel() {
+                        cancelled.complete(null);
+                    }
+                })));
+        CompletableFuture<HttpResponse<String>> call = longTimeoutClient.sendAsync(request, BodyHandlers.ofString());
+        assertThat(demandSignal).succeedsWithin(AWAIT_TIMEOUT);
 
         call.cancel(true);
 
-        assertThat(cancelled).succeedsWithin(SOON);
-        await().atMost(SOON)
+        assertThat(cancelled).succeedsWithin(AWAIT_TIMEOUT);
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(clients.builtInClient().dispatcher().runningCallsCount())
                                 .isZero());
@@ -345,82 +350,87 @@ class BalancedHttpClientTest {
 
     @Test
     void interruptingTheSenderEndsTheCall() throws Exception {
-        CountDownLatch never = new CountDownLatch(1);
-        offer(silent(never));
+        CountDownLatch release = new CountDownLatch(1);
+        setInstances(startHangingServer(release));
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();
-        Thread sender = new Thread(() -> thrown.complete(catchThrowable(() -> get(patient, "/"))));
+        Thread sender = new Thread(() -> thrown.complete(catchThrowable(() -> get(longTimeoutClient, "/"))));
         sender.start();
-        await().until(() -> !running.get(0).requests().isEmpty());
+        await().until(() -> !servers.get(0).requests().isEmpty());
 
         sender.interrupt();
 
-        assertThat(thrown).succeedsWithin(SOON).isInstanceOf(InterruptedException.class);
-        await().atMost(SOON)
+        assertThat(thrown).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(InterruptedException.class);
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(attempts)
                         .extracting(CallAttemptEvent::outcome)
                         .containsExactly(Outcome.CANCELLED));
-        never.countDown();
+        release.countDown();
     }
 
     @Test
     @Tag("F32")
     void largeBodyOfUnknownLengthIsSentOnce() throws Exception {
-        HttpInstance one = unavailable("u-1");
-        HttpInstance other = unavailable("u-2");
-        offer(one, other);
-        HttpRequest streamed = to("/").PUT(BodyPublishers.ofInputStream(
-                        () -> new ByteArrayInputStream(new byte[BodyRecorder.MAX_BYTES + 1])))
+        HttpInstance first = startUnavailableServer("u-1");
+        HttpInstance second = startUnavailableServer("u-2");
+        setInstances(first, second);
+        HttpRequest streamedRequest = requestTo("/")
+                .PUT(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(new byte[BodyRecorder.MAX_BYTES + 1])))
                 .build();
 
-        assertThat(client.send(streamed, BodyHandlers.ofString()).statusCode()).isEqualTo(503);
-        assertThat(one.requests().size() + other.requests().size()).isOne();
+        assertThat(client.send(streamedRequest, BodyHandlers.ofString()).statusCode())
+                .isEqualTo(503);
+        assertThat(first.requests().size() + second.requests().size()).isOne();
 
-        InputStream once = new ByteArrayInputStream(new byte[10]);
-        client.send(to("/").PUT(BodyPublishers.ofInputStream(() -> once)).build(), BodyHandlers.ofString());
-        assertThat(one.requests().size() + other.requests().size()).isEqualTo(3);
+        InputStream oneShotStream = new ByteArrayInputStream(new byte[10]);
+        client.send(
+                requestTo("/")
+                        .PUT(BodyPublishers.ofInputStream(() -> oneShotStream))
+                        .build(),
+                BodyHandlers.ofString());
+        assertThat(first.requests().size() + second.requests().size()).isEqualTo(3);
     }
 
-    private static HttpInstance unavailable(String id) {
-        return HttpInstance.start("user-service", id, exchange -> HttpInstance.answer(exchange, 503, id));
+    private static HttpInstance startUnavailableServer(String id) {
+        return HttpInstance.start("user-service", id, exchange -> HttpInstance.sendResponse(exchange, 503, id));
     }
 
     private HttpInstance start(String id) {
         return HttpInstance.start("user-service", id);
     }
 
-    private static HttpInstance echo() {
+    private static HttpInstance startEchoServer() {
         return HttpInstance.start("user-service", "u-1", exchange -> {
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            HttpInstance.answer(exchange, 200, body);
+            HttpInstance.sendResponse(exchange, 200, body);
         });
     }
 
-    private static HttpInstance silent(CountDownLatch end) {
-        return HttpInstance.start("user-service", "u-1", exchange -> hold(end));
+    private static HttpInstance startHangingServer(CountDownLatch release) {
+        return HttpInstance.start("user-service", "u-1", exchange -> awaitRelease(release));
     }
 
-    private static void hold(CountDownLatch end) {
+    private static void awaitRelease(CountDownLatch release) {
         try {
-            end.await();
+            release.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void offer(HttpInstance... instances) {
-        running.addAll(List.of(instances));
+    private void setInstances(HttpInstance... instances) {
+        servers.addAll(List.of(instances));
         balancer.update(Stream.of(instances).map(i -> i.instance().build()).toList());
     }
 
-    private static HttpRequest.Builder to(String path) {
+    private static HttpRequest.Builder requestTo(String path) {
         return HttpRequest.newBuilder(URI.create("http://user-service" + path));
     }
 
     private static HttpRequest post(HttpRequest.BodyPublisher body) {
-        return to("/").POST(body).build();
+        return requestTo("/").POST(body).build();
     }
 
     private static HttpResponse<String> get(HttpClient client, String path) throws Exception {
-        return client.send(to(path).build(), BodyHandlers.ofString());
+        return client.send(requestTo(path).build(), BodyHandlers.ofString());
     }
 }

@@ -44,11 +44,11 @@ class JdkBehaviourTest {
             service -> balancer,
             ServiceNames.declared(Set.of()),
             new SdkRuntime(TimeSource.system(), Randomness.perThread(), scheduler, Runnable::run, Runnable::run),
-            CallConfig.on(Thread::new));
-    private final HttpClient client = BalancedHttpClient.over(clients.builtInClient());
+            CallConfig.defaults(Thread::new));
+    private final HttpClient client = BalancedHttpClient.wrap(clients.builtInClient());
     private final HttpInstance instance = HttpInstance.start("users", "u-1", exchange -> {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-        HttpInstance.answer(
+        HttpInstance.sendResponse(
                 exchange,
                 200,
                 exchange.getRequestMethod() + " " + exchange.getRequestHeaders().getFirst("Expect") + " " + body);
@@ -59,26 +59,31 @@ class JdkBehaviourTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         clients.close();
         instance.close();
         scheduler.shutdownNow();
     }
 
     @Test
-    void bodiesGoWhereTheirHandlerPutsThem() throws Exception {
+    void supportsStandardBodyHandlers() throws Exception {
         Path file = directory.resolve("body");
 
-        assertThat(client.send(to().build(), BodyHandlers.ofFile(file)).body()).isEqualTo(file);
+        assertThat(client.send(request().build(), BodyHandlers.ofFile(file)).body())
+                .isEqualTo(file);
         assertThat(Files.readString(file)).isEqualTo("GET null ");
-        assertThat(client.send(to().build(), BodyHandlers.discarding()).body()).isNull();
-        assertThat(client.send(to().build(), BodyHandlers.ofByteArray()).body()).hasSize(9);
+        assertThat(client.send(request().build(), BodyHandlers.discarding()).body())
+                .isNull();
+        assertThat(client.send(request().build(), BodyHandlers.ofByteArray()).body())
+                .hasSize(9);
     }
 
     @Test
     void expectContinueIsSent() throws Exception {
-        HttpRequest request =
-                to().expectContinue(true).POST(BodyPublishers.ofString("order")).build();
+        HttpRequest request = request()
+                .expectContinue(true)
+                .POST(BodyPublishers.ofString("order"))
+                .build();
 
         assertThat(client.send(request, BodyHandlers.ofString()).body()).isEqualTo("POST 100-continue order");
     }
@@ -86,16 +91,16 @@ class JdkBehaviourTest {
     @Test
     void versionOfTheRequestIsIgnored() throws Exception {
         HttpResponse<String> response =
-                client.send(to().version(HttpClient.Version.HTTP_2).build(), BodyHandlers.ofString());
+                client.send(request().version(HttpClient.Version.HTTP_2).build(), BodyHandlers.ofString());
 
         assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_1_1);
         assertThat(response.sslSession()).isEmpty();
     }
 
     @Test
-    void getHasNoBody() {
+    void rejectsGetWithBody() {
         HttpRequest request =
-                to().method("GET", BodyPublishers.ofString("query")).build();
+                request().method("GET", BodyPublishers.ofString("query")).build();
 
         assertThatThrownBy(() -> client.send(request, BodyHandlers.ofString()))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -104,7 +109,7 @@ class JdkBehaviourTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/a/../b", "/a/.", "/%2E%2e/b", "/a/.%2e"})
-    void aPathThatOkHttpWouldShortenIsRefused(String path) {
+    void rejectsPathThatOkHttpWouldNormalize(String path) {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create("http://users" + path)).build();
 
@@ -122,16 +127,16 @@ class JdkBehaviourTest {
                 "/..a/b../...?a=../b, /..a/b../...?a=../b",
                 "/f(x='1')?$filter=id%20eq%20'x', /f(x='1')?$filter=id%20eq%20%27x%27",
             })
-    void targetIsSentAsWritten(String written, String sent) throws Exception {
-        client.send(HttpRequest.newBuilder(URI.create("http://users" + written)).build(), BodyHandlers.discarding());
+    void targetIsSentAsWritten(String target, String expectedTarget) throws Exception {
+        client.send(HttpRequest.newBuilder(URI.create("http://users" + target)).build(), BodyHandlers.discarding());
 
         assertThat(instance.requests())
                 .singleElement()
-                .satisfies(request -> assertThat(request.getRequestURI()).hasToString(sent));
+                .satisfies(request -> assertThat(request.getRequestURI()).hasToString(expectedTarget));
     }
 
     @Test
-    void settingsAreTheOkHttpClients() {
+    void reportsSettingsOfOkHttpClient() {
         assertThat(client.cookieHandler()).isEmpty();
         assertThat(client.authenticator()).isEmpty();
         assertThat(client.followRedirects()).isEqualTo(HttpClient.Redirect.NORMAL);
@@ -142,8 +147,8 @@ class JdkBehaviourTest {
     }
 
     @Test
-    void nothingIsPushed() {
-        assertThat(client.sendAsync(to().build(), BodyHandlers.ofString(), (initiating, pushed, acceptor) -> {
+    void neverInvokesPushPromiseHandler() {
+        assertThat(client.sendAsync(request().build(), BodyHandlers.ofString(), (initiating, pushed, acceptor) -> {
                     throw new AssertionError("pushed: " + pushed);
                 }))
                 .succeedsWithin(Duration.ofSeconds(60))
@@ -152,18 +157,18 @@ class JdkBehaviourTest {
     }
 
     @Test
-    void closingItClosesNothing() throws Exception {
+    void staysUsableAfterClose() throws Exception {
         if (((Object) client) instanceof AutoCloseable closeable) {
             closeable.close();
         }
 
-        assertThat(client.send(to().build(), BodyHandlers.ofString()).statusCode())
+        assertThat(client.send(request().build(), BodyHandlers.ofString()).statusCode())
                 .isEqualTo(200);
     }
 
     @Test
-    void handlerThatThrows() {
-        assertThatThrownBy(() -> client.send(to().build(), info -> {
+    void wrapsExceptionOfBodyHandler() {
+        assertThatThrownBy(() -> client.send(request().build(), info -> {
                     throw new IllegalStateException("no handler for " + info.statusCode());
                 }))
                 .isInstanceOf(IOException.class)
@@ -172,15 +177,15 @@ class JdkBehaviourTest {
     }
 
     @Test
-    void otherHostsAreCalledAsTheyAre() throws IOException, InterruptedException {
-        URI plain = URI.create("http://" + instance.instance().build().authority() + "/");
+    void callsOtherHostsDirectly() throws IOException, InterruptedException {
+        URI directUri = URI.create("http://" + instance.instance().build().authority() + "/");
 
-        assertThat(client.send(HttpRequest.newBuilder(plain).build(), BodyHandlers.ofString())
+        assertThat(client.send(HttpRequest.newBuilder(directUri).build(), BodyHandlers.ofString())
                         .body())
                 .isEqualTo("GET null ");
     }
 
-    private static HttpRequest.Builder to() {
+    private static HttpRequest.Builder request() {
         return HttpRequest.newBuilder(URI.create("http://users/"));
     }
 }

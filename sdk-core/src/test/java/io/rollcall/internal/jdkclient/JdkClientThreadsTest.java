@@ -1,5 +1,6 @@
 package io.rollcall.internal.jdkclient;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -35,9 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on which threads the balanced JDK client runs, and when it gives them back. */
 class JdkClientThreadsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<Void> testFinished = new CompletableFuture<>();
     private final CompletableFuture<Integer> firstUploadedByte = new CompletableFuture<>();
     private final HttpInstance server = HttpInstance.start("users", "u-1", this::respond);
     private final String address = server.instance().build().authority();
@@ -50,7 +50,7 @@ class JdkClientThreadsTest {
 
     @AfterEach
     void stop() {
-        ended.complete(null);
+        testFinished.complete(null);
         rollcall.close();
         server.close();
     }
@@ -58,29 +58,29 @@ class JdkClientThreadsTest {
     private void respond(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath().substring(1);
         switch (path) {
-            case "hang" -> ended.join();
+            case "hang" -> testFinished.join();
             case "stream" -> {
                 exchange.sendResponseHeaders(200, 0);
                 exchange.getResponseBody().write('a');
                 exchange.getResponseBody().flush();
-                ended.join();
+                testFinished.join();
             }
             case "upload" -> {
                 firstUploadedByte.complete(exchange.getRequestBody().read());
-                HttpInstance.answer(exchange, 200, "stored");
+                HttpInstance.sendResponse(exchange, 200, "stored");
             }
             case "moved" -> {
                 exchange.getResponseHeaders().set("Location", "/upload");
-                HttpInstance.answer(exchange, 307, "moved");
+                HttpInstance.sendResponse(exchange, 307, "moved");
             }
-            default -> HttpInstance.answer(exchange, 404, "x".repeat(Integer.parseInt(path)));
+            default -> HttpInstance.sendResponse(exchange, 404, "x".repeat(Integer.parseInt(path)));
         }
     }
 
     @Test
     void sendRunsInterceptorsOfBaseClientOnCallersThread() throws Exception {
         List<Thread> threads = new CopyOnWriteArrayList<>();
-        HttpClient based = rollcall.javaHttpClient(new OkHttpClient.Builder()
+        HttpClient derivedClient = rollcall.javaHttpClient(new OkHttpClient.Builder()
                 .addNetworkInterceptor(chain -> {
                     threads.add(Thread.currentThread());
                     return chain.proceed(chain.request());
@@ -88,7 +88,8 @@ class JdkClientThreadsTest {
                 .followRedirects(false)
                 .build());
 
-        assertThat(based.send(to("users/moved").build(), BodyHandlers.ofString())
+        assertThat(derivedClient
+                        .send(requestTo("users/moved").build(), BodyHandlers.ofString())
                         .statusCode())
                 .isEqualTo(307);
         assertThat(threads).containsExactly(Thread.currentThread());
@@ -97,32 +98,33 @@ class JdkClientThreadsTest {
     @Test
     void fallbackAfterTimeoutDoesNotBlockOtherTimers() {
         CompletableFuture<String> fallback = client.sendAsync(
-                        to("users/hang").timeout(Duration.ofMillis(300)).build(), BodyHandlers.ofString())
+                        requestTo("users/hang").timeout(Duration.ofMillis(300)).build(), BodyHandlers.ofString())
                 .thenApply(HttpResponse::body)
                 .exceptionally(timeout -> {
                     CompletableFuture<String> timer = new CompletableFuture<>();
-                    ended.thenRun(() -> timer.complete("never fired"));
+                    testFinished.thenRun(() -> timer.complete("never fired"));
                     return timer.completeOnTimeout("fired", 1, TimeUnit.MILLISECONDS)
                             .join();
                 });
 
-        assertThat(fallback).succeedsWithin(SOON).isEqualTo("fired");
+        assertThat(fallback).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("fired");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"9", "300000", "stream"})
     void unreadBodyFreesItsPermit(String path) {
         for (int i = 0; i < 3; i++) {
-            assertThat(client.sendAsync(to("users/" + path).build(), BodyHandlers.ofInputStream()))
-                    .succeedsWithin(SOON);
+            assertThat(client.sendAsync(requestTo("users/" + path).build(), BodyHandlers.ofInputStream()))
+                    .succeedsWithin(AWAIT_TIMEOUT);
         }
 
-        await().atMost(SOON).until(() -> rollcall.httpClient().dispatcher().runningCallsCount() == 0);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> rollcall.httpClient().dispatcher().runningCallsCount() == 0);
     }
 
     @Test
     void pausedBodyFailsAfterClose() throws Exception {
-        InputStream body = client.send(to("users/300000").build(), BodyHandlers.ofInputStream())
+        InputStream body = client.send(requestTo("users/300000").build(), BodyHandlers.ofInputStream())
                 .body();
 
         rollcall.close();
@@ -132,17 +134,17 @@ class JdkClientThreadsTest {
 
     @Test
     void closeStopsSendThatWaitsForBody() {
-        CompletableFuture<Void> reading = new CompletableFuture<>();
+        CompletableFuture<Void> bodyStarted = new CompletableFuture<>();
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();
-        BodyHandler<Void> handler = BodyHandlers.ofByteArrayConsumer(bytes -> reading.complete(null));
-        new Thread(() -> thrown.complete(
-                        catchThrowable(() -> client.send(to("users/stream").build(), handler))))
+        BodyHandler<Void> handler = BodyHandlers.ofByteArrayConsumer(bytes -> bodyStarted.complete(null));
+        new Thread(() -> thrown.complete(catchThrowable(
+                        () -> client.send(requestTo("users/stream").build(), handler))))
                 .start();
-        assertThat(reading).succeedsWithin(SOON);
+        assertThat(bodyStarted).succeedsWithin(AWAIT_TIMEOUT);
 
         rollcall.close();
 
-        assertThat(thrown).succeedsWithin(SOON).isInstanceOf(IOException.class);
+        assertThat(thrown).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(IOException.class);
     }
 
     @Test
@@ -154,33 +156,33 @@ class JdkClientThreadsTest {
     void interruptStopsCallToOrdinaryHost() {
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();
         Thread sender = new Thread(() -> thrown.complete(
-                catchThrowable(() -> client.send(to(address + "/hang").build(), BodyHandlers.ofString()))));
+                catchThrowable(() -> client.send(requestTo(address + "/hang").build(), BodyHandlers.ofString()))));
         sender.start();
-        await().atMost(SOON).until(() -> !server.requests().isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> !server.requests().isEmpty());
 
         sender.interrupt();
 
-        assertThat(thrown).succeedsWithin(SOON).isInstanceOf(InterruptedException.class);
+        assertThat(thrown).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(InterruptedException.class);
     }
 
     @Test
     void cancellingDependentStageCancelsCall() {
         CompletableFuture<HttpResponse<String>> call =
-                client.sendAsync(to("users/hang").build(), BodyHandlers.ofString());
+                client.sendAsync(requestTo("users/hang").build(), BodyHandlers.ofString());
 
         call.thenApply(HttpResponse::body).cancel(true);
 
-        await().atMost(SOON).until(call::isCompletedExceptionally);
+        await().atMost(AWAIT_TIMEOUT).until(call::isCompletedExceptionally);
     }
 
     @Test
     void timeoutStopsUploadWhoseStreamIsBlocked() {
-        HttpRequest request = to("users/upload")
+        HttpRequest request = requestTo("users/upload")
                 .timeout(Duration.ofMillis(300))
                 .POST(BodyPublishers.ofInputStream(() -> new InputStream() {
                     @Override
                     public int read() {
-                        ended.join();
+                        testFinished.join();
                         return -1;
                     }
                 }))
@@ -189,7 +191,7 @@ class JdkClientThreadsTest {
         assertThat(CompletableFuture.supplyAsync(
                         () -> catchThrowable(() -> client.send(request, BodyHandlers.ofString())),
                         task -> new Thread(task).start()))
-                .succeedsWithin(SOON)
+                .succeedsWithin(AWAIT_TIMEOUT)
                 .isInstanceOf(HttpTimeoutException.class);
     }
 
@@ -198,23 +200,23 @@ class JdkClientThreadsTest {
         CompletableFuture<HttpResponse<String>> call;
         try (SubmissionPublisher<ByteBuffer> publisher = new SubmissionPublisher<>(Runnable::run, 1)) {
             call = client.sendAsync(
-                    to("users/upload")
+                    requestTo("users/upload")
                             .POST(BodyPublishers.fromPublisher(publisher))
                             .build(),
                     BodyHandlers.ofString());
-            await().atMost(SOON).until(publisher::hasSubscribers);
+            await().atMost(AWAIT_TIMEOUT).until(publisher::hasSubscribers);
 
             publisher.submit(ByteBuffer.wrap(new byte[] {7}));
 
-            assertThat(firstUploadedByte).succeedsWithin(SOON).isEqualTo(7);
+            assertThat(firstUploadedByte).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(7);
         }
-        assertThat(call).succeedsWithin(SOON);
+        assertThat(call).succeedsWithin(AWAIT_TIMEOUT);
     }
 
     @Test
     void subscribesOnceToSmallBodyThatIsSentTwice() throws Exception {
         AtomicInteger subscriptions = new AtomicInteger();
-        HttpRequest request = to("users/moved")
+        HttpRequest request = requestTo("users/moved")
                 .POST(BodyPublishers.fromPublisher(
                         subscriber -> {
                             subscriptions.incrementAndGet();
@@ -227,7 +229,7 @@ class JdkClientThreadsTest {
         assertThat(subscriptions).hasValue(1);
     }
 
-    private static HttpRequest.Builder to(String target) {
+    private static HttpRequest.Builder requestTo(String target) {
         return HttpRequest.newBuilder(URI.create("http://" + target));
     }
 }

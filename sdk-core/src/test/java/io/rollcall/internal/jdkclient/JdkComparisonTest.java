@@ -59,7 +59,7 @@ class JdkComparisonTest {
             exchange.getResponseHeaders().set("Content-Encoding", "gzip");
         }
         String encodings = exchange.getRequestHeaders().getFirst("Accept-Encoding");
-        HttpInstance.answer(exchange, status, exchange.getRequestMethod() + " " + encodings + " " + body);
+        HttpInstance.sendResponse(exchange, status, exchange.getRequestMethod() + " " + encodings + " " + body);
     }
 
     @Test
@@ -113,17 +113,17 @@ class JdkComparisonTest {
     }
 
     private void assertSameResult(String path, Scenario scenario) throws Exception {
-        Object expected = scenario.run(jdk, to(address + path));
+        Object expected = scenario.run(jdk, requestTo(address + path));
 
-        assertThat(scenario.run(rollcall.javaHttpClient(), to("users" + path)))
+        assertThat(scenario.run(rollcall.javaHttpClient(), requestTo("users" + path)))
                 .as("service")
                 .isEqualTo(expected);
-        assertThat(scenario.run(rollcall.javaHttpClient(), to(address + path)))
+        assertThat(scenario.run(rollcall.javaHttpClient(), requestTo(address + path)))
                 .as("ordinary host")
                 .isEqualTo(expected);
     }
 
-    private static HttpRequest.Builder to(String target) {
+    private static HttpRequest.Builder requestTo(String target) {
         return HttpRequest.newBuilder(URI.create("http://" + target));
     }
 }

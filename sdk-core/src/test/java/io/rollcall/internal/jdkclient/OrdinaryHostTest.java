@@ -42,17 +42,17 @@ class OrdinaryHostTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void postIsNotRepeatedAfterLostConnection(boolean secure) throws Exception {
-        try (EndingServer server = servedOnce(End.RESET_AFTER_READING, secure)) {
+    void doesNotRetryPostAfterLostConnection(boolean secure) throws Exception {
+        try (EndingServer server = startWithPooledConnection(End.RESET_AFTER_READING, secure)) {
             assertThatThrownBy(() -> post(url(server, secure))).isInstanceOf(IOException.class);
 
-            assertThat(server.read()).isEqualTo(2);
+            assertThat(server.requestCount()).isEqualTo(2);
         }
     }
 
     @Test
-    void getIsRepeatedAfterLostConnection() throws Exception {
-        try (EndingServer server = servedOnce(End.RESET_AFTER_READING, false)) {
+    void retriesGetAfterLostConnection() throws Exception {
+        try (EndingServer server = startWithPooledConnection(End.RESET_AFTER_READING, false)) {
             HttpRequest get = HttpRequest.newBuilder(url(server, false)).build();
 
             assertThat(client.send(get, BodyHandlers.ofString()).statusCode()).isEqualTo(200);
@@ -60,20 +60,20 @@ class OrdinaryHostTest {
     }
 
     @Test
-    void postIsNotRepeatedAfterRequestTimeout() throws Exception {
-        try (EndingServer server = servedOnce(End.REQUEST_TIMEOUT, false)) {
+    void doesNotRetryPostAfterRequestTimeout() throws Exception {
+        try (EndingServer server = startWithPooledConnection(End.REQUEST_TIMEOUT, false)) {
             assertThat(post(url(server, false)).statusCode()).isEqualTo(408);
 
-            assertThat(server.read()).isEqualTo(2);
+            assertThat(server.requestCount()).isEqualTo(2);
         }
     }
 
     @Test
-    void postIsNotRepeatedAfterRetryAfterZero() throws Exception {
+    void doesNotRetryPostAfterRetryAfterZero() throws Exception {
         try (HttpInstance server = HttpInstance.start("shop", "s-1", exchange -> {
             exchange.getRequestBody().readAllBytes();
             exchange.getResponseHeaders().set("Retry-After", "0");
-            HttpInstance.answer(exchange, 503, "busy");
+            HttpInstance.sendResponse(exchange, 503, "busy");
         })) {
             HttpResponse<String> response =
                     post(URI.create("http://" + server.instance().build().authority()));
@@ -86,16 +86,16 @@ class OrdinaryHostTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void postAvoidsConnectionThatServerHasClosed(boolean secure) throws Exception {
-        try (EndingServer server = servedOnce(End.CLOSED, secure)) {
+        try (EndingServer server = startWithPooledConnection(End.CLOSED, secure)) {
             assertThat(server.closed().await(60, TimeUnit.SECONDS)).isTrue();
 
             assertThat(post(url(server, secure)).statusCode()).isEqualTo(200);
-            assertThat(server.read()).isEqualTo(2);
+            assertThat(server.requestCount()).isEqualTo(2);
         }
     }
 
     /** Starts a server, and leaves a connection to it in the client's pool. */
-    private EndingServer servedOnce(End end, boolean secure) throws Exception {
+    private EndingServer startWithPooledConnection(End end, boolean secure) throws Exception {
         EndingServer server = EndingServer.start(false, secure ? CERTIFICATE : null, end, 1);
         post(url(server, secure));
         return server;

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The machine's addresses change while an instance is registered. Renewals are 10 s apart. */
-class AddressChangeTest extends OnVirtualTime {
-    private static final String OLD = "192.0.2.7";
-    private static final String NEW = "192.0.2.8";
+class AddressChangeTest extends RegistrarFixture {
+    private static final String OLD_ADDRESS = "192.0.2.7";
+    private static final String NEW_ADDRESS = "192.0.2.8";
 
     /** Address detection returns the first address in this list. */
-    private final List<String> addresses = new ArrayList<>(List.of(OLD));
+    private final List<String> addresses = new ArrayList<>(List.of(OLD_ADDRESS));
 
     @BeforeEach
     void detectAddresses() {
@@ -31,24 +31,24 @@ class AddressChangeTest extends OnVirtualTime {
             }
 
             @Override
-            public boolean isGone(String address) {
+            public boolean isLost(String address) {
                 return !addresses.contains(address);
             }
 
             @Override
-            public @Nullable String replacementFor(String gone) {
+            public @Nullable String replacementFor(String lostAddress) {
                 return addresses.isEmpty() ? null : get();
             }
         };
     }
 
-    private LeaseLoop registered(ServiceInstance.Builder instance) {
+    private LeaseLoop registerAndRun(ServiceInstance.Builder instance) {
         LeaseLoop loop = register(instance.port(8080).build());
         time.runDue();
         return loop;
     }
 
-    private List<String> listed() {
+    private List<String> registryEntries() {
         return registry.registered().stream()
                 .map(instance -> instance.id() + " at " + instance.host())
                 .toList();
@@ -56,81 +56,81 @@ class AddressChangeTest extends OnVirtualTime {
 
     @Test
     void registersTheNewAddressAfterTwoRenewalsWithoutTheOldAddress() {
-        registered(ServiceInstance.named("orders"));
-        addresses.set(0, NEW);
+        registerAndRun(ServiceInstance.named("orders"));
+        addresses.set(0, NEW_ADDRESS);
 
         time.advance(ofSeconds(25));
-        assertThat(listed()).containsExactly("orders-192.0.2.7-8080 at " + OLD);
+        assertThat(registryEntries()).containsExactly("orders-192.0.2.7-8080 at " + OLD_ADDRESS);
         time.advance(ofSeconds(9));
-        assertThat(listed()).containsExactly("orders-192.0.2.8-8080 at " + NEW);
+        assertThat(registryEntries()).containsExactly("orders-192.0.2.8-8080 at " + NEW_ADDRESS);
     }
 
     @Test
     void chosenIdMovesToTheNewAddress() {
-        registered(ServiceInstance.named("orders").id("o-1"));
-        addresses.set(0, NEW);
+        registerAndRun(ServiceInstance.named("orders").id("o-1"));
+        addresses.set(0, NEW_ADDRESS);
 
         time.advance(ofMinutes(1));
 
-        assertThat(listed()).containsExactly("o-1 at " + NEW);
+        assertThat(registryEntries()).containsExactly("o-1 at " + NEW_ADDRESS);
         assertThat(registry.requestKinds()).doesNotContain(RequestKind.DEREGISTER);
     }
 
     @Test
     void keepsAnAddressThatStillExistsOrReturnsSoon() {
-        registered(ServiceInstance.named("orders").id("o-1"));
-        addresses.add(0, NEW);
+        registerAndRun(ServiceInstance.named("orders").id("o-1"));
+        addresses.add(0, NEW_ADDRESS);
 
         for (int i = 0; i < 5; i++) {
             time.advance(ofSeconds(30));
-            addresses.remove(OLD);
+            addresses.remove(OLD_ADDRESS);
             time.advance(ofSeconds(15));
-            addresses.add(OLD);
+            addresses.add(OLD_ADDRESS);
         }
 
-        assertThat(listed()).containsExactly("o-1 at " + OLD);
+        assertThat(registryEntries()).containsExactly("o-1 at " + OLD_ADDRESS);
     }
 
     @Test
     void keepsTheAddressUntilThereIsAReplacement() {
-        registered(ServiceInstance.named("orders").id("o-1"));
+        registerAndRun(ServiceInstance.named("orders").id("o-1"));
         addresses.clear();
         time.advance(ofMinutes(5));
-        assertThat(listed()).containsExactly("o-1 at " + OLD);
+        assertThat(registryEntries()).containsExactly("o-1 at " + OLD_ADDRESS);
 
-        addresses.add(NEW);
+        addresses.add(NEW_ADDRESS);
         time.advance(ofSeconds(11));
 
-        assertThat(listed()).containsExactly("o-1 at " + NEW);
+        assertThat(registryEntries()).containsExactly("o-1 at " + NEW_ADDRESS);
     }
 
     @Test
     void neverChangesAConfiguredAddress() {
-        registered(ServiceInstance.named("orders").id("set").host(OLD));
-        registered(ServiceInstance.named("orders").id("updated")).update(instance -> instance.host("192.0.2.9"));
-        addresses.set(0, NEW);
+        registerAndRun(ServiceInstance.named("orders").id("set").host(OLD_ADDRESS));
+        registerAndRun(ServiceInstance.named("orders").id("updated")).update(instance -> instance.host("192.0.2.9"));
+        addresses.set(0, NEW_ADDRESS);
 
         time.advance(ofMinutes(5));
 
-        assertThat(listed()).containsExactly("set at " + OLD, "updated at 192.0.2.9");
+        assertThat(registryEntries()).containsExactly("set at " + OLD_ADDRESS, "updated at 192.0.2.9");
     }
 
     @Test
     void retriesTheRemovalOfTheFormerEntry() {
-        registry.grants(ofMinutes(10), ofSeconds(10));
-        registered(ServiceInstance.named("orders"));
-        registry.before(request -> {
+        registry.setLease(ofMinutes(10), ofSeconds(10));
+        registerAndRun(ServiceInstance.named("orders"));
+        registry.beforeRequest(request -> {
             if (request.kind() == RequestKind.DEREGISTER) {
                 throw new RegistryException(RegistryException.Kind.TIMEOUT, "scripted");
             }
         });
-        addresses.set(0, NEW);
+        addresses.set(0, NEW_ADDRESS);
         time.advance(ofMinutes(1));
-        assertThat(listed()).hasSize(2);
+        assertThat(registryEntries()).hasSize(2);
 
-        registry.heals();
+        registry.heal();
         time.advance(ofSeconds(11));
 
-        assertThat(listed()).containsExactly("orders-192.0.2.8-8080 at " + NEW);
+        assertThat(registryEntries()).containsExactly("orders-192.0.2.8-8080 at " + NEW_ADDRESS);
     }
 }

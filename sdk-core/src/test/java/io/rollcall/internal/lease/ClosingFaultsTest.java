@@ -25,14 +25,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the faults in tests/faults.md that concern closing a registration. */
-class ClosingFaultsTest extends OnVirtualTime {
+class ClosingFaultsTest extends RegistrarFixture {
 
     @Test
     @Tag("F01")
     void removalWaitsForRequestInFlight() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        registry.before(request -> {
+        registry.beforeRequest(request -> {
             if (request.kind() == RENEW) {
                 loop.closeAsync();
                 time.advance(ofSeconds(3));
@@ -40,7 +40,7 @@ class ClosingFaultsTest extends OnVirtualTime {
             }
         });
 
-        status(loop, InstanceStatus.DOWN);
+        setStatus(loop, InstanceStatus.DOWN);
         time.runDue();
         time.advance(ofSeconds(1));
 
@@ -51,7 +51,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     @Test
     @Tag("F01")
     void removesInstanceAfterRegistrationInFlight() {
-        registry.before(request -> registrar.closeAsync());
+        registry.beforeRequest(request -> registrar.closeAsync());
 
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(2));
@@ -64,7 +64,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     @Test
     @Tag("F01")
     void drainsInstanceAfterRegistrationInFlight() {
-        registry.after(request -> {
+        registry.afterRequest(request -> {
             if (request.kind() == REGISTER) {
                 registrar.closeAsync();
             }
@@ -74,12 +74,12 @@ class ClosingFaultsTest extends OnVirtualTime {
         time.advance(ofSeconds(2));
 
         assertThat(registry.requestKinds()).containsExactly(REGISTER, RENEW, DEREGISTER);
-        assertThat(registry.moments()).last().isEqualTo(ofSeconds(1));
+        assertThat(registry.requestTimes()).last().isEqualTo(ofSeconds(1));
     }
 
     @Test
     void skipsRemovalIfNoEndpointAcceptedConnection() {
-        registry.before(request -> {
+        registry.beforeRequest(request -> {
             RegistryException failure = unreachable(new ConnectException("Connection refused"));
             failure.addSuppressed(unreachable(new UnknownHostException("registry-2")));
             throw failure;
@@ -95,7 +95,7 @@ class ClosingFaultsTest extends OnVirtualTime {
 
     @Test
     void refusedConnectionCompletesPendingClose() {
-        registry.before(request -> {
+        registry.beforeRequest(request -> {
             registrar.closeAsync();
             throw unreachable(new ConnectException("Connection refused"));
         });
@@ -109,7 +109,7 @@ class ClosingFaultsTest extends OnVirtualTime {
 
     @Test
     void removesInstanceIfAnyEndpointMayHaveReceivedIt() {
-        registry.before(request -> {
+        registry.beforeRequest(request -> {
             if (request.kind() == REGISTER) {
                 RegistryException failure = unreachable(new ConnectException("Connection refused"));
                 failure.addSuppressed(unreachable(new SocketTimeoutException("Read timed out")));
@@ -135,7 +135,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     void pendingResponseDoesNotDelayRemoval(boolean fails) {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        registry.before(request -> {
+        registry.beforeRequest(request -> {
             if (request.kind() == RENEW) {
                 time.advance(ofSeconds(3));
                 failIf(fails, Kind.UNAVAILABLE);
@@ -146,7 +146,7 @@ class ClosingFaultsTest extends OnVirtualTime {
         time.runDue();
 
         assertThat(registry.requestKinds()).endsWith(RENEW, DEREGISTER);
-        assertThat(registry.moments()).last().isEqualTo(ofSeconds(4));
+        assertThat(registry.requestTimes()).last().isEqualTo(ofSeconds(4));
     }
 
     @Test
@@ -155,10 +155,10 @@ class ClosingFaultsTest extends OnVirtualTime {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
         loop.closeAsync();
-        assertThatThrownBy(() -> status(loop, InstanceStatus.UP)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> setStatus(loop, InstanceStatus.UP)).isInstanceOf(IllegalStateException.class);
         time.advance(ofSeconds(2));
 
-        assertThatThrownBy(() -> status(loop, InstanceStatus.UP))
+        assertThatThrownBy(() -> setStatus(loop, InstanceStatus.UP))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("CLOSED");
         loop.wake();
@@ -170,10 +170,10 @@ class ClosingFaultsTest extends OnVirtualTime {
 
     @Test
     @Tag("F03")
-    void lateUnknownAfterCloseChangesNothing() {
+    void ignoresLateNotFoundAfterClose() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        registry.before(request -> {
+        registry.beforeRequest(request -> {
             if (request.kind() == RENEW) {
                 loop.closeAsync();
                 time.advance(ofMillis(1_500));
@@ -181,7 +181,7 @@ class ClosingFaultsTest extends OnVirtualTime {
             }
         });
 
-        status(loop, InstanceStatus.DOWN);
+        setStatus(loop, InstanceStatus.DOWN);
         time.advance(ofMinutes(5));
 
         assertThat(registry.requestKinds()).containsExactly(REGISTER, RENEW, DEREGISTER);
@@ -193,7 +193,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     void ignoresResponseAfterClose(boolean fails) {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        registry.before(request -> {
+        registry.beforeRequest(request -> {
             if (request.kind() == DEREGISTER) {
                 time.advance(ofSeconds(10));
                 failIf(fails, Kind.CONFLICT);
@@ -212,12 +212,12 @@ class ClosingFaultsTest extends OnVirtualTime {
     void doesNotRegisterRemovedInstanceAfterReconnect() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        registry.fails(Kind.UNAVAILABLE);
+        registry.failWith(Kind.UNAVAILABLE);
         time.advance(ofSeconds(20));
         loop.closeAsync();
         time.advance(ofSeconds(3));
-        registry.heals();
-        registry.forgetsAll();
+        registry.heal();
+        registry.loseData();
         time.advance(ofMinutes(5));
 
         assertThat(loop.state()).isEqualTo(State.CLOSED);
@@ -227,16 +227,16 @@ class ClosingFaultsTest extends OnVirtualTime {
     @Test
     @Tag("F04")
     void doesNotRegisterAgainAfterPauseWhileDraining() {
-        OnVirtualTime patient = with(new RegistrationConfig(null, ofMinutes(2), ofSeconds(5), false));
-        LeaseLoop loop = patient.register(orders());
-        patient.time.advance(ofSeconds(1));
+        RegistrarFixture longDrain = fixtureWith(new RegistrationConfig(null, ofMinutes(2), ofSeconds(5), false));
+        LeaseLoop loop = longDrain.register(orders());
+        longDrain.time.advance(ofSeconds(1));
         loop.closeAsync();
-        patient.time.advance(ofSeconds(15));
+        longDrain.time.advance(ofSeconds(15));
 
-        patient.time.leap(ofSeconds(40));
-        patient.time.advance(ofMinutes(5));
+        longDrain.time.leap(ofSeconds(40));
+        longDrain.time.advance(ofMinutes(5));
 
-        assertThat(patient.registry.requestKinds()).containsOnlyOnce(REGISTER).endsWith(DEREGISTER);
+        assertThat(longDrain.registry.requestKinds()).containsOnlyOnce(REGISTER).endsWith(DEREGISTER);
         assertThat(loop.state()).isEqualTo(State.CLOSED);
     }
 
@@ -245,15 +245,15 @@ class ClosingFaultsTest extends OnVirtualTime {
     void failedRemovalIsRetried() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        registry.fails(Kind.TIMEOUT);
+        registry.failWith(Kind.TIMEOUT);
         loop.closeAsync();
         time.advance(ofSeconds(3));
         assertThat(loop.state()).isEqualTo(State.DRAINING);
         assertThat(registrar.registrations())
                 .singleElement()
-                .satisfies(remaining -> assertThat(remaining).isSameAs(loop));
+                .satisfies(registration -> assertThat(registration).isSameAs(loop));
 
-        registry.heals();
+        registry.heal();
         time.advance(ofSeconds(2));
 
         assertThat(loop.state()).isEqualTo(State.CLOSED);
@@ -266,7 +266,7 @@ class ClosingFaultsTest extends OnVirtualTime {
     void closeEndsAtTheDeadlineAndReportsTheFailure() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        registry.fails(Kind.UNAVAILABLE);
+        registry.failWith(Kind.UNAVAILABLE);
 
         loop.closeAsync();
         time.advance(ofSeconds(6));
@@ -311,14 +311,14 @@ class ClosingFaultsTest extends OnVirtualTime {
     @Test
     @Tag("F07")
     void drainingKeepsItsLease() {
-        OnVirtualTime patient = with(new RegistrationConfig(null, ofMinutes(2), ofSeconds(5), false));
-        LeaseLoop loop = patient.register(orders());
-        patient.time.advance(ofSeconds(1));
+        RegistrarFixture longDrain = fixtureWith(new RegistrationConfig(null, ofMinutes(2), ofSeconds(5), false));
+        LeaseLoop loop = longDrain.register(orders());
+        longDrain.time.advance(ofSeconds(1));
 
         loop.closeAsync();
-        patient.time.advance(ofSeconds(119));
+        longDrain.time.advance(ofSeconds(119));
 
-        assertThat(patient.registry.registered())
+        assertThat(longDrain.registry.registered())
                 .singleElement()
                 .extracting(ServiceInstance::status)
                 .isEqualTo(InstanceStatus.DRAINING);
@@ -326,7 +326,7 @@ class ClosingFaultsTest extends OnVirtualTime {
 
     @Test
     void removalIsSentThoughTheRegistrationGotNoResponse() {
-        registry.after(request -> {
+        registry.afterRequest(request -> {
             if (request.kind() == RequestKind.REGISTER) {
                 throw new RegistryException(Kind.TIMEOUT, "the response was lost");
             }

@@ -15,25 +15,25 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class EndedRegistrationsTest extends OnVirtualTime {
+class EndedRegistrationsTest extends RegistrarFixture {
 
     private void closeDuringOutage(ServiceInstance... instances) {
         closeDuringOutage(LeaseLoop::closeAsync, instances);
     }
 
     private void closeDuringOutage(Consumer<LeaseLoop> close, ServiceInstance... instances) {
-        registry.grants(Duration.ofHours(1), ofSeconds(10));
+        registry.setLease(Duration.ofHours(1), ofSeconds(10));
         List<LeaseLoop> loops = Stream.of(instances).map(this::register).toList();
         time.advance(ofSeconds(1));
-        registry.fails(Kind.UNAVAILABLE);
+        registry.failWith(Kind.UNAVAILABLE);
         loops.forEach(close);
         time.advance(ofSeconds(7));
     }
 
     private int countRequestsInOneMinute() {
-        int before = registry.received().size();
+        int initialRequests = registry.requests().size();
         time.advance(ofMinutes(1));
-        return registry.received().size() - before;
+        return registry.requests().size() - initialRequests;
     }
 
     @Test
@@ -42,7 +42,7 @@ class EndedRegistrationsTest extends OnVirtualTime {
         closeDuringOutage(orders(), orders().toBuilder().id("o-2").build());
         assertThat(countRequestsInOneMinute()).as("one attempt per heartbeat").isBetween(5, 7);
 
-        registry.heals();
+        registry.heal();
         time.advance(ofSeconds(11));
 
         assertThat(registry.registered()).isEmpty();
@@ -54,21 +54,21 @@ class EndedRegistrationsTest extends OnVirtualTime {
     void keepsInstanceThatIsRegisteredAgainWithTheSameGeneration() {
         ServiceInstance instance = orders().toBuilder().generation(7).build();
         closeDuringOutage(instance);
-        registry.heals();
-        int before = registry.received().size();
+        registry.heal();
+        int initialRequests = registry.requests().size();
 
         register(instance);
         time.advance(ofMinutes(1));
 
-        assertThat(registry.requestKinds().stream().skip(before))
+        assertThat(registry.requestKinds().stream().skip(initialRequests))
                 .doesNotContain(ScriptedRegistry.RequestKind.DEREGISTER);
     }
 
     @Test
     void removesInstanceThatWasCopiedFromAnEarlierRegistration() {
-        closeDuringOutage(registrar.complete(orders()).instance());
+        closeDuringOutage(registrar.fillDefaults(orders()).instance());
 
-        registry.heals();
+        registry.heal();
         time.advance(ofSeconds(11));
 
         assertThat(registry.registered()).isEmpty();
@@ -85,7 +85,7 @@ class EndedRegistrationsTest extends OnVirtualTime {
     @Test
     void stopsAfterRejection() {
         closeDuringOutage(orders());
-        registry.fails(Kind.UNAUTHORIZED);
+        registry.failWith(Kind.UNAUTHORIZED);
 
         assertThat(countRequestsInOneMinute()).isOne();
     }
@@ -102,14 +102,14 @@ class EndedRegistrationsTest extends OnVirtualTime {
     void releasesAbandonedInstanceAfterItsLastRequest() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        List<ServiceInstance> releasedEarly = new ArrayList<>();
-        registry.before(request -> {
+        List<ServiceInstance> earlyReleases = new ArrayList<>();
+        registry.beforeRequest(request -> {
             loop.abandon();
-            releasedEarly.addAll(registry.released());
+            earlyReleases.addAll(registry.released());
         });
 
         assertThat(countRequestsInOneMinute()).isOne();
-        assertThat(releasedEarly).isEmpty();
+        assertThat(earlyReleases).isEmpty();
         assertThat(registry.released()).containsExactly(loop.instance());
     }
 }

@@ -44,7 +44,7 @@ class LeaseLostTest {
                     () -> "10.0.0.1",
                     new Listeners(List.of()));
             LeaseLoop orders = registrar.register(
-                    registrar.complete(
+                    registrar.fillDefaults(
                             ServiceInstance.named("orders").id("o-1").port(80).build()),
                     () -> Health.UNCHECKED);
             time.advance(ofSeconds(11));

@@ -9,19 +9,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseTimingTest {
-    /** The largest random value. */
-    private static final Randomness MOST = () -> -1L;
+    private static final Randomness MAX_RANDOM = () -> -1L;
 
-    private static final Randomness LEAST = () -> 0;
+    private static final Randomness MIN_RANDOM = () -> 0;
 
-    private static final int MANY = 40;
+    private static final int FAILURE_COUNT = 40;
 
     @Test
     @Tag("F16")
     void capsDelayAtHeartbeatIntervalWithoutLease() {
-        LeaseTiming timing = new LeaseTiming(MOST, Duration.ofSeconds(1));
+        LeaseTiming timing = new LeaseTiming(MAX_RANDOM, Duration.ofSeconds(1));
 
-        assertThat(timing.untilNextAttempt(MANY, null)).isLessThanOrEqualTo(seconds(1));
+        assertThat(timing.retryDelayNanos(FAILURE_COUNT, null)).isLessThanOrEqualTo(seconds(1));
     }
 
     @Test
@@ -29,9 +28,10 @@ class LeaseTimingTest {
     void capsDelayAtThirdOfTtl() {
         Lease lease = new Lease(Duration.ofSeconds(12), Duration.ofSeconds(4));
 
-        assertThat(new LeaseTiming(MOST, Duration.ofSeconds(1)).untilNextAttempt(MANY, lease))
+        assertThat(new LeaseTiming(MAX_RANDOM, Duration.ofSeconds(1)).retryDelayNanos(FAILURE_COUNT, lease))
                 .isBetween(seconds(3), seconds(4));
-        assertThat(new LeaseTiming(MOST, null).untilNextAttempt(MANY, null)).isBetween(seconds(9), seconds(10));
+        assertThat(new LeaseTiming(MAX_RANDOM, null).retryDelayNanos(FAILURE_COUNT, null))
+                .isBetween(seconds(9), seconds(10));
     }
 
     @Test
@@ -39,8 +39,9 @@ class LeaseTimingTest {
     void addsJitterToHeartbeats() {
         Lease lease = new Lease(Duration.ofSeconds(30), Duration.ofSeconds(10));
 
-        assertThat(new LeaseTiming(LEAST, null).untilNextHeartbeat(lease)).isEqualTo(seconds(9));
-        assertThat(new LeaseTiming(MOST, null).untilNextHeartbeat(lease)).isBetween(seconds(10) + 1, seconds(11));
+        assertThat(new LeaseTiming(MIN_RANDOM, null).heartbeatDelayNanos(lease)).isEqualTo(seconds(9));
+        assertThat(new LeaseTiming(MAX_RANDOM, null).heartbeatDelayNanos(lease))
+                .isBetween(seconds(10) + 1, seconds(11));
     }
 
     private static long seconds(int seconds) {

@@ -47,14 +47,14 @@ class LiveRegistryTest {
             .start();
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
             task -> new Thread(task, "live-test-" + registry.port() + "-scheduler"));
-    private final ExecutorService blocking =
+    private final ExecutorService ioExecutor =
             Executors.newFixedThreadPool(3, task -> new Thread(task, "live-test-" + registry.port() + "-io"));
     private final RegistryBackend backend = new GuardedRegistry(
             List.of(new HttpRegistryProvider()
                     .create(registry.uri(), BackendContext.of(TimeSource.system(), ofSeconds(60)))),
             TimeSource.system(),
             Randomness.perThread(),
-            Pause.by(scheduler),
+            Pause.timedBy(scheduler),
             new ReadRetry(null, null, Randomness.seeded(1)),
             new Listeners(List.of()));
     private final Registrar registrar = registrar(backend, ofSeconds(30));
@@ -63,10 +63,10 @@ class LiveRegistryTest {
         return registrar(backend, closeTimeout);
     }
 
-    private Registrar registrar(RegistryBackend to, Duration closeTimeout) {
+    private Registrar registrar(RegistryBackend registryBackend, Duration closeTimeout) {
         return new Registrar(
-                to,
-                new SdkRuntime(TimeSource.system(), Randomness.perThread(), scheduler, blocking, Runnable::run),
+                registryBackend,
+                new SdkRuntime(TimeSource.system(), Randomness.perThread(), scheduler, ioExecutor, Runnable::run),
                 new RegistrationConfig(null, ofMillis(50), closeTimeout, false),
                 () -> "127.0.0.1",
                 new Listeners(List.of()));
@@ -76,13 +76,13 @@ class LiveRegistryTest {
     void stop() {
         registrar.close();
         backend.close();
-        blocking.shutdownNow();
+        ioExecutor.shutdownNow();
         scheduler.shutdownNow();
         registry.close();
     }
 
     private static LeaseLoop register(Registrar registrar, ServiceInstance instance) {
-        return registrar.register(registrar.complete(instance), () -> Health.UNCHECKED);
+        return registrar.register(registrar.fillDefaults(instance), () -> Health.UNCHECKED);
     }
 
     private static ServiceInstance orders(int port) {
@@ -106,7 +106,7 @@ class LiveRegistryTest {
     void unresponsiveInstanceExpires() {
         LeaseLoop registration = register(registrar(ofSeconds(1)), orders(80));
         registration.awaitUp(ofSeconds(60));
-        blocking.shutdownNow();
+        ioExecutor.shutdownNow();
 
         registryTime.advance(ofMillis(3_000));
 
@@ -129,12 +129,12 @@ class LiveRegistryTest {
     @Test
     @Tag("F18")
     void successorDoesNotWaitIfPredecessorClockWasAhead() {
-        RegistrationRequest killed = RegistrationRequest.of("orders", "127.0.0.1", 79)
+        RegistrationRequest predecessor = RegistrationRequest.of("orders", "127.0.0.1", 79)
                 .id("o-1")
                 .generation(System.currentTimeMillis() + Duration.ofHours(1).toMillis())
                 .build();
         for (int second = 0; second < 60; second++) {
-            registry.register(killed);
+            registry.register(predecessor);
             registryTime.advance(ofSeconds(1));
         }
 
@@ -150,7 +150,7 @@ class LiveRegistryTest {
         LeaseLoop registration = register(registrar(ofMillis(200)), orders(80));
         registration.awaitUp(ofSeconds(60));
         scheduler.shutdownNow();
-        blocking.shutdownNow();
+        ioExecutor.shutdownNow();
 
         registration.close();
 
@@ -172,25 +172,27 @@ class LiveRegistryTest {
 
     @Test
     void hungEndpointDelaysRegistrationsByItsTimeoutAndNoMore() throws IOException {
-        BackendContext hasty = BackendContext.of(TimeSource.system(), ofMillis(500));
-        BackendContext patient = BackendContext.of(TimeSource.system(), ofSeconds(60));
+        BackendContext shortTimeout = BackendContext.of(TimeSource.system(), ofMillis(500));
+        BackendContext longTimeout = BackendContext.of(TimeSource.system(), ofSeconds(60));
         HttpRegistryProvider http = new HttpRegistryProvider();
-        try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
-                RegistryBackend both = new GuardedRegistry(
+        try (ServerSocket unresponsiveServer = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
+                RegistryBackend failoverBackend = new GuardedRegistry(
                         List.of(
-                                http.create(URI.create("http://127.0.0.1:" + silent.getLocalPort()), hasty),
-                                http.create(registry.uri(), patient)),
+                                http.create(
+                                        URI.create("http://127.0.0.1:" + unresponsiveServer.getLocalPort()),
+                                        shortTimeout),
+                                http.create(registry.uri(), longTimeout)),
                         TimeSource.system(),
                         () -> -1L,
-                        Pause.by(scheduler),
+                        Pause.timedBy(scheduler),
                         new ReadRetry(null, null, Randomness.seeded(1)),
                         new Listeners(List.of()));
-                Registrar other = registrar(both, ofSeconds(30))) {
-            List<? extends LeaseLoop> all = IntStream.rangeClosed(1, 100)
-                    .mapToObj(port -> register(other, orders(port)))
+                Registrar failoverRegistrar = registrar(failoverBackend, ofSeconds(30))) {
+            List<? extends LeaseLoop> registrations = IntStream.rangeClosed(1, 100)
+                    .mapToObj(port -> register(failoverRegistrar, orders(port)))
                     .toList();
 
-            all.forEach(registration -> registration.awaitUp(ofSeconds(60)));
+            registrations.forEach(registration -> registration.awaitUp(ofSeconds(60)));
 
             assertThat(registry.instances("orders")).hasSize(100);
         }
@@ -200,22 +202,22 @@ class LiveRegistryTest {
     void thousandRegistrationsNeedNoExtraThreads() {
         backend.watch(Set.of("orders"), new RecordingListener());
         register(registrar, orders(80));
-        List<? extends LeaseLoop> all = IntStream.rangeClosed(1, 1_000)
+        List<? extends LeaseLoop> registrations = IntStream.rangeClosed(1, 1_000)
                 .mapToObj(port -> register(
                         registrar,
                         ServiceInstance.named("service-" + port % 20).port(port).build()))
                 .toList();
-        all.forEach(registration -> registration.awaitUp(ofSeconds(300)));
+        registrations.forEach(registration -> registration.awaitUp(ofSeconds(300)));
 
         assertThat(registry.instances().size()).isEqualTo(1_001);
         // One thread schedules, three make calls, and one reads the stream. OkHttp adds two or three per process.
-        assertThat(ownThreads()).hasSizeLessThanOrEqualTo(5);
+        assertThat(testThreadNames()).hasSizeLessThanOrEqualTo(5);
 
         registrar.close();
         assertThat(registry.instances().size()).isZero();
     }
 
-    private List<String> ownThreads() {
+    private List<String> testThreadNames() {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.contains("live-test-" + registry.port() + "-")

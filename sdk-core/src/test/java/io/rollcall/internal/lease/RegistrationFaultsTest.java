@@ -21,20 +21,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the faults in tests/faults.md that concern keeping a registration alive. */
-class RegistrationFaultsTest extends OnVirtualTime {
+class RegistrationFaultsTest extends RegistrarFixture {
 
     @Test
     @Tag("F06")
     void registeringAgainSendsLatestMetadata() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        registry.fails(Kind.UNAVAILABLE);
+        registry.failWith(Kind.UNAVAILABLE);
         loop.update(instance -> instance.metadata("colour", "green").weight(7));
         time.advance(ofSeconds(5));
-        registry.heals();
-        registry.forgetsAll();
+        registry.heal();
+        registry.loseData();
         time.advance(ofSeconds(11));
-        registry.forgetsAll();
+        registry.loseData();
         time.advance(ofSeconds(11));
 
         assertThat(registry.registered()).singleElement().satisfies(instance -> {
@@ -48,12 +48,12 @@ class RegistrationFaultsTest extends OnVirtualTime {
     void changeDuringARequestIsSentAfterIt() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        registry.before(request -> {
-            registry.heals();
+        registry.beforeRequest(request -> {
+            registry.heal();
             loop.update(instance -> instance.weight(7));
         });
 
-        status(loop, InstanceStatus.DOWN);
+        setStatus(loop, InstanceStatus.DOWN);
         time.runDue();
 
         assertThat(registry.requestKinds()).containsExactly(REGISTER, RENEW, REGISTER);
@@ -65,11 +65,12 @@ class RegistrationFaultsTest extends OnVirtualTime {
     @Test
     @Tag("F21")
     void retriesDetectionOfUnknownHost() {
-        ServiceInstance anywhere = ServiceInstance.named("orders").port(8080).build();
+        ServiceInstance hostlessInstance =
+                ServiceInstance.named("orders").port(8080).build();
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
         };
-        LeaseLoop loop = register(anywhere);
+        LeaseLoop loop = register(hostlessInstance);
         time.advance(ofSeconds(60));
         assertThat(registry.requestKinds()).isEmpty();
         assertThat(loop.problem()).contains("host: none was found");
@@ -94,10 +95,10 @@ class RegistrationFaultsTest extends OnVirtualTime {
             throw new IllegalStateException("host: none was found");
         };
         register(ServiceInstance.named("orders").port(8080).build());
-        AtomicInteger turns = new AtomicInteger();
+        AtomicInteger iterations = new AtomicInteger();
         AtomicBoolean logged = new AtomicBoolean();
         ownAddress = () -> {
-            turns.incrementAndGet();
+            iterations.incrementAndGet();
             throw new IllegalArgumentException("a bug") {
                 @Override
                 public @Nullable Throwable getCause() {
@@ -109,11 +110,11 @@ class RegistrationFaultsTest extends OnVirtualTime {
             };
         };
 
-        while (turns.get() == 0) {
+        while (iterations.get() == 0) {
             time.advance(Duration.ofMillis(1));
         }
 
-        assertThat(turns).hasValue(1);
+        assertThat(iterations).hasValue(1);
     }
 
     @Test
@@ -138,11 +139,12 @@ class RegistrationFaultsTest extends OnVirtualTime {
         ownAddress = () -> {
             throw new IllegalStateException("host: none was found");
         };
-        ServiceInstance anywhere =
+        ServiceInstance hostlessInstance =
                 ServiceInstance.named("o".repeat(128)).port(8080).build();
 
-        assertThat(registrar.complete(anywhere).instance().id())
-                .isNotEqualTo(registrar.complete(anywhere).instance().id());
+        assertThat(registrar.fillDefaults(hostlessInstance).instance().id())
+                .isNotEqualTo(
+                        registrar.fillDefaults(hostlessInstance).instance().id());
     }
 
     @Test
@@ -165,7 +167,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     void registersAgainAfterRegistryIsEmptied() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(25));
-        registry.forgetsAll();
+        registry.loseData();
 
         time.advance(ofSeconds(11));
 
@@ -173,8 +175,9 @@ class RegistrationFaultsTest extends OnVirtualTime {
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
         assertThat(registry.requestKinds()).filteredOn(REGISTER::equals).hasSize(2);
         assertThat(registry.requestKinds()).endsWith(RENEW, REGISTER);
-        int last = registry.moments().size() - 1;
-        assertThat(registry.moments().get(last)).isEqualTo(registry.moments().get(last - 1));
+        int last = registry.requestTimes().size() - 1;
+        assertThat(registry.requestTimes().get(last))
+                .isEqualTo(registry.requestTimes().get(last - 1));
     }
 
     @Test
@@ -182,7 +185,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     void selfCheckDetectsLostEntry() {
         register(orders());
         time.advance(ofSeconds(5));
-        registry.losesSilently();
+        registry.loseDataSilently();
 
         time.advance(ofSeconds(110));
 
@@ -192,8 +195,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     @Test
     @Tag("F10")
     void olderEntryIsReplaced() {
-        registry.holdsFromElsewhere(
-                orders().toBuilder().generation(1).host("10.9.9.9").build());
+        registry.putEntry(orders().toBuilder().generation(1).host("10.9.9.9").build());
 
         LeaseLoop loop = register(orders());
         time.runDue();
@@ -206,8 +208,9 @@ class RegistrationFaultsTest extends OnVirtualTime {
     void newerGenerationSupersedes() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        ServiceInstance newer = orders().toBuilder().generation(Long.MAX_VALUE).build();
-        registry.holdsFromElsewhere(newer);
+        ServiceInstance newerInstance =
+                orders().toBuilder().generation(Long.MAX_VALUE).build();
+        registry.putEntry(newerInstance);
         time.advance(ofSeconds(11));
 
         assertThat(loop.state()).isEqualTo(State.SUPERSEDED);
@@ -215,10 +218,10 @@ class RegistrationFaultsTest extends OnVirtualTime {
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.kind()).isEqualTo(Kind.CONFLICT));
         loop.closeAsync();
-        int sent = registry.received().size();
+        int requestCount = registry.requests().size();
         time.advance(ofSeconds(15));
-        assertThat(registry.received()).hasSize(sent);
-        assertThat(registry.registered()).containsExactly(newer);
+        assertThat(registry.requests()).hasSize(requestCount);
+        assertThat(registry.registered()).containsExactly(newerInstance);
     }
 
     @Test
@@ -226,14 +229,15 @@ class RegistrationFaultsTest extends OnVirtualTime {
     void olderGenerationCannotRemoveNewer() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        ServiceInstance newer = orders().toBuilder().generation(Long.MAX_VALUE).build();
-        registry.holdsFromElsewhere(newer);
+        ServiceInstance newerInstance =
+                orders().toBuilder().generation(Long.MAX_VALUE).build();
+        registry.putEntry(newerInstance);
 
         loop.closeAsync();
         time.advance(ofSeconds(6));
 
         assertThat(loop.state()).isEqualTo(State.CLOSED);
-        assertThat(registry.registered()).containsExactly(newer);
+        assertThat(registry.registered()).containsExactly(newerInstance);
     }
 
     @Test
@@ -241,7 +245,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     void unexpectedExceptionDoesNotStopTheHeartbeats() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(5));
-        registry.before(request -> {
+        registry.beforeRequest(request -> {
             throw new IllegalStateException("a bug");
         });
         time.advance(ofSeconds(10));
@@ -250,7 +254,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
                 .asString()
                 .contains("a bug");
 
-        registry.heals();
+        registry.heal();
         time.advance(ofSeconds(11));
 
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
@@ -260,12 +264,12 @@ class RegistrationFaultsTest extends OnVirtualTime {
     @Test
     @Tag("F16")
     void retriesAtLeastEveryThirdOfTtl() {
-        registry.fails(Kind.TIMEOUT);
+        registry.failWith(Kind.TIMEOUT);
         register(orders());
 
         time.advance(Duration.ofHours(1));
 
-        assertThat(RegistrationLoopTest.gaps(registry.moments()))
+        assertThat(RegistrationLoopTest.gaps(registry.requestTimes()))
                 .hasSizeGreaterThan(500)
                 .allSatisfy(gap -> assertThat(gap).isLessThanOrEqualTo(ofSeconds(10)));
     }
@@ -276,9 +280,9 @@ class RegistrationFaultsTest extends OnVirtualTime {
         register(orders());
         for (int outage = 0; outage < 50; outage++) {
             time.advance(ofSeconds(20));
-            registry.fails(Kind.UNAVAILABLE);
+            registry.failWith(Kind.UNAVAILABLE);
             time.advance(ofSeconds(9));
-            registry.heals();
+            registry.heal();
             time.advance(ofSeconds(10));
             assertThat(registry.registered()).as("after outage %d", outage).hasSize(1);
         }
@@ -294,7 +298,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
         time.leap(ofSeconds(31));
 
         assertThat(registry.requestKinds()).endsWith(REGISTER);
-        assertThat(registry.moments()).filteredOn(ofSeconds(43)::equals).hasSize(1);
+        assertThat(registry.requestTimes()).filteredOn(ofSeconds(43)::equals).hasSize(1);
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
     }
 
@@ -303,12 +307,12 @@ class RegistrationFaultsTest extends OnVirtualTime {
     void leaseCountsFromWhenItsRenewalWasSent() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        registry.before(request -> {
+        registry.beforeRequest(request -> {
             time.advance(ofSeconds(25));
-            registry.fails(Kind.UNAVAILABLE);
+            registry.failWith(Kind.UNAVAILABLE);
         });
 
-        status(loop, InstanceStatus.DOWN);
+        setStatus(loop, InstanceStatus.DOWN);
         time.advance(ofSeconds(4));
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
 
@@ -327,15 +331,14 @@ class RegistrationFaultsTest extends OnVirtualTime {
         time.advance(ofSeconds(30));
 
         assertThat(registry.requestKinds()).containsOnlyOnce(REGISTER);
-        assertThat(RegistrationLoopTest.gaps(registry.moments()))
+        assertThat(RegistrationLoopTest.gaps(registry.requestTimes()))
                 .allSatisfy(gap -> assertThat(gap).isBetween(ofSeconds(9), ofSeconds(11)));
     }
 
     @Test
     @Tag("F18")
     void clockSetBackBeforeRestartDoesNotLockOut() {
-        registry.holdsFromElsewhere(
-                orders().toBuilder().generation(Long.MAX_VALUE).build());
+        registry.putEntry(orders().toBuilder().generation(Long.MAX_VALUE).build());
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(29));
         assertThat(loop.state()).isEqualTo(State.REGISTERING);
@@ -367,17 +370,17 @@ class RegistrationFaultsTest extends OnVirtualTime {
     @Test
     @Tag("F23")
     void instancesOfOneHostAreIndependent() {
-        LeaseLoop one = register(
+        LeaseLoop first = register(
                 ServiceInstance.named("orders").host("10.0.0.1").port(8080).build());
-        LeaseLoop other = register(
+        LeaseLoop second = register(
                 ServiceInstance.named("orders").host("10.0.0.1").port(8081).build());
         time.advance(ofSeconds(1));
         assertThat(registry.registered()).hasSize(2);
 
-        one.closeAsync();
+        first.closeAsync();
         time.advance(ofSeconds(2));
 
-        assertThat(registry.registered()).containsExactly(other.instance());
+        assertThat(registry.registered()).containsExactly(second.instance());
     }
 
     @ParameterizedTest(name = "a registry that is {0} at start for an hour is joined when it is back")
@@ -386,12 +389,12 @@ class RegistrationFaultsTest extends OnVirtualTime {
             value = Kind.class,
             names = {"UNAVAILABLE", "TIMEOUT", "UNAUTHORIZED", "INVALID"})
     void registersLaterIfRegistryIsDownAtStartup(Kind kind) {
-        registry.fails(kind);
+        registry.failWith(kind);
         LeaseLoop loop = register(orders());
         time.advance(Duration.ofHours(1));
         assertThat(loop.state()).isEqualTo(State.REGISTERING);
 
-        registry.heals();
+        registry.heal();
         time.advance(ofSeconds(10));
 
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
@@ -402,7 +405,7 @@ class RegistrationFaultsTest extends OnVirtualTime {
     void reportsLeaseAsLostIfItExpiresDuringOutage() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        registry.fails(Kind.UNAVAILABLE);
+        registry.failWith(Kind.UNAVAILABLE);
         time.advance(ofSeconds(20));
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
         assertThat(loop.lastError()).isNotNull();
@@ -416,15 +419,15 @@ class RegistrationFaultsTest extends OnVirtualTime {
     void watchdogWakesALoopWithoutATimer() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        blocking = task -> {
+        ioExecutor = task -> {
             throw new IllegalStateException("this task is lost");
         };
         time.advance(ofSeconds(14));
-        blocking = Runnable::run;
+        ioExecutor = Runnable::run;
 
         time.advance(ofSeconds(14));
 
-        assertThat(overdue).hasSize(1);
+        assertThat(overdueEvents).hasSize(1);
         assertThat(registry.requestKinds()).startsWith(REGISTER, RENEW).doesNotHaveDuplicates();
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
     }
@@ -434,11 +437,11 @@ class RegistrationFaultsTest extends OnVirtualTime {
     void errorOfTheThreadPoolIsSurvived() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        blocking = task -> {
+        ioExecutor = task -> {
             throw new OutOfMemoryError("unable to create native thread");
         };
         time.advance(ofSeconds(15));
-        blocking = Runnable::run;
+        ioExecutor = Runnable::run;
 
         time.advance(ofSeconds(14));
 
@@ -451,17 +454,17 @@ class RegistrationFaultsTest extends OnVirtualTime {
     void timersSurviveInternalException() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        AtomicInteger thrown = new AtomicInteger();
-        onClock = () -> {
-            thrown.incrementAndGet();
+        AtomicInteger failures = new AtomicInteger();
+        onClockRead = () -> {
+            failures.incrementAndGet();
             throw new IllegalStateException("a bug");
         };
         time.advance(ofSeconds(15));
-        onClock = () -> {};
+        onClockRead = () -> {};
 
         time.advance(ofSeconds(14));
 
-        assertThat(thrown).hasValueGreaterThan(1);
+        assertThat(failures).hasValueGreaterThan(1);
         assertThat(registry.requestKinds()).startsWith(REGISTER, RENEW);
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
     }

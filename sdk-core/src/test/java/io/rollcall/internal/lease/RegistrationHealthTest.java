@@ -12,14 +12,14 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.RegistryException.Kind;
-import io.rollcall.testing.ScriptedRegistry.Received;
+import io.rollcall.testing.ScriptedRegistry.RecordedRequest;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the results of health checks affect a registration. */
-class RegistrationHealthTest extends OnVirtualTime {
+class RegistrationHealthTest extends RegistrarFixture {
 
     @BeforeEach
     void start() {
@@ -34,7 +34,7 @@ class RegistrationHealthTest extends OnVirtualTime {
         assertThat(loop.whenUp()).isNotDone();
         assertThat(loop.isUp()).isFalse();
 
-        checksReport(InstanceStatus.UP);
+        reportHealth(InstanceStatus.UP);
 
         assertThat(statuses()).containsExactly(InstanceStatus.STARTING, InstanceStatus.UP);
         assertThat(loop.whenUp()).isCompleted();
@@ -44,7 +44,7 @@ class RegistrationHealthTest extends OnVirtualTime {
 
     @Test
     void registersWithExistingResultImmediately() {
-        checksReport(InstanceStatus.UP);
+        reportHealth(InstanceStatus.UP);
         register(orders());
         time.runDue();
 
@@ -53,30 +53,30 @@ class RegistrationHealthTest extends OnVirtualTime {
 
     @Test
     void sendsResultWithoutWaitingForHeartbeat() {
-        LeaseLoop loop = registeredAndUp();
+        LeaseLoop loop = registerHealthyInstance();
 
-        checksReport(InstanceStatus.DOWN);
+        reportHealth(InstanceStatus.DOWN);
 
         assertThat(statuses()).endsWith(InstanceStatus.DOWN);
         assertThat(time.elapsed()).isEqualTo(ofSeconds(1));
         assertThat(loop.instance().status()).isEqualTo(InstanceStatus.DOWN);
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
         assertThat(events).last().isEqualTo("unhealthy: db: found DOWN");
-        checksReport(InstanceStatus.UP);
+        reportHealth(InstanceStatus.UP);
         assertThat(statuses()).endsWith(InstanceStatus.DOWN, InstanceStatus.UP);
     }
 
     @Test
     void keepsUserDrainAndSendsResultAfterIt() {
-        LeaseLoop loop = registeredAndUp();
+        LeaseLoop loop = registerHealthyInstance();
         loop.drain();
         time.runDue();
 
-        checksReport(InstanceStatus.DOWN);
-        checksReport(InstanceStatus.UP);
-        checksReport(InstanceStatus.DOWN);
+        reportHealth(InstanceStatus.DOWN);
+        reportHealth(InstanceStatus.UP);
+        reportHealth(InstanceStatus.DOWN);
         assertThat(statuses()).containsExactly(InstanceStatus.UP, InstanceStatus.DRAINING);
-        status(loop, InstanceStatus.UP);
+        setStatus(loop, InstanceStatus.UP);
         time.runDue();
 
         assertThat(statuses()).endsWith(InstanceStatus.DRAINING, InstanceStatus.DOWN);
@@ -84,27 +84,27 @@ class RegistrationHealthTest extends OnVirtualTime {
 
     @Test
     void updateWhileDownDoesNotStoreCheckResultAsUserStatus() {
-        LeaseLoop loop = registeredAndUp();
-        checksReport(InstanceStatus.DOWN);
+        LeaseLoop loop = registerHealthyInstance();
+        reportHealth(InstanceStatus.DOWN);
 
         loop.update(instance -> instance.weight(7));
         time.runDue();
-        checksReport(InstanceStatus.UP);
+        reportHealth(InstanceStatus.UP);
 
-        assertThat(registry.registered()).singleElement().satisfies(held -> {
-            assertThat(held.status()).isEqualTo(InstanceStatus.UP);
-            assertThat(held.weight()).isEqualTo(7);
+        assertThat(registry.registered()).singleElement().satisfies(entry -> {
+            assertThat(entry.status()).isEqualTo(InstanceStatus.UP);
+            assertThat(entry.weight()).isEqualTo(7);
         });
     }
 
     @Test
     @Tag("F06")
     void reRegistrationSendsTheNewestResult() {
-        registeredAndUp();
-        registry.fails(Kind.UNAVAILABLE);
-        checksReport(InstanceStatus.DOWN);
-        registry.forgetsAll();
-        registry.heals();
+        registerHealthyInstance();
+        registry.failWith(Kind.UNAVAILABLE);
+        reportHealth(InstanceStatus.DOWN);
+        registry.loseData();
+        registry.heal();
         time.advance(ofSeconds(20));
 
         assertThat(registry.registered())
@@ -117,12 +117,12 @@ class RegistrationHealthTest extends OnVirtualTime {
     @Test
     @Tag("F02")
     void resultAfterTheRemovalIsNotSent() {
-        LeaseLoop loop = registeredAndUp();
+        LeaseLoop loop = registerHealthyInstance();
         loop.closeAsync();
         time.advance(ofMillis(500));
-        checksReport(InstanceStatus.DOWN);
+        reportHealth(InstanceStatus.DOWN);
         time.advance(ofSeconds(1));
-        checksReport(InstanceStatus.UP);
+        reportHealth(InstanceStatus.UP);
         time.advance(ofSeconds(60));
 
         assertThat(registry.requestKinds()).endsWith(DEREGISTER).containsOnlyOnce(DEREGISTER);
@@ -131,22 +131,22 @@ class RegistrationHealthTest extends OnVirtualTime {
         assertThat(loop.state()).isEqualTo(State.CLOSED);
     }
 
-    private LeaseLoop registeredAndUp() {
-        checksReport(InstanceStatus.UP);
+    private LeaseLoop registerHealthyInstance() {
+        reportHealth(InstanceStatus.UP);
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
         return loop;
     }
 
-    private void checksReport(InstanceStatus status) {
+    private void reportHealth(InstanceStatus status) {
         health = Health.of(status, status == InstanceStatus.UP ? "" : "db: found " + status);
-        registrar.healthChanged();
+        registrar.onHealthChanged();
         time.runDue();
     }
 
     private List<InstanceStatus> statuses() {
-        return registry.received().stream()
-                .map(Received::instance)
+        return registry.requests().stream()
+                .map(RecordedRequest::instance)
                 .map(ServiceInstance::status)
                 .toList();
     }

@@ -14,7 +14,7 @@ import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
 import io.rollcall.registry.security.Credentials;
 import io.rollcall.registry.support.RegistryFailures;
-import io.rollcall.testing.ScriptedRegistry.Received;
+import io.rollcall.testing.ScriptedRegistry.RecordedRequest;
 import io.rollcall.testing.ScriptedRegistry.RequestKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class RegistrationLoopTest extends OnVirtualTime {
+class RegistrationLoopTest extends RegistrarFixture {
 
     @Test
     void isRegisteredAndThenRenewedAtTheLeasesInterval() {
@@ -31,7 +31,7 @@ class RegistrationLoopTest extends OnVirtualTime {
         time.advance(ofSeconds(60));
 
         assertThat(registry.requestKinds()).startsWith(REGISTER, RENEW).containsOnly(REGISTER, RENEW);
-        assertThat(gaps(registry.moments()).subList(0, 5))
+        assertThat(gaps(registry.requestTimes()).subList(0, 5))
                 .allSatisfy(gap -> assertThat(gap).isBetween(ofSeconds(9), ofSeconds(11)));
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
         assertThat(loop.lastError()).isNull();
@@ -39,11 +39,11 @@ class RegistrationLoopTest extends OnVirtualTime {
 
     @Test
     void keepsHeartbeatIntervalIfResponsesAreSlow() {
-        registry.after(request -> time.advance(ofSeconds(6)));
+        registry.afterRequest(request -> time.advance(ofSeconds(6)));
         register(orders());
         time.advance(ofSeconds(60));
 
-        assertThat(gaps(registry.moments()))
+        assertThat(gaps(registry.requestTimes()))
                 .hasSizeGreaterThan(4)
                 .allSatisfy(gap -> assertThat(gap).isBetween(ofSeconds(9), ofSeconds(11)));
     }
@@ -52,7 +52,7 @@ class RegistrationLoopTest extends OnVirtualTime {
     void awaitUpGivesOnlyAdviceOfLastError() {
         RegistryFailures failures = new RegistryFailures(
                 "consul", new RegistryFailures.Advice("", "", "Check the token."), Credentials.none());
-        registry.before(request -> {
+        registry.beforeRequest(request -> {
             throw failures.failed(RegistryException.Kind.UNAUTHORIZED, "registering", "Permission denied.");
         });
         LeaseLoop loop = register(orders());
@@ -64,15 +64,17 @@ class RegistrationLoopTest extends OnVirtualTime {
 
     @Test
     void heartbeatOverrideIsUsedButNeverBeyondHalfTheLease() {
-        OnVirtualTime hasty = with(new RegistrationConfig(ofSeconds(2), ofSeconds(1), ofSeconds(5), false));
-        hasty.register(orders());
-        hasty.time.advance(ofSeconds(10));
-        assertThat(hasty.registry.received()).hasSizeBetween(5, 7);
+        RegistrarFixture shortInterval =
+                fixtureWith(new RegistrationConfig(ofSeconds(2), ofSeconds(1), ofSeconds(5), false));
+        shortInterval.register(orders());
+        shortInterval.time.advance(ofSeconds(10));
+        assertThat(shortInterval.registry.requests()).hasSizeBetween(5, 7);
 
-        OnVirtualTime lazy = with(new RegistrationConfig(ofSeconds(300), ofSeconds(1), ofSeconds(5), false));
-        lazy.register(orders());
-        lazy.time.advance(ofSeconds(300));
-        assertThat(lazy.registry.requestKinds()).containsOnlyOnce(REGISTER);
+        RegistrarFixture longInterval =
+                fixtureWith(new RegistrationConfig(ofSeconds(300), ofSeconds(1), ofSeconds(5), false));
+        longInterval.register(orders());
+        longInterval.time.advance(ofSeconds(300));
+        assertThat(longInterval.registry.requestKinds()).containsOnlyOnce(REGISTER);
     }
 
     @Test
@@ -80,11 +82,11 @@ class RegistrationLoopTest extends OnVirtualTime {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
 
-        status(loop, InstanceStatus.DOWN);
+        setStatus(loop, InstanceStatus.DOWN);
         time.runDue();
 
-        Received last = registry.received().get(registry.received().size() - 1);
-        assertThat(last.at()).isEqualTo(ofSeconds(1));
+        RecordedRequest last = registry.requests().get(registry.requests().size() - 1);
+        assertThat(last.time()).isEqualTo(ofSeconds(1));
         assertThat(last.kind()).isEqualTo(RENEW);
         assertThat(last.instance().status()).isEqualTo(InstanceStatus.DOWN);
     }
@@ -130,14 +132,14 @@ class RegistrationLoopTest extends OnVirtualTime {
         time.advance(ofSeconds(1));
 
         assertThat(registry.requestKinds()).containsExactly(REGISTER, RENEW, DEREGISTER);
-        assertThat(registry.moments().get(2)).isEqualTo(ofSeconds(2));
+        assertThat(registry.requestTimes().get(2)).isEqualTo(ofSeconds(2));
         assertThat(loop.state()).isEqualTo(State.CLOSED);
         assertThat(registry.registered()).isEmpty();
     }
 
     @Test
     void closesUnregisteredInstanceWithoutRegistry() {
-        registry.fails(Kind.UNAUTHORIZED);
+        registry.failWith(Kind.UNAUTHORIZED);
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(60));
 
@@ -147,7 +149,7 @@ class RegistrationLoopTest extends OnVirtualTime {
 
     @Test
     void awaitUpNamesTheLastErrorAndWhatToDo() {
-        registry.fails(Kind.UNAUTHORIZED);
+        registry.failWith(Kind.UNAUTHORIZED);
         LeaseLoop loop = register(orders());
         time.runDue();
 
@@ -165,7 +167,7 @@ class RegistrationLoopTest extends OnVirtualTime {
         time.runDue();
         assertThat(loop.whenUp()).isNotDone();
 
-        status(loop, InstanceStatus.UP);
+        setStatus(loop, InstanceStatus.UP);
         time.runDue();
 
         assertThat(loop.whenUp()).isCompleted();
@@ -183,29 +185,29 @@ class RegistrationLoopTest extends OnVirtualTime {
 
     @Test
     void failFastFailsWithTheFirstFailureAndLeavesNothingBehind() {
-        OnVirtualTime strict = with(new RegistrationConfig(null, ofSeconds(1), ofSeconds(5), true));
-        strict.registry.fails(Kind.UNAUTHORIZED);
+        RegistrarFixture failFast = fixtureWith(new RegistrationConfig(null, ofSeconds(1), ofSeconds(5), true));
+        failFast.registry.failWith(Kind.UNAUTHORIZED);
 
-        assertThatThrownBy(() -> strict.register(orders())).isInstanceOf(RegistryException.class);
-        strict.time.advance(ofSeconds(60));
+        assertThatThrownBy(() -> failFast.register(orders())).isInstanceOf(RegistryException.class);
+        failFast.time.advance(ofSeconds(60));
 
-        assertThat(strict.registry.requestKinds()).containsExactly(REGISTER);
-        assertThat(strict.registrar.registrations()).isEmpty();
+        assertThat(failFast.registry.requestKinds()).containsExactly(REGISTER);
+        assertThat(failFast.registrar.registrations()).isEmpty();
     }
 
     @Test
     void failFastEndsAfterOneRemovalAndRetriesInTheBackground() {
-        OnVirtualTime strict = with(new RegistrationConfig(null, ofSeconds(1), ofSeconds(5), true));
-        strict.registry.fails(Kind.TIMEOUT);
+        RegistrarFixture failFast = fixtureWith(new RegistrationConfig(null, ofSeconds(1), ofSeconds(5), true));
+        failFast.registry.failWith(Kind.TIMEOUT);
 
-        assertThatThrownBy(() -> strict.register(orders())).isInstanceOf(RegistryException.class);
-        strict.time.advance(ofSeconds(5));
+        assertThatThrownBy(() -> failFast.register(orders())).isInstanceOf(RegistryException.class);
+        failFast.time.advance(ofSeconds(5));
 
-        assertThat(strict.registry.requestKinds()).containsExactly(REGISTER, DEREGISTER);
-        assertThat(strict.registrar.registrations()).isEmpty();
-        strict.registry.heals();
-        strict.time.advance(ofSeconds(60));
-        assertThat(strict.registry.requestKinds()).containsExactly(REGISTER, DEREGISTER, DEREGISTER);
+        assertThat(failFast.registry.requestKinds()).containsExactly(REGISTER, DEREGISTER);
+        assertThat(failFast.registrar.registrations()).isEmpty();
+        failFast.registry.heal();
+        failFast.time.advance(ofSeconds(60));
+        assertThat(failFast.registry.requestKinds()).containsExactly(REGISTER, DEREGISTER, DEREGISTER);
     }
 
     @Test
@@ -223,10 +225,10 @@ class RegistrationLoopTest extends OnVirtualTime {
         assertThatThrownBy(() -> register(orders())).isInstanceOf(IllegalStateException.class);
     }
 
-    static List<Duration> gaps(List<Duration> moments) {
+    static List<Duration> gaps(List<Duration> times) {
         List<Duration> gaps = new ArrayList<>();
-        for (int i = 1; i < moments.size(); i++) {
-            gaps.add(moments.get(i).minus(moments.get(i - 1)));
+        for (int i = 1; i < times.size(); i++) {
+            gaps.add(times.get(i).minus(times.get(i - 1)));
         }
         return gaps;
     }

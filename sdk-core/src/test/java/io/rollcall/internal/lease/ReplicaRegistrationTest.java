@@ -14,17 +14,17 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Processes that register the same address, and so have the same default id. */
-class ReplicaRegistrationTest extends OnVirtualTime {
+class ReplicaRegistrationTest extends RegistrarFixture {
     private static final ServiceInstance REPLICA =
             ServiceInstance.named("orders").host("router").port(8080).build();
-    private static final ServiceInstance NEWER =
+    private static final ServiceInstance NEWER_REPLICA =
             REPLICA.toBuilder().generation(Long.MAX_VALUE).build();
 
     private LeaseLoop supersede(ServiceInstance instance) {
         LeaseLoop loop = register(instance);
         time.advance(ofSeconds(1));
-        registry.holdsFromElsewhere(
-                instance.toBuilder().generation(NEWER.generation()).build());
+        registry.putEntry(
+                instance.toBuilder().generation(NEWER_REPLICA.generation()).build());
         return loop;
     }
 
@@ -37,26 +37,26 @@ class ReplicaRegistrationTest extends OnVirtualTime {
 
         assertThat(loop.instance().id()).startsWith(REPLICA.id() + "-");
         assertThat(loop.instance().generation()).isEqualTo(generation);
-        assertThat(registry.registered()).containsExactly(NEWER, loop.instance());
+        assertThat(registry.registered()).containsExactly(NEWER_REPLICA, loop.instance());
         assertThat(events).containsExactly("REGISTERING → REGISTERED");
     }
 
     @Test
     void replicaThatRegistersAfterANewerReplicaIsUpImmediately() {
-        registry.holdsFromElsewhere(NEWER);
+        registry.putEntry(NEWER_REPLICA);
 
         LeaseLoop loop = register(REPLICA);
         time.runDue();
 
         assertThat(loop.whenFirstResult()).isCompleted();
-        assertThat(registry.registered()).containsExactly(NEWER, loop.instance());
+        assertThat(registry.registered()).containsExactly(NEWER_REPLICA, loop.instance());
     }
 
     @Test
     void newIdFitsIfTheDefaultIdHasTheMaximumLength() {
-        ServiceInstance longest =
+        ServiceInstance longNameInstance =
                 ServiceInstance.named("o".repeat(128)).host("router").port(8080).build();
-        LeaseLoop loop = supersede(longest);
+        LeaseLoop loop = supersede(longNameInstance);
 
         time.advance(ofSeconds(11));
 
@@ -77,14 +77,14 @@ class ReplicaRegistrationTest extends OnVirtualTime {
     void replicaStaysUpAndWaitsIfTheRegistryHoldsOneEntryPerAddress() {
         LeaseLoop loop = register(REPLICA);
         time.advance(ofSeconds(1));
-        registry.fails(Kind.CONFLICT);
+        registry.failWith(Kind.CONFLICT);
 
         time.advance(ofSeconds(300));
         assertThat(loop.isUp()).isTrue();
         assertThat(loop.problem()).isNull();
         assertThat(registry.registered()).isEmpty();
 
-        registry.heals();
+        registry.heal();
         time.advance(ofSeconds(11));
         assertThat(registry.registered()).containsExactly(loop.instance());
         assertThat(events).containsExactly("REGISTERING → REGISTERED");
@@ -92,16 +92,16 @@ class ReplicaRegistrationTest extends OnVirtualTime {
 
     @Test
     void waitingReplicaDrainsAndClosesInTime() {
-        registry.fails(Kind.CONFLICT);
+        registry.failWith(Kind.CONFLICT);
         LeaseLoop loop = register(REPLICA);
         time.advance(ofSeconds(1));
 
-        CompletableFuture<Boolean> drained = registrar.drain();
+        CompletableFuture<Boolean> drainResult = registrar.drain();
         time.advance(ofSeconds(2));
         loop.closeAsync();
         time.runDue();
 
-        assertThat(drained).isCompletedWithValue(true);
+        assertThat(drainResult).isCompletedWithValue(true);
         assertThat(loop.state()).isEqualTo(State.CLOSED);
     }
 

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests registering an id that a process with a higher generation already holds. */
-class SuccessionTest extends OnVirtualTime {
+class SuccessionTest extends RegistrarFixture {
 
     @Test
     @Tag("F18")
     void registersImmediatelyIfPredecessorClockWasAhead() {
-        ServiceInstance killed = killedProcess(Duration.ofHours(1));
+        ServiceInstance predecessor = addEntryOfKilledProcess(Duration.ofHours(1));
         time.advance(ofSeconds(20));
 
         LeaseLoop loop = register(orders().toBuilder().port(9090).build());
@@ -27,62 +27,61 @@ class SuccessionTest extends OnVirtualTime {
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
         assertThat(loop.lastError()).isNull();
         assertThat(loop.whenFirstResult()).isCompleted();
-        assertThat(loop.instance().generation()).isGreaterThan(killed.generation());
+        assertThat(loop.instance().generation()).isGreaterThan(predecessor.generation());
         assertThat(registry.registered()).containsExactly(loop.instance());
     }
 
     @Test
     @Tag("F10")
     void olderProcessDoesNotTakeOver() {
-        registry.fails(Kind.UNAVAILABLE);
-        LeaseLoop older = register(orders());
+        registry.failWith(Kind.UNAVAILABLE);
+        LeaseLoop olderLoop = register(orders());
         time.advance(ofSeconds(10));
-        ServiceInstance newer = killedProcess(Duration.ofHours(1));
-        registry.heals();
+        ServiceInstance newerEntry = addEntryOfKilledProcess(Duration.ofHours(1));
+        registry.heal();
 
         time.advance(ofSeconds(29));
 
-        assertThat(older.state()).isEqualTo(State.REGISTERING);
-        assertThat(registry.registered()).containsExactly(newer);
+        assertThat(olderLoop.state()).isEqualTo(State.REGISTERING);
+        assertThat(registry.registered()).containsExactly(newerEntry);
     }
 
     @Test
     @Tag("F10")
     void suspendedProcessDoesNotTakeOver() {
-        registry.fails(Kind.UNAVAILABLE);
-        LeaseLoop suspended = register(orders());
+        registry.failWith(Kind.UNAVAILABLE);
+        LeaseLoop suspendedLoop = register(orders());
         time.advance(ofSeconds(1));
-        registry.grants(ofSeconds(300), ofSeconds(100));
-        ServiceInstance newer = killedProcess(Duration.ofHours(2));
-        registry.heldFor(newer, Duration.ofMinutes(50));
+        registry.setLease(ofSeconds(300), ofSeconds(100));
+        ServiceInstance newerEntry = addEntryOfKilledProcess(Duration.ofHours(2));
+        registry.setEntryAge(newerEntry, Duration.ofMinutes(50));
         time.stepWallClock(Duration.ofHours(1));
-        registry.heals();
+        registry.heal();
 
         time.advance(ofSeconds(29));
 
-        assertThat(suspended.state()).isEqualTo(State.REGISTERING);
-        assertThat(registry.registered()).containsExactly(newer);
+        assertThat(suspendedLoop.state()).isEqualTo(State.REGISTERING);
+        assertThat(registry.registered()).containsExactly(newerEntry);
     }
 
     @Test
     @Tag("F10")
     void replacedProcessDoesNotComeBack() {
-        LeaseLoop replaced = register(orders());
+        LeaseLoop replacedLoop = register(orders());
         time.advance(ofSeconds(1));
-        ServiceInstance newer = killedProcess(Duration.ofHours(1));
-        registry.heldFor(newer, Duration.ofDays(1));
+        ServiceInstance newerEntry = addEntryOfKilledProcess(Duration.ofHours(1));
+        registry.setEntryAge(newerEntry, Duration.ofDays(1));
 
         time.advance(ofSeconds(11));
 
-        assertThat(replaced.state()).isEqualTo(State.SUPERSEDED);
-        assertThat(registry.registered()).containsExactly(newer);
+        assertThat(replacedLoop.state()).isEqualTo(State.SUPERSEDED);
+        assertThat(registry.registered()).containsExactly(newerEntry);
     }
 
     @Test
     @Tag("F40")
     void waitsForLeaseOfHighestGeneration() {
-        registry.holdsFromElsewhere(
-                orders().toBuilder().generation(Long.MAX_VALUE).build());
+        registry.putEntry(orders().toBuilder().generation(Long.MAX_VALUE).build());
         time.advance(ofSeconds(20));
 
         LeaseLoop loop = register(orders());
@@ -95,7 +94,7 @@ class SuccessionTest extends OnVirtualTime {
 
     @Test
     void ordersOnlyByUserDefinedGenerations() {
-        registry.holdsFromElsewhere(orders().toBuilder().generation(7).build());
+        registry.putEntry(orders().toBuilder().generation(7).build());
         time.advance(ofSeconds(20));
 
         LeaseLoop loop = register(orders().toBuilder().generation(6).build());
@@ -108,12 +107,12 @@ class SuccessionTest extends OnVirtualTime {
     @Test
     @Tag("F40")
     void backsOffIfRegistryAlwaysReportsHigherGeneration() {
-        registry.before(request -> {
-            ServiceInstance higher = request.instance().toBuilder()
+        registry.beforeRequest(request -> {
+            ServiceInstance newerEntry = request.instance().toBuilder()
                     .generation(request.instance().generation() + 1)
                     .build();
-            registry.holdsFromElsewhere(higher);
-            registry.heldFor(higher, Duration.ofDays(1));
+            registry.putEntry(newerEntry);
+            registry.setEntryAge(newerEntry, Duration.ofDays(1));
         });
         register(orders());
 
@@ -123,11 +122,11 @@ class SuccessionTest extends OnVirtualTime {
     }
 
     /** Returns the entry left by a killed process whose clock was ahead by the given duration. */
-    private ServiceInstance killedProcess(Duration ahead) {
-        ServiceInstance killed = orders().toBuilder()
-                .generation(Generations.next(time) + ahead.toMillis())
+    private ServiceInstance addEntryOfKilledProcess(Duration clockSkew) {
+        ServiceInstance predecessor = orders().toBuilder()
+                .generation(Generations.next(time) + clockSkew.toMillis())
                 .build();
-        registry.holdsFromElsewhere(killed);
-        return killed;
+        registry.putEntry(predecessor);
+        return predecessor;
     }
 }

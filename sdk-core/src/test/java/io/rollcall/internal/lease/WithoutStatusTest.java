@@ -14,11 +14,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A registry without status support lists an instance only while the instance is UP. */
-class WithoutStatusTest extends OnVirtualTime {
+class WithoutStatusTest extends RegistrarFixture {
 
     @BeforeEach
-    void keepNoStatus() {
-        registry.lacks(Capability.STATUS);
+    void disableStatusCapability() {
+        registry.removeCapability(Capability.STATUS);
     }
 
     @Test
@@ -40,11 +40,11 @@ class WithoutStatusTest extends OnVirtualTime {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
 
-        status(loop, InstanceStatus.DRAINING);
+        setStatus(loop, InstanceStatus.DRAINING);
         time.advance(ofSeconds(60));
         assertThat(registry.registered()).isEmpty();
 
-        status(loop, InstanceStatus.UP);
+        setStatus(loop, InstanceStatus.UP);
         time.advance(ofSeconds(60));
         assertThat(registry.registered())
                 .singleElement()
@@ -63,7 +63,7 @@ class WithoutStatusTest extends OnVirtualTime {
         assertThat(loop.isUp()).isFalse();
 
         health = Health.of(InstanceStatus.UP, "");
-        loop.healthChanged();
+        loop.onHealthChanged();
         time.runDue();
 
         assertThat(registry.registered()).hasSize(1);

@@ -10,15 +10,15 @@ class LibraryTest {
     @ParameterizedTest
     @EnumSource
     void suggestedVersionsMatchBuild(Library library) {
-        assertThat(library.remedy)
+        assertThat(library.fixCoordinates)
                 .extracting(coordinates -> coordinates.split(":", -1)[2])
-                .containsOnly(library.foundJars().get(0).version());
+                .containsOnly(library.findJars().get(0).version());
     }
 
     @ParameterizedTest
     @EnumSource
     void jarsAreNamedWithTheirPath(Library library) {
-        assertThat(library.foundJars())
+        assertThat(library.findJars())
                 .allSatisfy(jar -> assertThat(jar.location()).startsWith("/").endsWith(jar.version() + ".jar"));
     }
 }

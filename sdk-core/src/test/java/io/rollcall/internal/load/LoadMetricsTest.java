@@ -22,7 +22,7 @@ class LoadMetricsTest {
                 "BIN " + MESSAGE + "QhAKBXF1ZXVlEQAAAAAAAAhA",
             })
     void parsesAllFormatsToSameMetrics(String value) {
-        assertThat(LoadMetrics.of(value))
+        assertThat(LoadMetrics.parse(value))
                 .containsOnly(
                         Map.entry("cpu_utilization", 0.62),
                         Map.entry("rps_fractional", 140.0),
@@ -31,7 +31,7 @@ class LoadMetricsTest {
 
     @Test
     void parsesBareGrpcMessage() {
-        assertThat(LoadMetrics.ofMessage(MESSAGE))
+        assertThat(LoadMetrics.parseBinary(MESSAGE))
                 .containsOnly(Map.entry("cpu_utilization", 0.62), Map.entry("rps_fractional", 140.0));
     }
 
@@ -50,12 +50,12 @@ class LoadMetricsTest {
                 "BIN //////////////",
             })
     void ignoresInvalidReports(String value) {
-        assertThat(LoadMetrics.of(value)).isEmpty();
+        assertThat(LoadMetrics.parse(value)).isEmpty();
     }
 
     @Test
-    void aLongHeaderIsIgnored() {
-        assertThat(LoadMetrics.of("TEXT cpu_utilization=0.62" + ", eps=1".repeat(2_000)))
+    void ignoresOversizedHeader() {
+        assertThat(LoadMetrics.parse("TEXT cpu_utilization=0.62" + ", eps=1".repeat(2_000)))
                 .isEmpty();
     }
 }

@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a shared instance takes over from a preview only if the caller cannot connect to the preview. */
 class BrokenPreviewTest {
-    private static final Request IN_LANE =
+    private static final Request LANE_REQUEST =
             TestedService.request().header("x-lane", "pr-1").build();
-    private static final CallConfig WITH_BREAKER = CallRuntime.config()
+    private static final CallConfig BREAKER_CONFIG = CallRuntime.config()
             .withCircuitBreaker(new CircuitBreakers(
                     CircuitBreakerConfig.custom()
                             .slidingWindowSize(2)
@@ -49,11 +49,12 @@ class BrokenPreviewTest {
             putInLane(users, users.start(503));
 
             for (int i = 0; i < 20; i++) {
-                assertThat(users.text(IN_LANE)).isEqualTo("status 503");
+                assertThat(users.fetchBody(LANE_REQUEST)).isEqualTo("status 503");
             }
-            ServiceInstance chosen = users.balancer.choose(RequestContext.of("x-lane", "pr-1"));
-            assertThat(users.text(IN_LANE.newBuilder()
-                            .tag(ServiceInstance.class, chosen)
+            ServiceInstance preview = users.balancer.choose(RequestContext.of("x-lane", "pr-1"));
+            assertThat(users.fetchBody(LANE_REQUEST
+                            .newBuilder()
+                            .tag(ServiceInstance.class, preview)
                             .build()))
                     .isEqualTo("status 503");
         }
@@ -64,7 +65,7 @@ class BrokenPreviewTest {
         try (TestedService users = service(CallRuntime.config(), policy -> policy)) {
             putInLane(users, users.start(503), users.start());
 
-            assertThat(users.text(IN_LANE)).isEqualTo("u-3");
+            assertThat(users.fetchBody(LANE_REQUEST)).isEqualTo("u-3");
         }
     }
 
@@ -73,38 +74,39 @@ class BrokenPreviewTest {
         try (TestedService users =
                 service(CallRuntime.config(), policy -> policy.hedging(Hedging.after(Duration.ofMillis(10))))) {
             putInLane(users, users.startHanging());
-            OkHttpClient impatient = users.client()
+            OkHttpClient shortTimeoutClient = users.client()
                     .newBuilder()
                     .readTimeout(Duration.ofMillis(300))
                     .build();
 
-            assertThatThrownBy(() -> impatient.newCall(IN_LANE).execute().close())
+            assertThatThrownBy(() ->
+                            shortTimeoutClient.newCall(LANE_REQUEST).execute().close())
                     .hasMessageContaining("no other instance in the lane pr-1");
-            assertThat(users.running.get(0).requests()).isEmpty();
+            assertThat(users.servers.get(0).requests()).isEmpty();
         }
     }
 
     @Test
     void failsIfErrorsOpenCircuitBreakerOfPreview() throws IOException {
-        try (TestedService users = service(WITH_BREAKER, policy -> policy)) {
+        try (TestedService users = service(BREAKER_CONFIG, policy -> policy)) {
             putInLane(users, users.start(500));
-            users.text(IN_LANE);
-            users.text(IN_LANE);
+            users.fetchBody(LANE_REQUEST);
+            users.fetchBody(LANE_REQUEST);
 
-            assertThatThrownBy(() -> users.text(IN_LANE)).hasMessageContaining("circuit breakers");
+            assertThatThrownBy(() -> users.fetchBody(LANE_REQUEST)).hasMessageContaining("circuit breakers");
         }
     }
 
     @Test
     void usesSharedInstanceIfPreviewIsDeadEvenWithOpenCircuitBreaker() throws IOException {
         try (TestedService users =
-                service(WITH_BREAKER, policy -> policy.outlierDetection(OutlierDetection.disabled()))) {
+                service(BREAKER_CONFIG, policy -> policy.outlierDetection(OutlierDetection.disabled()))) {
             HttpInstance preview = users.start();
             putInLane(users, preview);
             preview.close();
 
             for (int i = 0; i < 4; i++) {
-                assertThat(users.text(IN_LANE)).isEqualTo("u-1");
+                assertThat(users.fetchBody(LANE_REQUEST)).isEqualTo("u-1");
             }
         }
     }
@@ -112,10 +114,10 @@ class BrokenPreviewTest {
     @Test
     void ejectsPreviewThatClosesEveryConnection() throws IOException {
         try (TestedService users = service(CallRuntime.config(), policy -> policy)) {
-            putInLane(users, users.start(HttpInstance::breakOff));
+            putInLane(users, users.start(HttpInstance::dropConnection));
 
             for (int i = 0; i < 5; i++) {
-                assertThat(users.text(IN_LANE)).isEqualTo("u-1");
+                assertThat(users.fetchBody(LANE_REQUEST)).isEqualTo("u-1");
             }
 
             assertThat(users.ejections).containsExactly("u-2 no connection could be made");
@@ -124,9 +126,9 @@ class BrokenPreviewTest {
 
     @Test
     void ejectsDeadPreviewIfOtherClientTimesOutWhileConnecting() throws IOException {
-        try (HeldPort dead = HeldPort.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        try (HeldPort deadPort = HeldPort.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 Rollcall rollcall = Rollcall.builder()
-                        .registry("static:users=127.0.0.1:1,127.0.0.1:" + dead.port() + "?lane=pr-1")
+                        .registry("static:users=127.0.0.1:1,127.0.0.1:" + deadPort.port() + "?lane=pr-1")
                         .lookupTimeout(Duration.ofMinutes(1))
                         .defaultPolicy(policy -> policy.laneHeader("x-lane").attemptTimeout(Duration.ofMillis(50)))
                         .build()) {
@@ -153,9 +155,9 @@ class BrokenPreviewTest {
     }
 
     private static void putInLane(TestedService users, HttpInstance... previews) {
-        users.balancer.update(users.running.stream()
-                .map(one -> one.instance()
-                        .metadata("lane", List.of(previews).contains(one) ? "pr-1" : "")
+        users.balancer.update(users.servers.stream()
+                .map(server -> server.instance()
+                        .metadata("lane", List.of(previews).contains(server) ? "pr-1" : "")
                         .build())
                 .toList());
     }

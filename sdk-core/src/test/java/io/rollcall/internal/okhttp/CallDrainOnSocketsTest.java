@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,57 +17,58 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which open responses shutdown waits for. */
 class CallDrainOnSocketsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final TestedService users = TestedService.onRealTime();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     @Test
     @Tag("F62")
-    void aBodyThatIsRead() throws IOException {
-        users.start(exchange -> beginAndHang(exchange, "text/plain"));
+    void waitsForBodyOnlyWhileItIsRead() throws IOException {
+        users.start(exchange -> sendPartialBodyAndHang(exchange, "text/plain"));
 
         Response response = users.call(TestedService.request().build());
-        assertThat(isWaitedFor()).as("not read").isFalse();
+        assertThat(blocksShutdown()).as("not read").isFalse();
         response.body().source().readByte();
-        assertThat(isWaitedFor()).as("read in part").isTrue();
+        assertThat(blocksShutdown()).as("read in part").isTrue();
         response.close();
-        assertThat(isWaitedFor()).as("closed").isFalse();
+        assertThat(blocksShutdown()).as("closed").isFalse();
     }
 
     @Test
     @Tag("F62")
-    void anEventStream() throws IOException {
-        users.start(exchange -> beginAndHang(exchange, "text/event-stream;charset=UTF-8"));
+    void doesNotWaitForEventStream() throws IOException {
+        users.start(exchange -> sendPartialBodyAndHang(exchange, "text/event-stream;charset=UTF-8"));
 
         try (Response response = users.call(TestedService.request().build())) {
             response.body().source().readByte();
-            assertThat(isWaitedFor()).isFalse();
+            assertThat(blocksShutdown()).isFalse();
         }
     }
 
     @Test
     @Tag("F62")
-    void aWebSocket() throws IOException {
-        users.start(WebSockets.echoing());
-        WebSockets.Recording received = new WebSockets.Recording();
-        WebSocket socket = users.client().newWebSocket(TestedService.request().build(), received);
+    void doesNotWaitForWebSocket() throws IOException {
+        users.start(WebSockets.echoServer());
+        WebSockets.EventRecorder listener = new WebSockets.EventRecorder();
+        WebSocket socket = users.client().newWebSocket(TestedService.request().build(), listener);
         socket.send("hello");
-        await().atMost(SOON).until(() -> received.all.contains("hello"));
+        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("hello"));
 
-        assertThat(isWaitedFor()).isFalse();
+        assertThat(blocksShutdown()).isFalse();
         socket.cancel();
     }
 
-    private boolean isWaitedFor() {
-        return !new CallDrain(users.clients.calls()).whenOver(Duration.ZERO).join();
+    private boolean blocksShutdown() {
+        return !new CallDrain(users.clients.environment())
+                .whenDrained(Duration.ZERO)
+                .join();
     }
 
-    private void beginAndHang(HttpExchange exchange, String type) throws IOException {
+    private void sendPartialBodyAndHang(HttpExchange exchange, String type) throws IOException {
         exchange.getResponseHeaders().set("Content-Type", type);
         exchange.sendResponseHeaders(200, 0);
         exchange.getResponseBody().write("begun".getBytes(StandardCharsets.UTF_8));

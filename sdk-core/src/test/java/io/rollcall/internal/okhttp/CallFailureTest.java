@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -45,7 +46,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the client-specific details that a failed call reports. */
 class CallFailureTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final VirtualScheduler time = new VirtualScheduler();
     private final TestedService users = TestedService.on(CallRuntime.virtual(time), policy -> policy);
@@ -60,7 +60,7 @@ class CallFailureTest {
         users.start(exchange -> {
             time.advance(Duration.ofMillis(40));
             exchange.getResponseHeaders().set(RollcallHeaders.REFUSED, "true");
-            HttpInstance.answer(exchange, 429, "full");
+            HttpInstance.sendResponse(exchange, 429, "full");
         });
         users.start().close();
 
@@ -78,7 +78,7 @@ class CallFailureTest {
 
     @Test
     void earlierAttemptMayHaveProcessedRequest() {
-        users.start(HttpInstance::breakOff);
+        users.start(HttpInstance::dropConnection);
         users.start().close();
 
         assertThat(failureOf(users.client().newCall(TestedService.request().build()))
@@ -105,7 +105,7 @@ class CallFailureTest {
                 .timeout(Duration.ofMillis(300))
                 .build();
 
-        assertThatThrownBy(() -> BalancedHttpClient.over(users.client()).send(request, BodyHandlers.discarding()))
+        assertThatThrownBy(() -> BalancedHttpClient.wrap(users.client()).send(request, BodyHandlers.discarding()))
                 .isInstanceOf(HttpTimeoutException.class)
                 .cause()
                 .isInstanceOfSatisfying(
@@ -123,12 +123,13 @@ class CallFailureTest {
                     timer.exit();
                     timer.timeout(1, TimeUnit.NANOSECONDS);
                     timer.enter();
-                    await().atMost(SOON).until(chain.call()::isCanceled);
+                    await().atMost(AWAIT_TIMEOUT).until(chain.call()::isCanceled);
                     return response;
                 })
                 .build();
 
-        Throwable thrown = catchThrowable(users.clients.like(base).newCall(TestedService.post("order"))::execute);
+        Throwable thrown =
+                catchThrowable(users.clients.newBalancedClient(base).newCall(TestedService.post("order"))::execute);
 
         assertThat(thrown).isInstanceOf(InterruptedIOException.class).hasMessage("timeout");
         assertThat(ServiceCallException.find(thrown)).hasValueSatisfying(failure -> {
@@ -157,7 +158,7 @@ class CallFailureTest {
         HttpInstance instance = users.start();
         OkHttpClient base = new OkHttpClient.Builder()
                 .addInterceptor(chain -> {
-                    await().atMost(SOON).until(chain.call()::isCanceled);
+                    await().atMost(AWAIT_TIMEOUT).until(chain.call()::isCanceled);
                     return chain.proceed(chain.request());
                 })
                 .build();
@@ -165,8 +166,8 @@ class CallFailureTest {
                 .timeout(Duration.ofMillis(1))
                 .build();
 
-        Throwable thrown = catchThrowable(
-                () -> BalancedHttpClient.over(users.clients.like(base)).send(request, BodyHandlers.discarding()));
+        Throwable thrown = catchThrowable(() -> BalancedHttpClient.wrap(users.clients.newBalancedClient(base))
+                .send(request, BodyHandlers.discarding()));
 
         assertThat(thrown).isInstanceOf(HttpTimeoutException.class);
         assertThat(ServiceCallException.find(thrown).orElseThrow().reason()).isEqualTo(Reason.TIMEOUT);
@@ -175,22 +176,22 @@ class CallFailureTest {
 
     @Test
     void cancelledCallHasNoServiceCallException() {
-        HttpInstance hanging = users.startHanging();
+        HttpInstance hangingInstance = users.startHanging();
         Call call = users.client().newCall(TestedService.post("order"));
         CompletableFuture<Throwable> thrown =
-                CompletableFuture.supplyAsync(() -> catchThrowable(call::execute), TestedService.OWN_THREAD);
-        await().atMost(SOON).until(() -> hanging.requests().size() == 1);
+                CompletableFuture.supplyAsync(() -> catchThrowable(call::execute), TestedService.NEW_THREAD);
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
 
         call.cancel();
 
         assertThat(thrown)
-                .succeedsWithin(SOON)
+                .succeedsWithin(AWAIT_TIMEOUT)
                 .satisfies(e -> assertThat(ServiceCallException.find(e)).isEmpty());
     }
 
     @Test
     void brokenUploadDoesNotPileUpInBodyThatIgnoresExceptions() throws IOException {
-        AtomicLong pending = new AtomicLong();
+        AtomicLong bufferedBytes = new AtomicLong();
         RequestBody export = new RequestBody() {
             @Override
             public @Nullable MediaType contentType() {
@@ -201,22 +202,23 @@ class CallFailureTest {
             public void writeTo(BufferedSink sink) {
                 PrintWriter out = new PrintWriter(sink.outputStream(), false, StandardCharsets.UTF_8);
                 Stream.generate(() -> "x".repeat(1_000)).limit(1_000).forEach(out::println);
-                pending.set(sink.getBuffer().size());
+                bufferedBytes.set(sink.getBuffer().size());
             }
         };
         Request request = TestedService.request().post(export).build();
-        RequestBody checked = Objects.requireNonNull(
-                CheckedBody.in(request, users.client().newCall(request)).body());
-        BufferedSink broken = Okio.buffer(new ForwardingSink(Okio.blackhole()) {
+        RequestBody checkedBody = Objects.requireNonNull(
+                CheckedBody.wrapIfNeeded(request, users.client().newCall(request))
+                        .body());
+        BufferedSink brokenSink = Okio.buffer(new ForwardingSink(Okio.blackhole()) {
             @Override
             public void write(Buffer source, long byteCount) throws IOException {
                 throw new IOException("Broken pipe");
             }
         });
 
-        checked.writeTo(broken);
+        checkedBody.writeTo(brokenSink);
 
-        assertThat(pending).hasValueLessThan(20_000);
+        assertThat(bufferedBytes).hasValueLessThan(20_000);
     }
 
     private static ServiceCallException failureOf(Call call) {

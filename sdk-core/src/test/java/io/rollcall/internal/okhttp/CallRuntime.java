@@ -38,6 +38,6 @@ public final class CallRuntime {
      * system's table of connections does not follow virtual time.
      */
     public static CallConfig config() {
-        return CallConfig.on(DAEMONS).withTcpTable(null);
+        return CallConfig.defaults(DAEMONS).withTcpTable(null);
     }
 }

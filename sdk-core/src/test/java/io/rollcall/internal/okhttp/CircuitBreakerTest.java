@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -27,8 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the optional circuit breaker of each instance. */
 class CircuitBreakerTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final CircuitBreakerConfig TWO_OF_TWO = CircuitBreakerConfig.custom()
+    private static final CircuitBreakerConfig BREAKER_CONFIG = CircuitBreakerConfig.custom()
             .slidingWindowSize(2)
             .minimumNumberOfCalls(2)
             .slowCallDurationThreshold(Duration.ofSeconds(1))
@@ -39,18 +39,18 @@ class CircuitBreakerTest {
     private final VirtualScheduler time = new VirtualScheduler();
     private final TestedService users = TestedService.on(
             CallRuntime.virtual(time),
-            CallRuntime.config().withCircuitBreaker(new CircuitBreakers(TWO_OF_TWO, Map.of(), null)),
+            CallRuntime.config().withCircuitBreaker(new CircuitBreakers(BREAKER_CONFIG, Map.of(), null)),
             policy -> policy);
     private int status = 500;
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     @Test
     void ejectsInstanceWhenBreakerOpens() throws IOException {
-        HttpInstance failing = users.start(500);
+        HttpInstance failingInstance = users.start(500);
         users.start();
 
         get();
@@ -58,12 +58,12 @@ class CircuitBreakerTest {
 
         assertThat(users.ejections).containsExactly("u-1 its circuit breaker opened");
         assertThat(get()).isEqualTo("u-2");
-        assertThat(failing.requests()).hasSize(2);
+        assertThat(failingInstance.requests()).hasSize(2);
     }
 
     @Test
     void skipsInstanceWithOpenBreaker() throws IOException {
-        HttpInstance failing = users.start(500);
+        HttpInstance failingInstance = users.start(500);
         users.start();
         get();
         get();
@@ -73,31 +73,31 @@ class CircuitBreakerTest {
         users.balancer.tick();
 
         assertThat(get()).isEqualTo("u-2");
-        assertThat(failing.requests()).hasSize(2);
+        assertThat(failingInstance.requests()).hasSize(2);
         assertThat(users.inFlight()).isZero();
     }
 
     @Test
     void staysClosedIfRequestsAreRejected() throws IOException {
-        HttpInstance only = users.start(404);
+        HttpInstance onlyInstance = users.start(404);
 
         for (int i = 0; i < 4; i++) {
             get();
         }
 
-        assertThat(only.requests()).hasSize(4);
+        assertThat(onlyInstance.requests()).hasSize(4);
     }
 
     @Test
-    void whenAllAreOpenNothingIsSentUntilATrialSucceeds() throws IOException {
-        HttpInstance only = users.start(exchange -> HttpInstance.answer(exchange, status, "answered"));
+    void sendsNothingWhileAllBreakersAreOpen() throws IOException {
+        HttpInstance onlyInstance = users.start(exchange -> HttpInstance.sendResponse(exchange, status, "answered"));
         get();
         get();
 
         assertThatThrownBy(this::get)
                 .isInstanceOf(ServiceCallException.class)
                 .hasMessageContaining("the circuit breakers of all eligible instances");
-        assertThat(only.requests()).hasSize(2);
+        assertThat(onlyInstance.requests()).hasSize(2);
 
         status = 200;
         time.advance(Duration.ofMillis(10_001));
@@ -108,56 +108,57 @@ class CircuitBreakerTest {
 
     @Test
     @Tag("F29")
-    void stateGoesWithTheInstance() throws IOException {
-        HttpInstance only = users.start(exchange -> HttpInstance.answer(exchange, status, "answered"));
+    void resetsBreakerWhenInstanceRestarts() throws IOException {
+        HttpInstance onlyInstance = users.start(exchange -> HttpInstance.sendResponse(exchange, status, "answered"));
         get();
         get();
         assertThatThrownBy(this::get).isInstanceOf(ServiceCallException.class);
 
-        users.balancer.update(List.of(only.instance().generation(2).build()));
+        users.balancer.update(List.of(onlyInstance.instance().generation(2).build()));
 
         assertThat(get()).isEqualTo("answered");
     }
 
     @Test
-    void aTrialThatIsNotMadeIsLeftToTheNextCall() throws IOException {
-        HttpInstance failing = users.start(exchange -> HttpInstance.answer(exchange, status, "answered"));
+    void releasesTrialPermitIfAttemptIsNotSent() throws IOException {
+        HttpInstance failingInstance = users.start(exchange -> HttpInstance.sendResponse(exchange, status, "answered"));
         get();
         get();
-        HttpInstance refusing = users.start(503);
+        HttpInstance unavailableInstance = users.start(503);
         users.balancer.setPolicy(ServicePolicy.builder()
                 .strategy(users.balancer.policy().strategy())
                 .retry(retry -> retry.budget(0).minPerSecond(0))
                 .build());
-        users.balancer.update(
-                List.of(refusing.instance().build(), failing.instance().build()));
+        users.balancer.update(List.of(
+                unavailableInstance.instance().build(),
+                failingInstance.instance().build()));
         time.advance(Duration.ofMillis(10_001));
         assertThat(get()).isEqualTo("status 503");
 
-        users.balancer.update(List.of(failing.instance().build()));
+        users.balancer.update(List.of(failingInstance.instance().build()));
         status = 200;
         assertThat(get()).isEqualTo("answered");
     }
 
     @Test
-    void aTrialThatItsCallerCancelsIsLeftToTheNextCall() throws IOException {
+    void releasesTrialPermitIfCallIsCancelled() throws IOException {
         AtomicBoolean hangs = new AtomicBoolean();
-        HttpInstance only = users.start(exchange -> {
+        HttpInstance onlyInstance = users.start(exchange -> {
             if (hangs.get()) {
                 users.hang();
             }
-            HttpInstance.answer(exchange, status, "answered");
+            HttpInstance.sendResponse(exchange, status, "answered");
         });
         get();
         get();
         time.advance(Duration.ofMillis(10_001));
         hangs.set(true);
         Call trial = users.client().newCall(TestedService.request().build());
-        CompletableFuture<Response> cancelled =
-                CompletableFuture.supplyAsync(() -> execute(trial), TestedService.OWN_THREAD);
-        await().atMost(SOON).until(() -> only.requests().size() == 3);
+        CompletableFuture<Response> trialResponse =
+                CompletableFuture.supplyAsync(() -> execute(trial), TestedService.NEW_THREAD);
+        await().atMost(AWAIT_TIMEOUT).until(() -> onlyInstance.requests().size() == 3);
         trial.cancel();
-        assertThat(cancelled).failsWithin(SOON);
+        assertThat(trialResponse).failsWithin(AWAIT_TIMEOUT);
 
         hangs.set(false);
         status = 200;
@@ -167,40 +168,41 @@ class CircuitBreakerTest {
     @ParameterizedTest
     @CsvSource({"1000, false", "1001, true"})
     void countsCallCancelledAfterThresholdAsSlow(int millis, boolean opens) {
-        HttpInstance hanging = users.start(exchange -> users.hang());
+        HttpInstance hangingInstance = users.start(exchange -> users.hang());
 
         for (int i = 1; i <= 2; i++) {
-            int sent = i;
+            int requestCount = i;
             Call call = users.client().newCall(TestedService.request().build());
             CompletableFuture<Response> response =
-                    CompletableFuture.supplyAsync(() -> execute(call), TestedService.OWN_THREAD);
-            await().atMost(SOON).until(() -> hanging.requests().size() == sent);
+                    CompletableFuture.supplyAsync(() -> execute(call), TestedService.NEW_THREAD);
+            await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == requestCount);
             time.advance(Duration.ofMillis(millis));
             call.cancel();
-            assertThat(response).failsWithin(SOON);
+            assertThat(response).failsWithin(AWAIT_TIMEOUT);
         }
 
-        await().atMost(SOON).until(() -> users.inFlight() == 0);
+        await().atMost(AWAIT_TIMEOUT).until(() -> users.inFlight() == 0);
         Call next = users.client().newCall(TestedService.request().build());
         CompletableFuture<Response> third =
-                CompletableFuture.supplyAsync(() -> execute(next), TestedService.OWN_THREAD);
-        await().atMost(SOON).until(() -> third.isDone() || hanging.requests().size() == 3);
-        assertThat(hanging.requests()).hasSize(opens ? 2 : 3);
+                CompletableFuture.supplyAsync(() -> execute(next), TestedService.NEW_THREAD);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> third.isDone() || hangingInstance.requests().size() == 3);
+        assertThat(hangingInstance.requests()).hasSize(opens ? 2 : 3);
         next.cancel();
     }
 
     @Test
     void ignoresRetryAfterWhenBreakerIsOpen() throws IOException {
-        HttpInstance only = users.start(502, "Retry-After", "0");
+        HttpInstance onlyInstance = users.start(502, "Retry-After", "0");
 
-        CompletableFuture<String> answer = users.getMeanwhile();
-        await().atMost(SOON).until(() -> {
+        CompletableFuture<String> response = users.getAsync();
+        await().atMost(AWAIT_TIMEOUT).until(() -> {
             time.advance(Duration.ofMillis(1));
-            return answer.isDone();
+            return response.isDone();
         });
 
-        assertThat(answer).isCompletedWithValue("502 status 502");
-        assertThat(only.requests()).as("the second opened it").hasSize(2);
+        assertThat(response).isCompletedWithValue("502 status 502");
+        assertThat(onlyInstance.requests()).as("the second opened it").hasSize(2);
         assertThat(users.inFlight()).isZero();
     }
 
@@ -213,6 +215,6 @@ class CircuitBreakerTest {
     }
 
     private String get() throws IOException {
-        return users.text(TestedService.request().build());
+        return users.fetchBody(TestedService.request().build());
     }
 }

@@ -41,37 +41,37 @@ class Http2Test {
     private static final int INTERNAL_ERROR = 2;
 
     private final TestedService users = TestedService.onRealTime();
-    private final OkHttpClient client = users.clients.like(new OkHttpClient.Builder()
+    private final OkHttpClient client = users.clients.newBalancedClient(new OkHttpClient.Builder()
             .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
             .build());
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     @Test
     @Tag("F32")
-    void refusedStreamIsOpenedElsewhere() throws IOException {
-        MockWebServer refusing = start(closing(REFUSED_STREAM));
+    void retriesRefusedStreamOnOtherInstance() throws IOException {
+        MockWebServer first = start(streamReset(REFUSED_STREAM));
         MockWebServer second = start(ok());
 
         assertThat(status(TestedService.post("order"))).isEqualTo(200);
-        assertThat(refusing.getRequestCount()).isEqualTo(1);
+        assertThat(first.getRequestCount()).isEqualTo(1);
         assertThat(second.getRequestCount()).isEqualTo(1);
     }
 
     @ParameterizedTest(name = "code {0}: {1}")
     @CsvSource({REFUSED_STREAM + ", true", INTERNAL_ERROR + ", false"})
-    void refusedStreamIsKnownByOkHttpsText(int code, boolean refused) throws IOException {
-        MockWebServer server = start(closing(code), closing(code));
-        OkHttpClient plain = new OkHttpClient.Builder()
+    void recognizesRefusedStreamByMessage(int code, boolean refused) throws IOException {
+        MockWebServer server = start(streamReset(code), streamReset(code));
+        OkHttpClient plainClient = new OkHttpClient.Builder()
                 .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
                 .retryOnConnectionFailure(false)
                 .build();
 
-        assertThatThrownBy(() -> plain.newCall(
-                                new Request.Builder().url(server.url("/")).build())
+        assertThatThrownBy(() -> plainClient
+                        .newCall(new Request.Builder().url(server.url("/")).build())
                         .execute())
                 .isInstanceOfSatisfying(
                         IOException.class,
@@ -80,28 +80,29 @@ class Http2Test {
 
     @Test
     @Tag("F60")
-    void refusedWhereThereIsNoOther() throws IOException {
-        MockWebServer only = start(closing(REFUSED_STREAM), ok());
+    void retriesRefusedStreamOnOnlyInstance() throws IOException {
+        MockWebServer onlyInstance = start(streamReset(REFUSED_STREAM), ok());
 
         assertThat(status(TestedService.post("order"))).isEqualTo(200);
-        assertThat(only.getRequestCount()).isEqualTo(2);
+        assertThat(onlyInstance.getRequestCount()).isEqualTo(2);
     }
 
     @Test
     void doesNotReplayOneShotBodyAfterRefusedStream() throws IOException {
-        start(closing(REFUSED_STREAM));
+        start(streamReset(REFUSED_STREAM));
         MockWebServer second = start(ok());
-        Request once = TestedService.request().post(new TestedService.OneShot()).build();
+        Request oneShotRequest =
+                TestedService.request().post(new TestedService.OneShotBody()).build();
 
-        assertThatThrownBy(() -> status(once)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> status(oneShotRequest)).isInstanceOf(IOException.class);
         assertThat(second.getRequestCount()).isZero();
     }
 
     @Test
     void doesNotReplayDuplexBodyAfterRefusedStream() throws IOException {
-        start(closing(REFUSED_STREAM));
+        start(streamReset(REFUSED_STREAM));
         MockWebServer second = start(ok());
-        Request duplex = TestedService.request().put(new Duplex()).build();
+        Request duplex = TestedService.request().put(new DuplexBody()).build();
 
         assertThatThrownBy(() -> status(duplex)).isInstanceOf(IOException.class);
         assertThat(second.getRequestCount()).isZero();
@@ -109,23 +110,23 @@ class Http2Test {
 
     @Test
     @Tag("F32")
-    void goAwayIsSentElsewhere() throws IOException {
-        try (GoingAway leaving = GoingAway.start()) {
-            users.offer(ServiceInstance.named("users")
+    void retriesOnOtherInstanceAfterGoAway() throws IOException {
+        try (GoAwayServer first = GoAwayServer.start()) {
+            users.addInstance(ServiceInstance.named("users")
                     .host("127.0.0.1")
-                    .port(leaving.port())
+                    .port(first.port())
                     .build());
             MockWebServer second = start(ok());
 
             assertThat(status(TestedService.post("order"))).isEqualTo(200);
             assertThat(second.getRequestCount()).isEqualTo(1);
-            assertThat(leaving.requests()).isEqualTo(1);
+            assertThat(first.requests()).isEqualTo(1);
         }
     }
 
     @Test
-    void streamThatBreaksIsAFailureAndNoReasonToSendAPostAgain() throws IOException {
-        start(closing(INTERNAL_ERROR), closing(INTERNAL_ERROR));
+    void doesNotRetryPostAfterStreamReset() throws IOException {
+        start(streamReset(INTERNAL_ERROR), streamReset(INTERNAL_ERROR));
         MockWebServer second = start(ok());
 
         assertThatThrownBy(() -> status(TestedService.post("order")))
@@ -140,49 +141,55 @@ class Http2Test {
 
     @Test
     @Tag("F44")
-    void refusalOnAConnectionThatServedIsNoAttempt() throws IOException {
-        Dispatched dispatched = new Dispatched();
+    void refusedStreamOnReusedConnectionUsesNoAttempt() throws IOException {
+        CountingDispatcher dispatcher = new CountingDispatcher();
         MockWebServer first = new MockWebServer();
-        first.setDispatcher(dispatched);
-        enqueue(first, ok(), closing(REFUSED_STREAM), ok(), closing(REFUSED_STREAM), closing(REFUSED_STREAM));
+        first.setDispatcher(dispatcher);
+        enqueue(
+                first,
+                ok(),
+                streamReset(REFUSED_STREAM),
+                ok(),
+                streamReset(REFUSED_STREAM),
+                streamReset(REFUSED_STREAM));
         users.start(first);
         MockWebServer second = start(ok());
-        AtomicInteger sent = new AtomicInteger();
-        OkHttpClient inTurn = client.newBuilder()
+        AtomicInteger sendCount = new AtomicInteger();
+        OkHttpClient sequentialClient = client.newBuilder()
                 .addNetworkInterceptor(chain -> {
-                    dispatched.await(sent.getAndIncrement());
+                    dispatcher.await(sendCount.getAndIncrement());
                     return chain.proceed(chain.request());
                 })
                 .build();
 
         for (int i = 0; i < 3; i++) {
-            inTurn.newCall(TestedService.post("order")).execute().close();
+            sequentialClient.newCall(TestedService.post("order")).execute().close();
         }
 
         assertThat(first.getRequestCount()).isEqualTo(5);
         assertThat(second.getRequestCount()).isEqualTo(1);
-        assertThat(users.kinds())
+        assertThat(users.attemptSummaries())
                 .containsExactly(
                         "m-1 FIRST SUCCESS", "m-1 FIRST SUCCESS", "m-1 FIRST CONNECTION_ERROR", "m-2 RETRY SUCCESS");
     }
 
     @Test
     @Tag("F44")
-    void connectionThatEndsIsNoAttempt() throws IOException {
-        MockWebServer first = start(ok(), cutOff(), ok());
+    void lostPooledConnectionUsesNoAttempt() throws IOException {
+        MockWebServer first = start(ok(), disconnect(), ok());
         start(ok());
 
         assertThat(status(TestedService.request().build())).isEqualTo(200);
         assertThat(status(TestedService.request().build())).isEqualTo(200);
 
         assertThat(first.getRequestCount()).isEqualTo(3);
-        assertThat(users.kinds()).containsExactly("m-1 FIRST SUCCESS", "m-1 FIRST SUCCESS");
+        assertThat(users.attemptSummaries()).containsExactly("m-1 FIRST SUCCESS", "m-1 FIRST SUCCESS");
     }
 
     @Test
     @Tag("F59")
-    void requestTimeoutIsTheResponse() throws IOException {
-        MockWebServer server = start(ok(), answer(408), answer(408), ok());
+    void returnsStatus408WithoutRetry() throws IOException {
+        MockWebServer server = start(ok(), response(408), response(408), ok());
 
         assertThat(status(TestedService.request().build())).isEqualTo(200);
         assertThat(status(TestedService.post("order"))).isEqualTo(408);
@@ -192,8 +199,8 @@ class Http2Test {
     }
 
     @Test
-    void streamThatBreaksOnAConnectionThatServedIsAFailure() throws IOException {
-        start(ok(), closing(INTERNAL_ERROR));
+    void countsStreamResetOnReusedConnectionAsFailure() throws IOException {
+        start(ok(), streamReset(INTERNAL_ERROR));
         assertThat(status(TestedService.request().build())).isEqualTo(200);
 
         assertThatThrownBy(() -> status(TestedService.post("order"))).isInstanceOf(IOException.class);
@@ -207,28 +214,30 @@ class Http2Test {
                 .doNotReadRequestBody()
                 .headersDelay(1, java.util.concurrent.TimeUnit.DAYS)
                 .build());
-        OkHttpClient impatient =
+        OkHttpClient shortTimeoutClient =
                 client.newBuilder().writeTimeout(Duration.ofMillis(100)).build();
-        Request large = TestedService.request().post(new ClosedAnyway()).build();
+        Request largeRequest =
+                TestedService.request().post(new SinkClosingBody()).build();
 
-        assertThatThrownBy(() -> impatient.newCall(large).execute()).isInstanceOf(SocketTimeoutException.class);
+        assertThatThrownBy(() -> shortTimeoutClient.newCall(largeRequest).execute())
+                .isInstanceOf(SocketTimeoutException.class);
         assertThat(users.outcomes).containsExactly(Outcome.TIMEOUT);
     }
 
     @Test
     void retryUsesTheOtherInstancesConnection() throws IOException {
-        MockWebServer silent = start(new MockResponse.Builder()
+        MockWebServer hangingServer = start(new MockResponse.Builder()
                 .headersDelay(30, java.util.concurrent.TimeUnit.SECONDS)
                 .build());
         MockWebServer second = start(ok());
-        OkHttpClient impatient =
+        OkHttpClient shortTimeoutClient =
                 client.newBuilder().readTimeout(Duration.ofSeconds(5)).build();
 
         try (Response response =
-                impatient.newCall(TestedService.request().build()).execute()) {
+                shortTimeoutClient.newCall(TestedService.request().build()).execute()) {
             assertThat(response.request().tag(ServiceInstance.class).port()).isEqualTo(second.getPort());
         }
-        assertThat(silent.getRequestCount()).isEqualTo(1);
+        assertThat(hangingServer.getRequestCount()).isEqualTo(1);
         assertThat(second.getRequestCount()).isEqualTo(1);
     }
 
@@ -238,21 +247,21 @@ class Http2Test {
         MockWebServer server = new MockWebServer();
         server.useHttps(certificate.context().getSocketFactory());
         for (int i = 0; i < 4; i++) {
-            server.enqueue(answer(i == 0 ? 503 : 200));
+            server.enqueue(response(i == 0 ? 503 : 200));
         }
         server.start();
-        users.offer(ServiceInstance.named("users")
+        users.addInstance(ServiceInstance.named("users")
                 .host("127.0.0.1")
                 .port(server.getPort())
                 .secure(true)
                 .build());
-        OkHttpClient secure = users.clients.like(new OkHttpClient.Builder()
+        OkHttpClient tlsClient = users.clients.newBalancedClient(new OkHttpClient.Builder()
                 .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust())
                 .build());
 
         for (int i = 0; i < 4; i++) {
             try (Response response =
-                    secure.newCall(TestedService.request().build()).execute()) {
+                    tlsClient.newCall(TestedService.request().build()).execute()) {
                 assertThat(response.protocol()).isEqualTo(Protocol.HTTP_2);
             }
         }
@@ -276,23 +285,23 @@ class Http2Test {
      * Resets the stream after the body has arrived. Data after an earlier reset would make the server send a second
      * reset.
      */
-    private static MockResponse closing(int code) {
+    private static MockResponse streamReset(int code) {
         return new MockResponse.Builder()
                 .onResponseStart(new SocketEffect.CloseStream(code))
                 .build();
     }
 
-    private static MockResponse cutOff() {
+    private static MockResponse disconnect() {
         return new MockResponse.Builder()
                 .onResponseStart(new SocketEffect.CloseSocket())
                 .build();
     }
 
     private static MockResponse ok() {
-        return answer(200);
+        return response(200);
     }
 
-    private static MockResponse answer(int status) {
+    private static MockResponse response(int status) {
         return new MockResponse.Builder().code(status).build();
     }
 
@@ -303,7 +312,7 @@ class Http2Test {
     }
 
     /** The server peeks at a response before it takes it, and the next request must not arrive in between. */
-    private static final class Dispatched extends QueueDispatcher {
+    private static final class CountingDispatcher extends QueueDispatcher {
         private final AtomicInteger count = new AtomicInteger();
 
         @Override
@@ -318,7 +327,7 @@ class Http2Test {
         }
     }
 
-    private static final class ClosedAnyway extends RequestBody {
+    private static final class SinkClosingBody extends RequestBody {
         @Override
         public @Nullable MediaType contentType() {
             return null;
@@ -335,7 +344,7 @@ class Http2Test {
         }
     }
 
-    private static final class Duplex extends RequestBody {
+    private static final class DuplexBody extends RequestBody {
         @Override
         public @Nullable MediaType contentType() {
             return null;

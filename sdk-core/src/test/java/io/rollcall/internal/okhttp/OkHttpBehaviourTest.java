@@ -55,15 +55,15 @@ class OkHttpBehaviourTest {
     private final TestedService users = TestedService.onRealTime();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     @Test
-    void authenticator() throws IOException {
+    void authenticatesWithinOneAttempt() throws IOException {
         HttpInstance first = users.start(exchange -> {
-            boolean known = exchange.getRequestHeaders().containsKey("Authorization");
-            HttpInstance.answer(exchange, known ? 200 : 401, known ? "in" : "out");
+            boolean authorized = exchange.getRequestHeaders().containsKey("Authorization");
+            HttpInstance.sendResponse(exchange, authorized ? 200 : 401, authorized ? "in" : "out");
         });
         HttpInstance second = users.start();
         OkHttpClient base = new OkHttpClient.Builder()
@@ -77,68 +77,68 @@ class OkHttpBehaviourTest {
 
         assertThat(first.requests()).hasSize(4);
         assertThat(second.requests()).isEmpty();
-        assertThat(users.kinds()).containsExactly("u-1 FIRST SUCCESS");
+        assertThat(users.attemptSummaries()).containsExactly("u-1 FIRST SUCCESS");
     }
 
     @Test
-    void requestTimeout() throws IOException {
-        AtomicInteger plain = new AtomicInteger();
+    void doesNotRetry408UnlikePlainOkHttp() throws IOException {
+        AtomicInteger requestCount = new AtomicInteger();
         HttpInstance instance = users.start(exchange -> {
-            plain.incrementAndGet();
-            HttpInstance.answer(exchange, 408, "");
+            requestCount.incrementAndGet();
+            HttpInstance.sendResponse(exchange, 408, "");
         });
 
         assertThat(status(new OkHttpClient(), url(instance))).isEqualTo(408);
-        assertThat(plain).hasValue(2);
+        assertThat(requestCount).hasValue(2);
 
         assertThat(status(users.client(), "http://users/")).isEqualTo(408);
-        assertThat(plain).hasValue(3);
+        assertThat(requestCount).hasValue(3);
     }
 
     @Test
     void compressedBodiesAreRead() throws IOException {
-        HttpInstance instance = users.start(OkHttpBehaviourTest::compressed);
+        HttpInstance instance = users.start(OkHttpBehaviourTest::respondWithGzip);
 
         assertThat(bodies(new OkHttpClient(), instance)).containsExactly("compressed", "compressed");
     }
 
     @Test
-    void cookies() throws IOException {
-        HttpInstance setting = users.start(exchange -> {
+    void sendsCookiesWithRetry() throws IOException {
+        HttpInstance first = users.start(exchange -> {
             exchange.getResponseHeaders().set("Set-Cookie", "session=7");
-            HttpInstance.answer(exchange, 503, "");
+            HttpInstance.sendResponse(exchange, 503, "");
         });
-        users.start(exchange -> HttpInstance.answer(
+        users.start(exchange -> HttpInstance.sendResponse(
                 exchange, 200, String.valueOf(exchange.getRequestHeaders().getFirst("Cookie"))));
-        OkHttpClient client = users.clients.like(
-                new OkHttpClient.Builder().cookieJar(new Jar()).build());
+        OkHttpClient client = users.clients.newBalancedClient(
+                new OkHttpClient.Builder().cookieJar(new InMemoryCookieJar()).build());
 
-        assertThat(text(client, "http://users/")).isEqualTo("session=7");
-        assertThat(setting.requests()).hasSize(1);
+        assertThat(fetchBody(client, "http://users/")).isEqualTo("session=7");
+        assertThat(first.requests()).hasSize(1);
     }
 
     @Test
-    void cache() throws IOException {
+    void revalidatesCachedResponse() throws IOException {
         users.start(exchange -> {
             exchange.getResponseHeaders().set("ETag", "\"1\"");
             exchange.getResponseHeaders().set("Cache-Control", "no-cache");
-            boolean known = exchange.getRequestHeaders().containsKey("If-None-Match");
-            if (known) {
+            boolean conditional = exchange.getRequestHeaders().containsKey("If-None-Match");
+            if (conditional) {
                 exchange.sendResponseHeaders(304, -1);
             } else {
-                HttpInstance.answer(exchange, 200, "cached");
+                HttpInstance.sendResponse(exchange, 200, "cached");
             }
         });
         try (Cache cache = new Cache(directory.toFile(), 100_000)) {
-            OkHttpClient client =
-                    users.clients.like(new OkHttpClient.Builder().cache(cache).build());
+            OkHttpClient client = users.clients.newBalancedClient(
+                    new OkHttpClient.Builder().cache(cache).build());
 
-            assertThat(text(client, "http://users/")).isEqualTo("cached");
-            try (Response again = client.newCall(get("http://users/")).execute()) {
-                assertThat(again.body().string()).isEqualTo("cached");
-                assertThat(Objects.requireNonNull(again.networkResponse()).code())
+            assertThat(fetchBody(client, "http://users/")).isEqualTo("cached");
+            try (Response response = client.newCall(get("http://users/")).execute()) {
+                assertThat(response.body().string()).isEqualTo("cached");
+                assertThat(Objects.requireNonNull(response.networkResponse()).code())
                         .isEqualTo(304);
-                assertThat(again.cacheResponse()).isNotNull();
+                assertThat(response.cacheResponse()).isNotNull();
             }
         }
     }
@@ -146,22 +146,22 @@ class OkHttpBehaviourTest {
     @Test
     void proxyIsNotUsedForServices() throws IOException {
         users.start();
-        OkHttpClient client = users.clients.like(new OkHttpClient.Builder()
+        OkHttpClient client = users.clients.newBalancedClient(new OkHttpClient.Builder()
                 .proxy(new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved("no.such.proxy", 3128)))
                 .build());
 
-        assertThat(text(client, "http://users/")).isEqualTo("u-1");
+        assertThat(fetchBody(client, "http://users/")).isEqualTo("u-1");
     }
 
     @Test
     void proxySelectorIsNotAskedForServices() throws IOException {
         HttpInstance instance = users.start();
-        List<String> asked = new CopyOnWriteArrayList<>();
-        OkHttpClient client = users.clients.like(new OkHttpClient.Builder()
+        List<String> selectedHosts = new CopyOnWriteArrayList<>();
+        OkHttpClient client = users.clients.newBalancedClient(new OkHttpClient.Builder()
                 .proxySelector(new ProxySelector() {
                     @Override
                     public List<Proxy> select(URI uri) {
-                        asked.add(uri.getHost());
+                        selectedHosts.add(uri.getHost());
                         return List.of(Proxy.NO_PROXY);
                     }
 
@@ -170,10 +170,10 @@ class OkHttpBehaviourTest {
                 })
                 .build());
 
-        assertThat(text(client, "http://users/")).isEqualTo("u-1");
-        assertThat(text(client, url(instance))).isEqualTo("u-1");
+        assertThat(fetchBody(client, "http://users/")).isEqualTo("u-1");
+        assertThat(fetchBody(client, url(instance))).isEqualTo("u-1");
 
-        assertThat(asked).containsExactly("127.0.0.1");
+        assertThat(selectedHosts).containsExactly("127.0.0.1");
     }
 
     @Test
@@ -181,19 +181,21 @@ class OkHttpBehaviourTest {
         users.start();
         OkHttpClient base = new OkHttpClient();
 
-        assertThat(text(users.clients.like(base), "http://users/")).isEqualTo("u-1");
-        assertThat(text(users.clients.like(base), "http://users/")).isEqualTo("u-1");
+        assertThat(fetchBody(users.clients.newBalancedClient(base), "http://users/"))
+                .isEqualTo("u-1");
+        assertThat(fetchBody(users.clients.newBalancedClient(base), "http://users/"))
+                .isEqualTo("u-1");
 
         assertThat(users.pool().connectionCount()).isEqualTo(1);
     }
 
     @Test
-    void limitsOfOneHost() throws IOException {
+    void ignoresPerHostLimitOfBaseDispatcher() throws IOException {
         users.startHanging();
         OkHttpClient base = new OkHttpClient();
-        OkHttpClient client = users.clients.like(base);
+        OkHttpClient client = users.clients.newBalancedClient(base);
         for (int i = 0; i < 20; i++) {
-            client.newCall(get("http://users/")).enqueue(new Ignoring());
+            client.newCall(get("http://users/")).enqueue(new NoOpCallback());
         }
 
         assertThat(client.dispatcher().runningCallsCount()).isEqualTo(20);
@@ -204,19 +206,19 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    void idleConnections() throws IOException {
+    void keepsIdleConnectionToEachInstance() throws IOException {
         Set<Integer> ports = ConcurrentHashMap.newKeySet();
         for (int i = 0; i < 8; i++) {
             users.start(exchange -> {
                 ports.add(exchange.getRemoteAddress().getPort());
-                HttpInstance.answer(exchange, 200, "");
+                HttpInstance.sendResponse(exchange, 200, "");
             });
         }
-        OkHttpClient client = users.clients.like(new OkHttpClient());
+        OkHttpClient client = users.clients.newBalancedClient(new OkHttpClient());
         for (int round = 0; round < 3; round++) {
-            for (HttpInstance instance : users.running) {
+            for (HttpInstance instance : users.servers) {
                 users.balancer.update(List.of(instance.instance().build()));
-                text(client, "http://users/");
+                fetchBody(client, "http://users/");
             }
         }
 
@@ -224,7 +226,7 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    void connectionSpecs() {
+    void obeysConnectionSpecs() {
         HttpInstance instance = users.start();
         users.start();
         OkHttpClient base = new OkHttpClient.Builder()
@@ -232,29 +234,29 @@ class OkHttpBehaviourTest {
                 .build();
 
         assertThatThrownBy(() -> status(base, url(instance))).isInstanceOf(UnknownServiceException.class);
-        assertThatThrownBy(() -> status(users.clients.like(base), "http://users/"))
+        assertThatThrownBy(() -> status(users.clients.newBalancedClient(base), "http://users/"))
                 .isInstanceOf(UnknownServiceException.class);
 
-        assertThat(users.kinds()).containsExactly("u-1 FIRST CANCELLED");
+        assertThat(users.attemptSummaries()).containsExactly("u-1 FIRST CANCELLED");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void eventListener(boolean bounded) throws IOException {
+    void reportsAllAttemptsToOneEventListener(boolean bounded) throws IOException {
         try (TestedService users =
                 TestedService.on(CallRuntime.real(), p -> bounded ? p.attemptTimeout(Duration.ofMinutes(1)) : p)) {
             users.start(503);
             users.start();
             List<Call> calls = new CopyOnWriteArrayList<>();
             List<String> events = new CopyOnWriteArrayList<>();
-            OkHttpClient client = users.clients.like(new OkHttpClient.Builder()
+            OkHttpClient client = users.clients.newBalancedClient(new OkHttpClient.Builder()
                     .eventListenerFactory(call -> {
                         calls.add(call);
-                        return new Events(events);
+                        return new EventRecorder(events);
                     })
                     .build());
 
-            assertThat(text(client, "http://users/")).isEqualTo("u-2");
+            assertThat(fetchBody(client, "http://users/")).isEqualTo("u-2");
 
             assertThat(calls).hasSize(1);
             assertThat(events)
@@ -265,11 +267,12 @@ class OkHttpBehaviourTest {
     }
 
     @Test
-    void socketFactoryOfOnesOwnIsRefused() {
-        OkHttpClient base =
-                new OkHttpClient.Builder().socketFactory(new OwnSockets()).build();
+    void rejectsCustomSocketFactory() {
+        OkHttpClient base = new OkHttpClient.Builder()
+                .socketFactory(new CustomSocketFactory())
+                .build();
 
-        assertThatThrownBy(() -> users.clients.like(base))
+        assertThatThrownBy(() -> users.clients.newBalancedClient(base))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("base.socketFactory");
     }
@@ -279,10 +282,11 @@ class OkHttpBehaviourTest {
      * the service.
      */
     private List<String> bodies(OkHttpClient base, HttpInstance instance) throws IOException {
-        return List.of(text(base, url(instance)), text(users.clients.like(base), "http://users/"));
+        return List.of(
+                fetchBody(base, url(instance)), fetchBody(users.clients.newBalancedClient(base), "http://users/"));
     }
 
-    private static void compressed(HttpExchange exchange) throws IOException {
+    private static void respondWithGzip(HttpExchange exchange) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (GZIPOutputStream zip = new GZIPOutputStream(bytes)) {
             zip.write("compressed".getBytes(StandardCharsets.UTF_8));
@@ -300,7 +304,7 @@ class OkHttpBehaviourTest {
         return new Request.Builder().url(url).build();
     }
 
-    private static String text(OkHttpClient client, String url) throws IOException {
+    private static String fetchBody(OkHttpClient client, String url) throws IOException {
         try (Response response = client.newCall(get(url)).execute()) {
             return response.body().string();
         }
@@ -312,7 +316,7 @@ class OkHttpBehaviourTest {
         }
     }
 
-    private static final class Ignoring implements Callback {
+    private static final class NoOpCallback implements Callback {
         @Override
         public void onFailure(Call call, IOException e) {}
 
@@ -322,7 +326,7 @@ class OkHttpBehaviourTest {
         }
     }
 
-    private static final class OwnSockets extends SocketFactory {
+    private static final class CustomSocketFactory extends SocketFactory {
         @Override
         public Socket createSocket(String host, int port) {
             return new Socket();
@@ -344,45 +348,45 @@ class OkHttpBehaviourTest {
         }
     }
 
-    private static final class Jar implements CookieJar {
-        private final Map<String, List<Cookie>> byHost = new ConcurrentHashMap<>();
+    private static final class InMemoryCookieJar implements CookieJar {
+        private final Map<String, List<Cookie>> cookiesByHost = new ConcurrentHashMap<>();
 
         @Override
         public void saveFromResponse(HttpUrl url, List<Cookie> cookies) {
-            byHost.put(url.host(), cookies);
+            cookiesByHost.put(url.host(), cookies);
         }
 
         @Override
         public List<Cookie> loadForRequest(HttpUrl url) {
-            return byHost.getOrDefault(url.host(), List.of());
+            return cookiesByHost.getOrDefault(url.host(), List.of());
         }
     }
 
-    private static final class Events extends EventListener {
-        private final List<String> seen;
+    private static final class EventRecorder extends EventListener {
+        private final List<String> events;
 
-        private Events(List<String> seen) {
-            this.seen = seen;
+        private EventRecorder(List<String> events) {
+            this.events = events;
         }
 
         @Override
         public void callStart(Call call) {
-            seen.add("callStart");
+            events.add("callStart");
         }
 
         @Override
         public void connectEnd(Call call, InetSocketAddress address, Proxy proxy, @Nullable Protocol protocol) {
-            seen.add("connected");
+            events.add("connected");
         }
 
         @Override
         public void responseHeadersEnd(Call call, Response response) {
-            seen.add("headers " + response.code());
+            events.add("headers " + response.code());
         }
 
         @Override
         public void callEnd(Call call) {
-            seen.add("callEnd");
+            events.add("callEnd");
         }
     }
 }

@@ -25,8 +25,8 @@ class ReportedLoadTest {
     @Test
     void avoidsServerThatReportsHighLoad() throws IOException {
         LoadBalancer balancer = LoadBalancer.of("user-service");
-        try (HttpInstance busy = saying("u-1", "40");
-                HttpInstance idle = saying("u-2", "0");
+        try (HttpInstance busy = startWithLoad("u-1", "40");
+                HttpInstance idle = startWithLoad("u-2", "0");
                 BalancedClients clients = new BalancedClients(
                         service -> balancer,
                         ServiceNames.declared(Set.of()),
@@ -45,16 +45,16 @@ class ReportedLoadTest {
     /** Servers such as vLLM and Triton report their load only on request. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void requestsLoadReportsIfPolicyUsesThem(boolean counts) throws IOException {
+    void requestsLoadReportsIfPolicyUsesThem(boolean usesReports) throws IOException {
         LoadBalancer balancer = LoadBalancer.builder("user-service")
                 .randomness(Randomness.seeded(1))
                 .policy(ServicePolicy.builder()
-                        .loadWeights(counts ? LoadWeights.byUtilization() : LoadWeights.disabled())
+                        .loadWeights(usesReports ? LoadWeights.byUtilization() : LoadWeights.disabled())
                         .build())
                 .build();
-        AtomicReference<String> wanted = new AtomicReference<>("");
+        AtomicReference<String> requestedFormat = new AtomicReference<>("");
         try (HttpInstance instance = HttpInstance.start("user-service", "u-1", exchange -> {
-                    wanted.set(exchange.getRequestHeaders().getFirst(RollcallHeaders.LOAD_METRICS_FORMAT));
+                    requestedFormat.set(exchange.getRequestHeaders().getFirst(RollcallHeaders.LOAD_METRICS_FORMAT));
                     exchange.sendResponseHeaders(200, -1);
                 });
                 BalancedClients clients = new BalancedClients(
@@ -65,11 +65,11 @@ class ReportedLoadTest {
             balancer.update(List.of(instance.instance().build()));
             call(clients);
 
-            assertThat(wanted.get()).isEqualTo(counts ? "TEXT" : null);
+            assertThat(requestedFormat.get()).isEqualTo(usesReports ? "TEXT" : null);
         }
     }
 
-    private static HttpInstance saying(String id, String load) {
+    private static HttpInstance startWithLoad(String id, String load) {
         return HttpInstance.start("user-service", id, exchange -> {
             exchange.getResponseHeaders().set(RollcallHeaders.REQUESTS_IN_FLIGHT, load);
             exchange.sendResponseHeaders(200, -1);

@@ -33,24 +33,24 @@ class SecureInstanceTest {
     private HttpInstance instance = HttpInstance.start("user-service", "plain");
 
     @AfterEach
-    void end() {
+    void tearDown() {
         clients.close();
         instance.close();
     }
 
     @Test
-    void certificateIsThatOfTheService() throws Exception {
+    void acceptsCertificateForServiceName() throws Exception {
         OkHttpClient client = serve("user-service");
-        offer(instance.instance());
+        setSecureInstance(instance.instance());
 
         assertThat(call(client, "http://user-service/")).isEqualTo("u-1 over https");
         assertThat(call(client, "https://user-service/")).isEqualTo("u-1 over https");
     }
 
     @Test
-    void certificateOfTheAddressIsNotTheServices() throws Exception {
+    void rejectsCertificateForAddress() throws Exception {
         OkHttpClient client = serve("127.0.0.1");
-        offer(instance.instance());
+        setSecureInstance(instance.instance());
 
         assertThatThrownBy(() -> call(client, "http://user-service/"))
                 .isInstanceOf(ServiceCallException.class)
@@ -59,7 +59,7 @@ class SecureInstanceTest {
     }
 
     @Test
-    void instanceSeesTheCertificateOfTheCallersOwnClient() throws Exception {
+    void presentsClientCertificateOfBaseClient() throws Exception {
         Certificate certificate = Certificate.of("user-service");
         instance.close();
         instance = HttpInstance.secure("user-service", "u-1", certificate, exchange -> {
@@ -67,10 +67,10 @@ class SecureInstanceTest {
                     .getSSLSession()
                     .getPeerPrincipal()
                     .getName();
-            HttpInstance.answer(exchange, 200, caller);
+            HttpInstance.sendResponse(exchange, 200, caller);
         });
-        offer(instance.instance());
-        OkHttpClient client = clients.like(new OkHttpClient.Builder()
+        setSecureInstance(instance.instance());
+        OkHttpClient client = clients.newBalancedClient(new OkHttpClient.Builder()
                 .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust())
                 .build());
 
@@ -85,33 +85,33 @@ class SecureInstanceTest {
     @Test
     void metadataMayNameAnotherCertificate() throws Exception {
         OkHttpClient client = serve("fleet.internal");
-        offer(instance.instance().metadata("tls.name", "fleet.internal"));
+        setSecureInstance(instance.instance().metadata("tls.name", "fleet.internal"));
         assertThat(call(client, "http://user-service/")).isEqualTo("u-1 over https");
 
-        offer(instance.instance().metadata("tls.name", "127.0.0.1"));
+        setSecureInstance(instance.instance().metadata("tls.name", "127.0.0.1"));
         clients.pools().evictAll();
 
         assertThatThrownBy(() -> call(client, "http://user-service/")).isInstanceOf(ServiceCallException.class);
     }
 
     @Test
-    void whereARedirectLeadsTheInstancesNameDoesNotCount() throws Exception {
+    void ignoresTlsNameOfInstanceAfterRedirect() throws Exception {
         Certificate certificate = Certificate.of("fleet.internal");
-        OkHttpClient client = trusting(certificate);
-        HttpInstance elsewhere = HttpInstance.secure("elsewhere", "e-1", certificate);
-        String there = "https://localhost:" + elsewhere.instance().build().port() + "/";
+        OkHttpClient client = trustingClient(certificate);
+        HttpInstance otherHost = HttpInstance.secure("elsewhere", "e-1", certificate);
+        String targetUrl = "https://localhost:" + otherHost.instance().build().port() + "/";
         instance.close();
         instance = HttpInstance.secure("user-service", "u-1", certificate, exchange -> {
-            exchange.getResponseHeaders().set("Location", there);
-            HttpInstance.answer(exchange, 302, "there");
+            exchange.getResponseHeaders().set("Location", targetUrl);
+            HttpInstance.sendResponse(exchange, 302, "there");
         });
-        offer(instance.instance().metadata("tls.name", "fleet.internal"));
+        setSecureInstance(instance.instance().metadata("tls.name", "fleet.internal"));
 
         assertThatThrownBy(() -> call(client, "http://user-service/"))
                 .hasCauseInstanceOf(SSLPeerUnverifiedException.class)
                 .hasMessageContaining("Hostname localhost not verified");
-        assertThat(elsewhere.requests()).isEmpty();
-        elsewhere.close();
+        assertThat(otherHost.requests()).isEmpty();
+        otherHost.close();
     }
 
     @Test
@@ -139,17 +139,18 @@ class SecureInstanceTest {
     }
 
     @Test
-    void responsesHaveTheCertificateOfTheHostToWhichAnotherOneRedirects() throws Exception {
+    void exposesCertificateOfRedirectTarget() throws Exception {
         Certificate certificate = start("localhost");
-        String there = "https://localhost:" + instance.instance().build().port() + "/";
+        String targetUrl = "https://localhost:" + instance.instance().build().port() + "/";
         OkHttpClient client = clients.builtInClient(() -> plainClient(certificate));
-        try (HttpInstance elsewhere = HttpInstance.start("elsewhere", "e-1", exchange -> {
-            exchange.getResponseHeaders().set("Location", there);
-            HttpInstance.answer(exchange, 302, "there");
+        try (HttpInstance otherHost = HttpInstance.start("elsewhere", "e-1", exchange -> {
+            exchange.getResponseHeaders().set("Location", targetUrl);
+            HttpInstance.sendResponse(exchange, 302, "there");
         })) {
-            String here = "http://localhost:" + elsewhere.instance().build().port() + "/";
+            String sourceUrl =
+                    "http://localhost:" + otherHost.instance().build().port() + "/";
 
-            assertThat(certificates(client, here))
+            assertThat(certificates(client, sourceUrl))
                     .containsExactly(certificate.heldCertificate().certificate());
         }
     }
@@ -161,30 +162,31 @@ class SecureInstanceTest {
         X509TrustManager trust = requireNonNull(
                 clients.builtInClient(() -> plainClient(certificate)).x509TrustManager());
 
-        X509Certificate[] trusted = {certificate.heldCertificate().certificate()};
-        assertThat(trust.getAcceptedIssuers()).containsExactly(trusted);
-        assertThatCode(() -> trust.checkServerTrusted(trusted, "UNKNOWN")).doesNotThrowAnyException();
-        X509Certificate[] unknown = {
+        X509Certificate[] trustedChain = {certificate.heldCertificate().certificate()};
+        assertThat(trust.getAcceptedIssuers()).containsExactly(trustedChain);
+        assertThatCode(() -> trust.checkServerTrusted(trustedChain, "UNKNOWN")).doesNotThrowAnyException();
+        X509Certificate[] untrustedChain = {
             Certificate.of("user-service").heldCertificate().certificate()
         };
-        assertThatThrownBy(() -> trust.checkServerTrusted(unknown, "UNKNOWN")).isInstanceOf(CertificateException.class);
+        assertThatThrownBy(() -> trust.checkServerTrusted(untrustedChain, "UNKNOWN"))
+                .isInstanceOf(CertificateException.class);
     }
 
     @Test
-    void pinsHoldForCallsToServices() throws Exception {
+    void appliesCertificatePinsToServices() throws Exception {
         Certificate certificate = start("user-service");
         OkHttpClient client = clients.builtInClient(() -> plainClient(certificate));
         X509Certificate other = Certificate.of("user-service").heldCertificate().certificate();
 
-        assertThat(call(pinned(client, certificate.heldCertificate().certificate()), "http://user-service/"))
+        assertThat(call(withPin(client, certificate.heldCertificate().certificate()), "http://user-service/"))
                 .isEqualTo("u-1 over https");
         clients.pools().evictAll();
-        assertThatThrownBy(() -> call(pinned(client, other), "http://user-service/"))
+        assertThatThrownBy(() -> call(withPin(client, other), "http://user-service/"))
                 .hasCauseInstanceOf(SSLPeerUnverifiedException.class)
                 .hasStackTraceContaining("Certificate pinning failure");
     }
 
-    private static OkHttpClient pinned(OkHttpClient client, X509Certificate certificate) {
+    private static OkHttpClient withPin(OkHttpClient client, X509Certificate certificate) {
         CertificatePinner pins = new CertificatePinner.Builder()
                 .add("user-service", CertificatePinner.pin(certificate))
                 .build();
@@ -205,30 +207,30 @@ class SecureInstanceTest {
                 .build();
     }
 
-    private Certificate start(String certified) {
-        Certificate certificate = Certificate.of(certified);
+    private Certificate start(String subjectName) {
+        Certificate certificate = Certificate.of(subjectName);
         instance.close();
         instance = HttpInstance.secure("user-service", "u-1", certificate);
-        offer(instance.instance());
+        setSecureInstance(instance.instance());
         return certificate;
     }
 
-    private OkHttpClient serve(String certified) {
-        Certificate certificate = Certificate.of(certified);
+    private OkHttpClient serve(String subjectName) {
+        Certificate certificate = Certificate.of(subjectName);
         instance.close();
         instance = HttpInstance.secure("user-service", "u-1", certificate);
-        return trusting(certificate);
+        return trustingClient(certificate);
     }
 
-    private OkHttpClient trusting(Certificate certificate) {
+    private OkHttpClient trustingClient(Certificate certificate) {
         return clients.builtInClient()
                 .newBuilder()
                 .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust())
                 .build();
     }
 
-    private void offer(ServiceInstance.Builder secure) {
-        balancer.update(List.of(secure.secure(true).build()));
+    private void setSecureInstance(ServiceInstance.Builder builder) {
+        balancer.update(List.of(builder.secure(true).build()));
     }
 
     private static String call(OkHttpClient client, String url) throws IOException {

@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,7 +8,6 @@ import io.rollcall.loadbalancer.policy.Hedging;
 import io.rollcall.model.Outcome;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
-import java.time.Duration;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import okhttp3.WebSocket;
@@ -19,82 +19,83 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code client.newWebSocket} with a service. */
 class WebSocketTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private TestedService users = TestedService.onRealTime();
-    private final WebSockets.Recording received = new WebSockets.Recording();
+    private final WebSockets.EventRecorder listener = new WebSockets.EventRecorder();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     @Test
     void isInFlightUntilItIsClosed() throws IOException {
-        users.start(WebSockets.echoing());
+        users.start(WebSockets.echoServer());
 
         WebSocket socket = open();
         socket.send("hello");
-        await().atMost(SOON).until(() -> received.all.contains("hello"));
+        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("hello"));
         assertThat(users.inFlight()).isEqualTo(1);
         assertThat(users.outcomes).isEmpty();
 
         socket.close(1000, "done");
-        await().atMost(SOON).untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS));
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS));
         assertThat(users.inFlight()).isZero();
     }
 
     @Test
     void isNoLongerInFlightWhenItIsCancelled() throws IOException {
-        users.start(WebSockets.echoing());
+        users.start(WebSockets.echoServer());
         WebSocket socket = open();
 
         socket.cancel();
 
-        await().atMost(SOON).untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS));
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS));
         assertThat(users.inFlight()).isZero();
     }
 
     @Test
     @Tag("F32")
-    void refusedConnectionIsTriedElsewhere() throws IOException {
-        HttpInstance gone = HttpInstance.start("users", "gone");
-        gone.close();
-        users.offer(gone.instance().build());
-        users.start(WebSockets.echoing());
+    void retriesRefusedConnectionOnOtherInstance() throws IOException {
+        HttpInstance stoppedInstance = HttpInstance.start("users", "gone");
+        stoppedInstance.close();
+        users.addInstance(stoppedInstance.instance().build());
+        users.start(WebSockets.echoServer());
 
         WebSocket socket = open();
         socket.close(1000, null);
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(users.outcomes).containsExactly(Outcome.CONNECTION_REFUSED, Outcome.SUCCESS));
         assertThat(users.inFlight()).isZero();
     }
 
     @Test
-    void opensThoughAttemptsAreBoundedAndHedged() throws IOException {
+    void opensWithAttemptTimeoutAndHedging() throws IOException {
         users.close();
         users = TestedService.on(
                 CallRuntime.real(),
-                policy -> policy.hedging(Hedging.after(SOON)).attemptTimeout(SOON));
-        users.start(WebSockets.echoing());
+                policy -> policy.hedging(Hedging.after(AWAIT_TIMEOUT)).attemptTimeout(AWAIT_TIMEOUT));
+        users.start(WebSockets.echoServer());
 
-        WebSocket socket = begin();
+        WebSocket socket = newWebSocket();
 
-        await().atMost(SOON).until(() -> !received.all.isEmpty());
-        assertThat(received.all).containsExactly("open");
+        await().atMost(AWAIT_TIMEOUT).until(() -> !listener.events.isEmpty());
+        assertThat(listener.events).containsExactly("open");
         socket.cancel();
-        await().atMost(SOON).until(() -> users.inFlight() == 0);
+        await().atMost(AWAIT_TIMEOUT).until(() -> users.inFlight() == 0);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void cancelledInTheMomentOfTheUpgrade(boolean atAnother) throws IOException {
-        if (atAnother) {
+    void releasesInstanceIfCancelledDuringUpgrade(boolean afterRetry) throws IOException {
+        if (afterRetry) {
             users.start(503);
         }
-        users.start(WebSockets.echoing());
-        OkHttpClient fickle = users.clients.like(new OkHttpClient.Builder()
+        users.start(WebSockets.echoServer());
+        OkHttpClient cancellingClient = users.clients.newBalancedClient(new OkHttpClient.Builder()
                 .addInterceptor(chain -> {
                     Response response = chain.proceed(chain.request());
                     chain.call().cancel();
@@ -102,19 +103,19 @@ class WebSocketTest {
                 })
                 .build());
 
-        fickle.newWebSocket(TestedService.request().build(), received);
+        cancellingClient.newWebSocket(TestedService.request().build(), listener);
 
-        await().atMost(SOON).until(() -> received.all.contains("failed Canceled"));
+        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("failed Canceled"));
         assertThat(users.inFlight()).isZero();
     }
 
-    private WebSocket begin() {
-        return users.client().newWebSocket(TestedService.request().build(), received);
+    private WebSocket newWebSocket() {
+        return users.client().newWebSocket(TestedService.request().build(), listener);
     }
 
     private WebSocket open() {
-        WebSocket socket = begin();
-        await().atMost(SOON).until(() -> received.all.contains("open"));
+        WebSocket socket = newWebSocket();
+        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("open"));
         return socket;
     }
 }

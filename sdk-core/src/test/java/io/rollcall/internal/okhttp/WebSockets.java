@@ -15,7 +15,7 @@ final class WebSockets {
     private WebSockets() {}
 
     /** Returns a server that echoes each message. */
-    static MockWebServer echoing() {
+    static MockWebServer echoServer() {
         MockWebServer server = new MockWebServer();
         server.enqueue(upgrade());
         return server;
@@ -38,22 +38,22 @@ final class WebSockets {
     }
 
     /** Records what the client receives. */
-    static final class Recording extends WebSocketListener {
-        final List<String> all = new CopyOnWriteArrayList<>();
+    static final class EventRecorder extends WebSocketListener {
+        final List<String> events = new CopyOnWriteArrayList<>();
 
         @Override
         public void onOpen(WebSocket socket, Response response) {
-            all.add("open");
+            events.add("open");
         }
 
         @Override
         public void onMessage(WebSocket socket, String text) {
-            all.add(text);
+            events.add(text);
         }
 
         @Override
         public void onFailure(WebSocket socket, Throwable failure, @Nullable Response response) {
-            all.add("failed " + (response == null ? failure.getMessage() : response.code()));
+            events.add("failed " + (response == null ? failure.getMessage() : response.code()));
         }
     }
 }

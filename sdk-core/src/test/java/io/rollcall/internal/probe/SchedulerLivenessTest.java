@@ -12,24 +12,24 @@ class SchedulerLivenessTest {
 
     @Test
     void isAliveWhileTheSchedulerRunsAndAfterAPauseOfTheProcess() {
-        SchedulerLiveness pulse = new SchedulerLiveness(time, time);
+        SchedulerLiveness liveness = new SchedulerLiveness(time, time);
         time.advance(ofMinutes(10));
-        assertThat(pulse.isAlive()).isTrue();
+        assertThat(liveness.isAlive()).isTrue();
 
         time.leap(ofMinutes(10));
 
-        assertThat(pulse.isAlive()).isTrue();
+        assertThat(liveness.isAlive()).isTrue();
     }
 
     @Test
     void isNotAliveWhenTheSchedulerIsBlockedForAsLongAsALease() {
-        VirtualScheduler blocked = new VirtualScheduler();
-        SchedulerLiveness pulse = new SchedulerLiveness(blocked, time);
+        VirtualScheduler blockedScheduler = new VirtualScheduler();
+        SchedulerLiveness liveness = new SchedulerLiveness(blockedScheduler, time);
         time.advance(ofSeconds(30));
-        assertThat(pulse.isAlive()).isTrue();
+        assertThat(liveness.isAlive()).isTrue();
 
         time.advance(ofSeconds(1));
 
-        assertThat(pulse.isAlive()).isFalse();
+        assertThat(liveness.isAlive()).isFalse();
     }
 }

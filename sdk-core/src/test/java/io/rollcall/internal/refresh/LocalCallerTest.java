@@ -2,6 +2,7 @@ package io.rollcall.internal.refresh;
 
 import static io.rollcall.mock.request.Operation.EVENTS;
 import static io.rollcall.mock.request.Operation.INSTANCES;
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +28,7 @@ import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.registry.RegistryException;
-import io.rollcall.testing.Patient;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -40,10 +41,9 @@ import org.junit.jupiter.api.Test;
 
 /** A test changes the registry, and the application in the same JVM uses the change without a wait. */
 class LocalCallerTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final MockRegistry registry = MockRegistry.start();
-    private final Rollcall rollcall = Patient.to(registry.uri()).build();
+    private final Rollcall rollcall = LongTimeouts.builder(registry.uri()).build();
 
     @AfterEach
     void close() {
@@ -66,20 +66,20 @@ class LocalCallerTest {
         DiscoveredService users = rollcall.service("users");
         assertThat(users.instances()).isEmpty();
 
-        String added = add(1).id();
-        String leased = registry.register(
+        String addedId = add(1).id();
+        String leasedId = registry.register(
                         RegistrationRequest.of("users", "127.0.0.1", 2).build())
                 .id();
         assertThat(ports(rollcall)).containsExactlyInAnyOrder(1, 2);
 
-        registry.drain("users", added, true);
-        registry.drain("users", leased, true);
+        registry.drain("users", addedId, true);
+        registry.drain("users", leasedId, true);
         assertThat(users.instances()).extracting(ServiceInstance::status).containsOnly(InstanceStatus.DRAINING);
 
-        registry.expire("users", leased);
+        registry.expire("users", leasedId);
         assertThat(ports(rollcall)).containsExactly(1);
 
-        registry.deregister("users", added);
+        registry.deregister("users", addedId);
         assertThat(users.instances()).isEmpty();
 
         registry.upstream("users").instances(2).start();
@@ -99,8 +99,8 @@ class LocalCallerTest {
 
     @Test
     void refreshesCallerThatNamesLocalhost() {
-        try (Rollcall other =
-                Patient.to(URI.create("http://localhost:" + registry.port())).build()) {
+        try (Rollcall other = LongTimeouts.builder(URI.create("http://localhost:" + registry.port()))
+                .build()) {
             for (int port = 1; port <= 20; port++) {
                 add(port);
 
@@ -112,16 +112,16 @@ class LocalCallerTest {
     @Test
     void neitherRecordsRequestNorUsesFault() {
         assertThat(ports(rollcall)).isEmpty();
-        await().atMost(TIMEOUT).until(() -> requests(EVENTS) > 0);
+        await().atMost(AWAIT_TIMEOUT).until(() -> requests(EVENTS) > 0);
         Fault fault = registry.faults().on(INSTANCES).respond(503).once();
-        long before = requests(INSTANCES);
+        long initialRequests = requests(INSTANCES);
 
         for (int port = 1; port <= 20; port++) {
             add(port);
         }
 
         assertThat(ports(rollcall)).hasSize(20);
-        assertThat(requests(INSTANCES)).isEqualTo(before);
+        assertThat(requests(INSTANCES)).isEqualTo(initialRequests);
         assertThat(fault.hits()).isZero();
     }
 
@@ -129,7 +129,7 @@ class LocalCallerTest {
     void leavesCacheStaleWhilePushesAreFrozenOrRegistryIsStopped() {
         add(1);
         assertThat(ports(rollcall)).containsExactly(1);
-        await().atMost(TIMEOUT)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> registry.requests().stream()
                         .anyMatch(request -> request.request().operation() == EVENTS && request.status() == 200));
 
@@ -145,15 +145,16 @@ class LocalCallerTest {
 
     @Test
     void leavesCacheToHttpIfDisabled() {
-        try (MockRegistry plain = MockRegistry.builder().refreshCallers(false).start();
-                Rollcall caller = Patient.to(plain.uri()).build()) {
-            plain.add("users", "http://127.0.0.1:1");
+        try (MockRegistry plainRegistry =
+                        MockRegistry.builder().refreshCallers(false).start();
+                Rollcall caller = LongTimeouts.builder(plainRegistry.uri()).build()) {
+            plainRegistry.add("users", "http://127.0.0.1:1");
             DiscoveredService users = caller.service("users");
-            users.awaitInstances(1, TIMEOUT);
+            users.awaitInstances(1, AWAIT_TIMEOUT);
 
-            plain.add("users", "http://127.0.0.1:2");
+            plainRegistry.add("users", "http://127.0.0.1:2");
 
-            await().atMost(TIMEOUT).until(() -> users.instances().size() == 2);
+            await().atMost(AWAIT_TIMEOUT).until(() -> users.instances().size() == 2);
             assertThat(users.snapshot().source()).isEqualTo(ServiceSnapshot.Source.PUSH);
         }
     }
@@ -167,7 +168,7 @@ class LocalCallerTest {
         ServicePolicy policy = ServicePolicy.builder().strategy("round-robin").build();
         users.setPolicy(policy);
         eject(users);
-        await().atMost(TIMEOUT)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> users.eligibleInstances(RequestContext.empty()).size() == 2);
 
         registry.reset(instance -> true);
@@ -179,12 +180,13 @@ class LocalCallerTest {
     @Test
     void closesCircuitBreakerOfInstanceOnReset() throws IOException {
         registry.register(RegistrationRequest.of("users", "127.0.0.1", 1).build());
-        CircuitBreakerConfig sensitive = CircuitBreakerConfig.custom()
+        CircuitBreakerConfig breakerConfig = CircuitBreakerConfig.custom()
                 .slidingWindowSize(1)
                 .waitDurationInOpenState(Duration.ofHours(1))
                 .build();
-        try (Rollcall caller =
-                Patient.to(registry.uri()).circuitBreaker(sensitive).build()) {
+        try (Rollcall caller = LongTimeouts.builder(registry.uri())
+                .circuitBreaker(breakerConfig)
+                .build()) {
             call(caller, 500);
             assertThatExceptionOfType(ServiceCallException.class).isThrownBy(() -> call(caller, 200));
 
@@ -229,7 +231,7 @@ class LocalCallerTest {
 
     @Test
     void letsListenersChangeRegistry() throws Exception {
-        CompletableFuture<Boolean> removed = new CompletableFuture<>();
+        CompletableFuture<Boolean> removal = new CompletableFuture<>();
         RollcallListener listener = new RollcallListener() {
             @Override
             public void onServiceChanged(ServiceChangedEvent event) {
@@ -238,16 +240,17 @@ class LocalCallerTest {
 
             @Override
             public void onInstanceEjected(InstanceEjectedEvent event) {
-                removed.complete(registry.deregister("users", event.instance().id()));
+                removal.complete(registry.deregister("users", event.instance().id()));
             }
         };
         List.of(1, 2, 3).forEach(this::add);
-        try (Rollcall caller = Patient.to(registry.uri()).listener(listener).build()) {
+        try (Rollcall caller =
+                LongTimeouts.builder(registry.uri()).listener(listener).build()) {
             eject(caller.service("users"));
 
-            assertThat(removed.get(1, TimeUnit.MINUTES)).isTrue();
-            await().atMost(TIMEOUT).until(() -> ports(caller).size() == 2);
-            caller.service("audit").awaitInstances(1, TIMEOUT);
+            assertThat(removal.get(1, TimeUnit.MINUTES)).isTrue();
+            await().atMost(AWAIT_TIMEOUT).until(() -> ports(caller).size() == 2);
+            caller.service("audit").awaitInstances(1, AWAIT_TIMEOUT);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.internal.runtime;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,43 +14,42 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SdkThreadsTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     @Tag("F24")
     void closingEndsWaits() {
         SdkThreads threads = new SdkThreads();
-        AtomicBoolean over = new AtomicBoolean();
-        Thread waiting = new Thread(() -> {
+        AtomicBoolean finished = new AtomicBoolean();
+        Thread waiter = new Thread(() -> {
             try {
-                Pause.by(threads.scheduler()).waitFor(Duration.ofHours(1));
-                over.set(true);
+                Pause.timedBy(threads.scheduler()).waitFor(Duration.ofHours(1));
+                finished.set(true);
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
         });
-        waiting.setDaemon(true);
-        waiting.start();
-        await().atMost(TIMEOUT)
+        waiter.setDaemon(true);
+        waiter.start();
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> !((ScheduledThreadPoolExecutor) threads.scheduler())
                         .getQueue()
                         .isEmpty());
 
         threads.close();
 
-        await().atMost(TIMEOUT).untilTrue(over);
+        await().atMost(AWAIT_TIMEOUT).untilTrue(finished);
     }
 
     @Test
     void runsStageCompletedAfterClose() {
         SdkThreads threads = new SdkThreads();
         CompletableFuture<String> registration = new CompletableFuture<>();
-        CompletableFuture<String> stage = registration.whenCompleteAsync((end, failure) -> {}, threads.callbacks());
+        CompletableFuture<String> stage = registration.whenCompleteAsync((result, failure) -> {}, threads.callbacks());
 
         threads.close();
         registration.complete("closed");
 
-        assertThat(stage).succeedsWithin(TIMEOUT).isEqualTo("closed");
+        assertThat(stage).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("closed");
     }
 
     @Test
@@ -76,7 +76,7 @@ class SdkThreadsTest {
 
         threads.close();
 
-        assertThat(writeInterruption).succeedsWithin(TIMEOUT).isEqualTo(false);
-        assertThat(queuedWrite).succeedsWithin(TIMEOUT);
+        assertThat(writeInterruption).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(false);
+        assertThat(queuedWrite).succeedsWithin(AWAIT_TIMEOUT);
     }
 }

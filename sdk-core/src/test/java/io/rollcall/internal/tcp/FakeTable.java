@@ -15,22 +15,22 @@ final class FakeTable implements TcpTable {
     volatile Duration cost = Duration.ZERO;
     volatile boolean readable = true;
     volatile boolean empty;
-    private final Map<Integer, Row> byRemotePort = new ConcurrentHashMap<>();
+    private final Map<Integer, Row> rowsByRemotePort = new ConcurrentHashMap<>();
 
     void set(int remotePort, long queuedBytes, int retransmissions) {
-        byRemotePort.put(remotePort, new Row(queuedBytes, retransmissions));
+        rowsByRemotePort.put(remotePort, new Row(queuedBytes, retransmissions));
     }
 
     @Override
-    public Reading read(Set<Endpoints> wanted) throws IOException {
+    public Reading read(Set<Endpoints> connections) throws IOException {
         readings.incrementAndGet();
         if (!readable) {
             throw new IOException("unreadable on purpose");
         }
         Map<Endpoints, Row> rows = new HashMap<>();
-        for (Endpoints one : wanted) {
-            if (!empty && one.remote() instanceof InetSocketAddress remote) {
-                rows.put(one, byRemotePort.getOrDefault(remote.getPort(), new Row(0, 0)));
+        for (Endpoints connection : connections) {
+            if (!empty && connection.remote() instanceof InetSocketAddress remote) {
+                rows.put(connection, rowsByRemotePort.getOrDefault(remote.getPort(), new Row(0, 0)));
             }
         }
         return new Reading(rows, cost);

@@ -40,27 +40,27 @@ class HostMonitorTest {
 
     @Test
     void resetsConnectionAfterThirtySecondsWithoutAcknowledgment() throws IOException {
-        try (Socket accepted = server.accept()) {
+        try (Socket serverSide = server.accept()) {
             send(100, 3);
 
-            seconds(29);
+            advanceSeconds(29);
             assertThat(socket.isClosed()).isFalse();
-            seconds(1);
+            advanceSeconds(1);
 
             assertThat(connection.isLost()).isTrue();
-            accepted.setSoTimeout(60_000);
-            assertThatThrownBy(accepted.getInputStream()::read).isInstanceOf(SocketException.class);
+            serverSide.setSoTimeout(60_000);
+            assertThatThrownBy(serverSide.getInputStream()::read).isInstanceOf(SocketException.class);
         }
     }
 
     @Test
     void offersMoveOnlyAfterThreeRetransmissions() {
         send(100, 2);
-        seconds(5);
+        advanceSeconds(5);
         assertThat(offers).isEmpty();
 
-        row(100, 3);
-        seconds(1);
+        setRow(100, 3);
+        advanceSeconds(1);
 
         assertThat(offers.get(0).getAsBoolean()).isTrue();
         assertThat(socket.isClosed()).isTrue();
@@ -70,7 +70,7 @@ class HostMonitorTest {
     @Test
     void rejectsMoveIfDataHasArrivedSinceTheOffer() throws IOException {
         send(100, 3);
-        seconds(2);
+        advanceSeconds(2);
 
         connection.onRead(time.nanoTime());
 
@@ -87,7 +87,7 @@ class HostMonitorTest {
             connection.onResponse(request);
             connection.onReleased(request);
         }
-        seconds(1);
+        advanceSeconds(1);
 
         assertThat(table.readings).hasValue(0);
         assertThat(time.pending()).isZero();
@@ -97,7 +97,7 @@ class HostMonitorTest {
     void readsTableOnceForSlowResponse() {
         send(0, 0);
 
-        seconds(600);
+        advanceSeconds(600);
 
         assertThat(table.readings).hasValue(1);
         assertThat(time.pending()).isZero();
@@ -108,7 +108,7 @@ class HostMonitorTest {
     void keepsUploadThatFrozenServerDoesNotRead() {
         send(4_000_000, 0);
 
-        seconds(600);
+        advanceSeconds(600);
 
         assertThat(offers).isEmpty();
         assertThat(socket.isClosed()).isFalse();
@@ -119,8 +119,8 @@ class HostMonitorTest {
         send(4_000_000, 3);
 
         for (int second = 1; second <= 120; second++) {
-            seconds(1);
-            row(4_000_000 - second, 3);
+            advanceSeconds(1);
+            setRow(4_000_000 - second, 3);
         }
 
         assertThat(socket.isClosed()).isFalse();
@@ -131,17 +131,17 @@ class HostMonitorTest {
         send(100, 3);
         connection.onRead(time.nanoTime()); // For example, a TLS session ticket was already on its way.
 
-        seconds(30);
+        advanceSeconds(30);
 
         assertThat(connection.isLost()).isTrue();
     }
 
     @Test
     void givesUpUnacknowledgedTlsHandshake() {
-        row(500, 3);
+        setRow(500, 3);
         connection.onWrite(time.nanoTime());
 
-        seconds(30);
+        advanceSeconds(30);
 
         assertThat(connection.isLost()).isTrue();
     }
@@ -151,7 +151,7 @@ class HostMonitorTest {
         send(100, 3);
 
         time.leap(Duration.ofSeconds(60));
-        seconds(20);
+        advanceSeconds(20);
 
         assertThat(socket.isClosed()).isFalse();
     }
@@ -160,7 +160,7 @@ class HostMonitorTest {
     void readsAtMostOncePerSecond() {
         send(100, 1);
 
-        seconds(101);
+        advanceSeconds(101);
 
         assertThat(table.readings).hasValue(100);
     }
@@ -170,7 +170,7 @@ class HostMonitorTest {
         table.cost = Duration.ofMillis(100);
         send(100, 1);
 
-        seconds(100);
+        advanceSeconds(100);
 
         assertThat(table.readings).hasValue(20);
     }
@@ -179,10 +179,10 @@ class HostMonitorTest {
     void keepsWatchingConnectionThatOneReadingMissed() {
         table.empty = true;
         send(100, 3);
-        seconds(2);
+        advanceSeconds(2);
         table.empty = false;
 
-        seconds(30);
+        advanceSeconds(30);
 
         assertThat(connection.isLost()).isTrue();
     }
@@ -192,7 +192,7 @@ class HostMonitorTest {
         table.empty = true;
         send(100, 3);
 
-        seconds(600);
+        advanceSeconds(600);
 
         assertThat(table.readings).hasValue(3);
         assertThat(socket.isClosed()).isFalse();
@@ -202,11 +202,11 @@ class HostMonitorTest {
     void neverReadsUnreadableTableAgain() throws IOException {
         table.readable = false;
         send(100, 3);
-        seconds(60);
+        advanceSeconds(60);
 
         try (Socket second = new Socket(server.getInetAddress(), server.getLocalPort())) {
             monitor.startMonitoring(second).onWrite(time.nanoTime());
-            seconds(60);
+            advanceSeconds(60);
             assertThat(second.getKeepAlive()).isTrue();
         }
 
@@ -229,11 +229,11 @@ class HostMonitorTest {
 
     @Test
     void recognizesExpiredKeepAliveButNotReadTimeoutOrReset() {
-        connection.readFailed(new SocketTimeoutException("Read timed out"));
-        connection.readFailed(new SocketException("Connection reset"));
+        connection.translateReadFailure(new SocketTimeoutException("Read timed out"));
+        connection.translateReadFailure(new SocketException("Connection reset"));
         assertThat(connection.isLost()).isFalse();
 
-        assertThat(connection.readFailed(new IOException("Connection timed out")))
+        assertThat(connection.translateReadFailure(new IOException("Connection timed out")))
                 .hasMessage("the host stopped acknowledging data");
     }
 
@@ -256,17 +256,17 @@ class HostMonitorTest {
     }
 
     private void send(long queuedBytes, int retransmissions) {
-        row(queuedBytes, retransmissions);
+        setRow(queuedBytes, retransmissions);
         connection.onAcquired();
         connection.onRequestStart(request);
         connection.onWrite(time.nanoTime());
     }
 
-    private void row(long queuedBytes, int retransmissions) {
+    private void setRow(long queuedBytes, int retransmissions) {
         table.set(server.getLocalPort(), queuedBytes, retransmissions);
     }
 
-    private void seconds(int seconds) {
+    private void advanceSeconds(int seconds) {
         time.advance(Duration.ofSeconds(seconds));
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProcTcpTableTest {
     private static final String HEADER =
             "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n";
-    private static final Endpoints IPV4 = between("10.0.0.1", "10.0.0.2");
+    private static final Endpoints IPV4 = endpoints("10.0.0.1", "10.0.0.2");
 
     @TempDir
     private Path directory;
@@ -39,10 +39,10 @@ class ProcTcpTableTest {
                 10000: 000000FD000000000000000001000000:C350 000000FD000000000000000002000000:1F90 \
                 01 00000000:00000000 02:00000140 00000000 4294967294        0 285 2 0 0
                 """);
-        Endpoints mapped = between("10.0.0.1", "10.0.0.3");
-        Endpoints ipv6 = between("fd00::1", "fd00::2");
+        Endpoints mapped = endpoints("10.0.0.1", "10.0.0.3");
+        Endpoints ipv6 = endpoints("fd00::1", "fd00::2");
 
-        assertThat(read(IPV4, mapped, ipv6, between("10.0.0.1", "10.0.0.4")))
+        assertThat(read(IPV4, mapped, ipv6, endpoints("10.0.0.1", "10.0.0.4")))
                 .isEqualTo(Map.of(IPV4, new Row(78, 11), mapped, new Row(4_096, 12), ipv6, new Row(0, 0)));
     }
 
@@ -65,11 +65,11 @@ class ProcTcpTableTest {
         assertThatIOException().isThrownBy(() -> read(IPV4));
     }
 
-    private Map<Endpoints, Row> read(Endpoints... wanted) throws IOException {
-        return new ProcTcpTable(directory.toString()).read(Set.of(wanted)).rows();
+    private Map<Endpoints, Row> read(Endpoints... connections) throws IOException {
+        return new ProcTcpTable(directory.toString()).read(Set.of(connections)).rows();
     }
 
-    private static Endpoints between(String local, String remote) {
+    private static Endpoints endpoints(String local, String remote) {
         return new Endpoints(new InetSocketAddress(local, 50_000), new InetSocketAddress(remote, 8080));
     }
 }

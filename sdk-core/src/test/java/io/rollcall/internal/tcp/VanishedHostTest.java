@@ -1,5 +1,6 @@
 package io.rollcall.internal.tcp;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,13 +47,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests calls to an instance that never responds, while a fake table says that its host acknowledges nothing. */
 class VanishedHostTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final Request GET = TestedService.request().build();
-    private static final String LOST = "the host stopped acknowledging data";
+    private static final String LOST_MESSAGE = "the host stopped acknowledging data";
 
     private final VirtualScheduler time = new VirtualScheduler();
     private final FakeTable table = new FakeTable();
-    private final CountDownLatch arrived = new CountDownLatch(1);
+    private final CountDownLatch requestArrived = new CountDownLatch(1);
     private TestedService users = service(policy -> policy);
     private OkHttpClient client = users.client();
 
@@ -75,26 +75,26 @@ class VanishedHostTest {
                 .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust())
                 .build();
         HttpInstance first = secure
-                ? HttpInstance.secure("users", "u-1", certificate, hanging())
-                : HttpInstance.start("users", "u-1", hanging());
-        users.running.add(first);
-        users.offer(first.instance().secure(secure).build());
-        vanish(first);
+                ? HttpInstance.secure("users", "u-1", certificate, hangingHandler())
+                : HttpInstance.start("users", "u-1", hangingHandler());
+        users.servers.add(first);
+        users.addInstance(first.instance().secure(secure).build());
+        stopAcknowledging(first);
         users.start();
 
         CompletableFuture<String> call = send(GET);
-        seconds(2, call);
+        advanceSeconds(2, call);
 
-        assertThat(call).succeedsWithin(SOON).isEqualTo("u-2");
-        until(() -> users.inFlight() == 0);
+        assertThat(call).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("u-2");
+        awaitCondition(() -> users.inFlight() == 0);
     }
 
     @Test
     void movesWithoutRetryBudget() throws Exception {
-        vanish(users.start(hanging()));
+        stopAcknowledging(users.start(hangingHandler()));
         users.start();
         CompletableFuture<String> call = send(GET);
-        seconds(1, call);
+        advanceSeconds(1, call);
         time.advance(Duration.ofMillis(500));
         while (users.balancer.retryBudget().acquire(true)) {
             // Use up the budget.
@@ -102,7 +102,7 @@ class VanishedHostTest {
 
         time.advance(Duration.ofMillis(500));
 
-        assertThat(call).succeedsWithin(SOON).isEqualTo("u-2");
+        assertThat(call).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("u-2");
     }
 
     @Test
@@ -110,26 +110,27 @@ class VanishedHostTest {
         AtomicInteger requests = new AtomicInteger();
         HttpInstance first = users.start(exchange -> {
             if (requests.incrementAndGet() == 1) {
-                HttpInstance.answer(exchange, 200, "u-1");
+                HttpInstance.sendResponse(exchange, 200, "u-1");
             } else {
-                hanging().handle(exchange);
+                hangingHandler().handle(exchange);
             }
         });
-        users.text(GET);
-        vanish(first);
+        users.fetchBody(GET);
+        stopAcknowledging(first);
 
         CompletableFuture<String> call = send(GET);
 
-        assertThat(afterThirtySeconds(call)).contains(LOST, "there is no other instance");
+        assertThat(resultAfterThirtySeconds(call)).contains(LOST_MESSAGE, "there is no other instance");
         assertThat(requests).hasValue(2);
     }
 
     @Test
     void failsPostAfterThirtySecondsWithoutSendingItAgain() throws Exception {
-        vanish(users.start(hanging()));
+        stopAcknowledging(users.start(hangingHandler()));
         HttpInstance second = users.start();
 
-        assertThat(afterThirtySeconds(send(TestedService.post("order")))).contains(LOST, "may have been processed");
+        assertThat(resultAfterThirtySeconds(send(TestedService.post("order"))))
+                .contains(LOST_MESSAGE, "may have been processed");
         assertThat(second.requests()).isEmpty();
     }
 
@@ -138,70 +139,70 @@ class VanishedHostTest {
         users.close();
         users = service(policy -> policy.retry(RetryPolicy.builder().attempts(1).build()));
         client = users.client();
-        vanish(users.start(hanging()));
+        stopAcknowledging(users.start(hangingHandler()));
         users.start();
 
-        assertThat(afterThirtySeconds(send(GET))).contains(LOST);
+        assertThat(resultAfterThirtySeconds(send(GET))).contains(LOST_MESSAGE);
     }
 
     @Test
     void waitsIfNoOtherInstanceAcceptsConnections() throws Exception {
-        vanish(users.start(hanging()));
+        stopAcknowledging(users.start(hangingHandler()));
         users.start().close();
 
-        assertThat(afterThirtySeconds(send(GET))).contains(LOST);
-        until(() -> users.inFlight() == 0);
+        assertThat(resultAfterThirtySeconds(send(GET))).contains(LOST_MESSAGE);
+        awaitCondition(() -> users.inFlight() == 0);
     }
 
     @Test
     void waitsIfRequestMayNotUseTheOtherInstance() throws Exception {
-        vanish(users.start(hanging()));
-        HttpInstance unused = HttpInstance.start("users", "u-2");
-        users.running.add(unused);
-        users.offer(unused.instance().weight(0).build());
+        stopAcknowledging(users.start(hangingHandler()));
+        HttpInstance zeroWeightInstance = HttpInstance.start("users", "u-2");
+        users.servers.add(zeroWeightInstance);
+        users.addInstance(zeroWeightInstance.instance().weight(0).build());
 
-        assertThat(afterThirtySeconds(send(GET))).contains(LOST);
+        assertThat(resultAfterThirtySeconds(send(GET))).contains(LOST_MESSAGE);
     }
 
     @Test
     void movesCustomBodyThatCanBeReplayed() throws Exception {
-        vanish(users.start(hanging()));
+        stopAcknowledging(users.start(hangingHandler()));
         users.start();
-        CountDownLatch written = observeEndOfBody();
+        CountDownLatch bodyWritten = observeEndOfBody();
 
         CompletableFuture<String> call = send(put(() -> new ByteArrayInputStream(new byte[10])));
-        assertThat(written.await(60, TimeUnit.SECONDS)).isTrue();
-        seconds(2, call);
+        assertThat(bodyWritten.await(60, TimeUnit.SECONDS)).isTrue();
+        advanceSeconds(2, call);
 
-        assertThat(call).succeedsWithin(SOON).isEqualTo("u-2");
+        assertThat(call).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("u-2");
     }
 
     @Test
     void waitsIfCustomBodyIsConsumed() throws Exception {
-        vanish(users.start(hanging()));
+        stopAcknowledging(users.start(hangingHandler()));
         users.start();
-        InputStream once = new ByteArrayInputStream(new byte[10]);
+        InputStream stream = new ByteArrayInputStream(new byte[10]);
 
-        assertThat(afterThirtySeconds(send(put(() -> once)))).contains(LOST, "cannot be replayed");
+        assertThat(resultAfterThirtySeconds(send(put(() -> stream)))).contains(LOST_MESSAGE, "cannot be replayed");
     }
 
     @Test
     void retriesHttp2RequestOnlyAfterThirtySeconds() throws Exception {
-        client = users.clients.like(new OkHttpClient.Builder()
+        client = users.clients.newBalancedClient(new OkHttpClient.Builder()
                 .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
                 .readTimeout(Duration.ZERO)
                 .build());
-        MockWebServer first = http2(new MockResponse.Builder().onResponseStart(SocketEffect.Stall.INSTANCE));
-        http2(new MockResponse.Builder().body("second"));
+        MockWebServer first = startHttp2Server(new MockResponse.Builder().onResponseStart(SocketEffect.Stall.INSTANCE));
+        startHttp2Server(new MockResponse.Builder().body("second"));
         table.set(first.getPort(), 100, 3);
-        arrived.countDown();
+        requestArrived.countDown();
 
         CompletableFuture<String> call = send(GET);
         assertThat(first.takeRequest(60, TimeUnit.SECONDS)).isNotNull();
-        seconds(29, call);
+        advanceSeconds(29, call);
         assertThat(call).isNotDone();
         // The server's last frame may have arrived late, which restarts the silence.
-        until(() -> {
+        awaitCondition(() -> {
             time.advance(Duration.ofMillis(500));
             return call.isDone();
         });
@@ -209,7 +210,7 @@ class VanishedHostTest {
         assertThat(call).isCompletedWithValue("second");
     }
 
-    private MockWebServer http2(MockResponse.Builder response) throws IOException {
+    private MockWebServer startHttp2Server(MockResponse.Builder response) throws IOException {
         MockWebServer server = new MockWebServer();
         server.setProtocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE));
         server.enqueue(response.build());
@@ -220,15 +221,15 @@ class VanishedHostTest {
         return TestedService.on(CallRuntime.virtual(time), CallRuntime.config().withTcpTable(table), policy);
     }
 
-    private HttpHandler hanging() {
+    private HttpHandler hangingHandler() {
         return exchange -> {
             exchange.getRequestBody().readAllBytes();
-            arrived.countDown();
+            requestArrived.countDown();
             users.hang();
         };
     }
 
-    private void vanish(HttpInstance instance) {
+    private void stopAcknowledging(HttpInstance instance) {
         ServiceInstance address = instance.instance().build();
         table.set(address.port(), 100, 3);
     }
@@ -243,8 +244,8 @@ class VanishedHostTest {
                         return e.toString();
                     }
                 },
-                TestedService.OWN_THREAD);
-        assertThat(arrived.await(60, TimeUnit.SECONDS)).isTrue();
+                TestedService.NEW_THREAD);
+        assertThat(requestArrived.await(60, TimeUnit.SECONDS)).isTrue();
         return call;
     }
 
@@ -253,11 +254,11 @@ class VanishedHostTest {
      * chunked body only after flushing it, so the instance may read the whole request earlier.
      */
     private CountDownLatch observeEndOfBody() {
-        CountDownLatch written = new CountDownLatch(1);
+        CountDownLatch bodyWritten = new CountDownLatch(1);
         EventListener listener = new EventListener() {
             @Override
             public void requestBodyEnd(Call call, long byteCount) {
-                written.countDown();
+                bodyWritten.countDown();
             }
         };
         client = client.newBuilder()
@@ -266,26 +267,26 @@ class VanishedHostTest {
                     return chain.proceed(chain.request());
                 })
                 .build();
-        return written;
+        return bodyWritten;
     }
 
-    private String afterThirtySeconds(CompletableFuture<String> call) throws Exception {
-        seconds(29, call);
+    private String resultAfterThirtySeconds(CompletableFuture<String> call) throws Exception {
+        advanceSeconds(29, call);
         assertThat(call).isNotDone();
-        seconds(1, call);
+        advanceSeconds(1, call);
         return call.get(60, TimeUnit.SECONDS);
     }
 
     /** Advances time one check at a time, and waits for each background reading to schedule the next check. */
-    private void seconds(int seconds, CompletableFuture<String> call) {
+    private void advanceSeconds(int seconds, CompletableFuture<String> call) {
         for (int i = 0; i < 2 * seconds; i++) {
             time.advance(Duration.ofMillis(500));
-            until(() -> time.pending() > 0 || call.isDone());
+            awaitCondition(() -> time.pending() > 0 || call.isDone());
         }
     }
 
-    private static void until(Callable<Boolean> condition) {
-        await().atMost(SOON)
+    private static void awaitCondition(Callable<Boolean> condition) {
+        await().atMost(AWAIT_TIMEOUT)
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))

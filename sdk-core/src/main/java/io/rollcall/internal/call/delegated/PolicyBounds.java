@@ -36,33 +36,33 @@ public final class PolicyBounds implements CallBounds {
     }
 
     @Override
-    public boolean isMissed() {
-        Duration left = left();
-        return left != null && (left.isZero() || left.isNegative());
+    public boolean isExpired() {
+        Duration timeLeft = timeLeft();
+        return timeLeft != null && (timeLeft.isZero() || timeLeft.isNegative());
     }
 
     @Override
-    public boolean hasRoomFor(Duration wait) {
-        Duration left = left();
-        return left == null || wait.compareTo(left) < 0;
+    public boolean hasTimeFor(Duration delay) {
+        Duration timeLeft = timeLeft();
+        return timeLeft == null || delay.compareTo(timeLeft) < 0;
     }
 
     /**
      * Returns the remaining time of the whole call, or null if there is no limit. The result is zero or negative after
      * the limit has expired.
      */
-    public @Nullable Duration left() {
-        Duration bound = limit.bound();
-        return bound == null ? null : bound.minusNanos(time.nanoTime() - startNanos);
+    public @Nullable Duration timeLeft() {
+        Duration totalTime = limit.timeLeft();
+        return totalTime == null ? null : totalTime.minusNanos(time.nanoTime() - startNanos);
     }
 
     @Override
     public @Nullable Duration attemptTimeout() {
-        Duration left = left();
-        Duration each = policy.attemptTimeout();
-        if (left == null || (each != null && each.compareTo(left) < 0)) {
-            return each;
+        Duration timeLeft = timeLeft();
+        Duration attemptTimeout = policy.attemptTimeout();
+        if (timeLeft == null || (attemptTimeout != null && attemptTimeout.compareTo(timeLeft) < 0)) {
+            return attemptTimeout;
         }
-        return left.isNegative() ? Duration.ZERO : left;
+        return timeLeft.isNegative() ? Duration.ZERO : timeLeft;
     }
 }

@@ -26,7 +26,7 @@ public final class OkHttpFailures {
      * OkHttp fails a running request with this message if the server closes the HTTP/2 connection without an error
      * code.
      */
-    private static final String ENDED_CONNECTION = STREAM_RESET + "CANCEL";
+    private static final String CONNECTION_CLOSED = STREAM_RESET + "CANCEL";
 
     /** Maps OkHttp's exception messages to failures. These failures cannot be recognized by their exception type. */
     static final Map<String, AttemptFailure> BY_MESSAGE = Map.of(
@@ -98,7 +98,7 @@ public final class OkHttpFailures {
     public static boolean isLostConnection(IOException e) {
         boolean otherReset = String.valueOf(e.getMessage()).startsWith(STREAM_RESET)
                 && !isRefusedStream(e)
-                && !ENDED_CONNECTION.equals(e.getMessage());
+                && !CONNECTION_CLOSED.equals(e.getMessage());
         return !(e instanceof InterruptedIOException || e instanceof ProtocolException || otherReset);
     }
 }

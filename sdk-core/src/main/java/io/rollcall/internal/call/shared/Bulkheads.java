@@ -31,15 +31,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Bulkheads {
     /** The message for a call that a full bulkhead rejected. */
-    public static final String FULL = "too many calls to the service are running and waiting."
+    public static final String FULL_MESSAGE = "too many calls to the service are running and waiting."
             + " Next: find out why the service is slow, or raise the limits of its bulkhead";
 
     static final int MAX_ASYNC_CALLS = 1_024;
     static final int MAX_UNTIMED_CALLS = 16_384;
     static final int MAX_PLATFORM_THREADS = 4_096;
     static final int GUARANTEED_CALLS = 8;
-    static final int LONG_QUEUE = 10_000;
-    static final Duration STUCK_QUEUE = Duration.ofMinutes(1);
+    static final int LONG_QUEUE_SIZE = 10_000;
+    static final Duration STUCK_QUEUE_TIMEOUT = Duration.ofMinutes(1);
 
     /**
      * With the default limits, untimed calls have a compartment of their own, so that they cannot starve other calls.
@@ -47,10 +47,10 @@ public final class Bulkheads {
     private static final String UNTIMED_SUFFIX = " (untimed)";
 
     private final TimeSource time;
-    private final Ticket unlimited = new Ticket(null, 0, false);
+    private final Ticket unlimitedTicket = new Ticket(null, 0, false);
 
     /** The services whose permits the current thread uses, innermost first. */
-    private final ThreadLocal<@Nullable Held> held = new ThreadLocal<>();
+    private final ThreadLocal<@Nullable HeldPermit> heldPermits = new ThreadLocal<>();
 
     /** A compartment has an entry only while it has running or waiting calls. */
     private final Map<String, Compartment> compartments = new HashMap<>();
@@ -79,34 +79,36 @@ public final class Bulkheads {
         void close();
     }
 
-    private record Held(String service, @Nullable Held outer) {}
+    private record HeldPermit(String service, @Nullable HeldPermit outer) {}
 
     Bulkheads(TimeSource time) {
         this.time = time;
-        unlimited.admitted.complete(true);
+        unlimitedTicket.admitted.complete(true);
     }
 
     /** Returns an admitted ticket that does not count toward any limit. */
-    public Ticket unlimited() {
-        return unlimited;
+    public Ticket unlimitedTicket() {
+        return unlimitedTicket;
     }
 
     /** Returns the ticket of a blocking call, which needs no permit if the current thread already uses one. */
     public Ticket enterBlocking(String service, Bulkhead bulkhead) {
-        return bulkhead.maxConcurrentCalls() == null || isHeld(service) ? unlimited : enter(service, bulkhead);
+        return bulkhead.maxConcurrentCalls() == null || holdsPermit(service)
+                ? unlimitedTicket
+                : enter(service, bulkhead);
     }
 
     /** Returns the ticket of an asynchronous call that occupies no thread. */
     public Ticket enter(String service, Bulkhead bulkhead) {
         Integer limit = bulkhead.maxConcurrentCalls();
-        return limit == null ? unlimited : enter(service, limit, bulkhead.maxQueuedCalls(), false);
+        return limit == null ? unlimitedTicket : enter(service, limit, bulkhead.maxQueuedCalls(), false);
     }
 
     /** Returns the ticket of an asynchronous call that occupies a thread while it runs. */
     public Ticket enterWithThread(String service, Bulkhead bulkhead, Async kind) {
-        Integer configured = bulkhead.maxConcurrentCalls();
-        boolean untimed = configured == null && kind == Async.UNTIMED_VIRTUAL_THREAD;
-        int limit = Objects.requireNonNullElse(configured, untimed ? MAX_UNTIMED_CALLS : MAX_ASYNC_CALLS);
+        Integer configuredLimit = bulkhead.maxConcurrentCalls();
+        boolean untimed = configuredLimit == null && kind == Async.UNTIMED_VIRTUAL_THREAD;
+        int limit = Objects.requireNonNullElse(configuredLimit, untimed ? MAX_UNTIMED_CALLS : MAX_ASYNC_CALLS);
         return enter(
                 untimed ? service + UNTIMED_SUFFIX : service,
                 limit,
@@ -115,21 +117,21 @@ public final class Bulkheads {
     }
 
     /** Lets the current thread's blocking calls to {@code service} use the permit of the call that the thread runs. */
-    public Scope share(String service, Bulkhead bulkhead) {
+    public Scope sharePermit(String service, Bulkhead bulkhead) {
         if (bulkhead.maxConcurrentCalls() == null) {
             return Scope.NONE;
         }
-        Held outer = held.get();
-        held.set(new Held(service, outer));
-        return outer == null ? held::remove : () -> held.set(outer);
+        HeldPermit outer = heldPermits.get();
+        heldPermits.set(new HeldPermit(service, outer));
+        return outer == null ? heldPermits::remove : () -> heldPermits.set(outer);
     }
 
-    private boolean isHeld(String service) {
-        Held next = held.get();
-        while (next != null && !next.service().equals(service)) {
-            next = next.outer();
+    private boolean holdsPermit(String service) {
+        HeldPermit permit = heldPermits.get();
+        while (permit != null && !permit.service().equals(service)) {
+            permit = permit.outer();
         }
-        return next != null;
+        return permit != null;
     }
 
     private synchronized Ticket enter(String key, int limit, @Nullable Integer maxQueued, boolean platformThread) {
@@ -149,7 +151,7 @@ public final class Bulkheads {
 
     /** Returns the number of running calls that count toward the bulkhead of {@code service}. */
     public synchronized int runningCalls(String service) {
-        return sum(service, compartment -> compartment.running);
+        return sum(service, compartment -> compartment.runningCalls);
     }
 
     /** Returns how many calls to {@code service} wait in its queue. */
@@ -157,11 +159,11 @@ public final class Bulkheads {
         return sum(service, compartment -> compartment.queue.size());
     }
 
-    private int sum(String service, ToIntFunction<Compartment> calls) {
+    private int sum(String service, ToIntFunction<Compartment> counter) {
         return Stream.of(service, service + UNTIMED_SUFFIX)
                 .map(compartments::get)
                 .filter(Objects::nonNull)
-                .mapToInt(calls)
+                .mapToInt(counter)
                 .sum();
     }
 
@@ -169,27 +171,27 @@ public final class Bulkheads {
     private synchronized List<Ticket> leave(Ticket ticket, Compartment compartment) {
         if (ticket.running) {
             ticket.running = false;
-            compartment.running--;
+            compartment.runningCalls--;
             platformThreads -= ticket.platformThread ? 1 : 0;
         } else if (!compartment.queue.remove(ticket)) {
             return List.of();
         }
-        List<Ticket> started = new ArrayList<>();
+        List<Ticket> startedTickets = new ArrayList<>();
         waitingForThread.add(compartment);
-        for (Compartment waiting : List.copyOf(waitingForThread)) {
-            waiting.startQueued(started);
+        for (Compartment waitingCompartment : List.copyOf(waitingForThread)) {
+            waitingCompartment.startQueued(startedTickets);
         }
-        if (compartment.running == 0 && compartment.queue.isEmpty()) {
+        if (compartment.runningCalls == 0 && compartment.queue.isEmpty()) {
             compartments.remove(compartment.key);
         }
-        return started;
+        return startedTickets;
     }
 
     /** The running and waiting calls of one service. */
     private final class Compartment {
         private final String key;
         private final Set<Ticket> queue = new LinkedHashSet<>();
-        private int running;
+        private int runningCalls;
         private long queueMovedNanos;
 
         Compartment(String key) {
@@ -197,19 +199,22 @@ public final class Bulkheads {
         }
 
         boolean hasRoomFor(Ticket ticket) {
-            return running < ticket.limit
-                    && (!ticket.platformThread || running < GUARANTEED_CALLS || platformThreads < MAX_PLATFORM_THREADS);
+            return runningCalls < ticket.limit
+                    && (!ticket.platformThread
+                            || runningCalls < GUARANTEED_CALLS
+                            || platformThreads < MAX_PLATFORM_THREADS);
         }
 
         boolean isFull(@Nullable Integer maxQueued) {
             return maxQueued != null
                     ? queue.size() >= maxQueued
-                    : queue.size() >= LONG_QUEUE && time.nanoTime() - queueMovedNanos >= STUCK_QUEUE.toNanos();
+                    : queue.size() >= LONG_QUEUE_SIZE
+                            && time.nanoTime() - queueMovedNanos >= STUCK_QUEUE_TIMEOUT.toNanos();
         }
 
         void start(Ticket ticket) {
             ticket.running = true;
-            running++;
+            runningCalls++;
             platformThreads += ticket.platformThread ? 1 : 0;
         }
 
@@ -218,29 +223,29 @@ public final class Bulkheads {
                 queueMovedNanos = time.nanoTime();
             }
             queue.add(ticket);
-            if (running < ticket.limit) {
+            if (runningCalls < ticket.limit) {
                 waitingForThread.add(this);
             }
         }
 
-        void startQueued(List<Ticket> started) {
-            while (!queue.isEmpty() && hasRoomFor(next())) {
-                Ticket next = next();
-                queue.remove(next);
-                start(next);
-                started.add(next);
+        void startQueued(List<Ticket> startedTickets) {
+            while (!queue.isEmpty() && hasRoomFor(peekQueue())) {
+                Ticket ticket = peekQueue();
+                queue.remove(ticket);
+                start(ticket);
+                startedTickets.add(ticket);
                 queueMovedNanos = time.nanoTime();
                 // Move this service to the end of the waiting list, so that another service gets the next free thread.
                 waitingForThread.remove(this);
             }
-            if (!queue.isEmpty() && running < next().limit) {
+            if (!queue.isEmpty() && runningCalls < peekQueue().limit) {
                 waitingForThread.add(this);
             } else {
                 waitingForThread.remove(this);
             }
         }
 
-        private Ticket next() {
+        private Ticket peekQueue() {
             return queue.iterator().next();
         }
     }
@@ -276,7 +281,7 @@ public final class Bulkheads {
         @Override
         public void close() {
             if (compartment != null) {
-                leave(this, compartment).forEach(next -> next.admitted.complete(true));
+                leave(this, compartment).forEach(ticket -> ticket.admitted.complete(true));
             }
         }
     }

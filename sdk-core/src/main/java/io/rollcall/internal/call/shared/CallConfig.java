@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param portInUrl how a port in a URL is treated
  * @param networks the networks that instance addresses must belong to
  * @param tls the TLS settings of the built-in clients for calls to services
- * @param attempts receives an event for each attempt, or null if there is no listener
+ * @param attemptListener receives an event for each attempt, or null if there is no listener
  * @param observer observes each call, or null if there is no observer
  * @param deadlineHeaders the request headers that pass the remaining time to the instance
  * @param circuitBreaker creates the circuit breakers of instances, or null if circuit breakers are disabled
@@ -32,7 +32,7 @@ public record CallConfig(
         PortInUrl portInUrl,
         AllowedNetworks networks,
         ServiceTls tls,
-        @Nullable Consumer<CallAttemptEvent> attempts,
+        @Nullable Consumer<CallAttemptEvent> attemptListener,
         @Nullable CallObserver observer,
         List<String> deadlineHeaders,
         @Nullable CircuitBreakers circuitBreaker,
@@ -41,13 +41,13 @@ public record CallConfig(
      * The default keep-alive time is shorter than the usual idle timeouts of servers, which range from 20 s (Tomcat) to
      * 75 s (nginx).
      */
-    private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
+    private static final Duration DEFAULT_KEEP_ALIVE = Duration.ofSeconds(15);
 
     /** Returns the default configuration, which has no listener and no circuit breakers. */
-    public static CallConfig on(ThreadFactory threads) {
+    public static CallConfig defaults(ThreadFactory threads) {
         return new CallConfig(
                 threads,
-                KEEP_ALIVE,
+                DEFAULT_KEEP_ALIVE,
                 PortInUrl.DIRECT,
                 AllowedNetworks.DEFAULT,
                 ServiceTls.NONE,
@@ -65,7 +65,7 @@ public record CallConfig(
                 portInUrl,
                 networks,
                 tls,
-                attempts,
+                attemptListener,
                 observer,
                 deadlineHeaders,
                 circuitBreaker,
@@ -79,7 +79,7 @@ public record CallConfig(
                 portInUrl,
                 networks,
                 tls,
-                attempts,
+                attemptListener,
                 observer,
                 deadlineHeaders,
                 circuitBreaker,
@@ -93,7 +93,7 @@ public record CallConfig(
                 portInUrl,
                 networks,
                 tls,
-                attempts,
+                attemptListener,
                 observer,
                 deadlineHeaders,
                 circuitBreaker,
@@ -107,7 +107,7 @@ public record CallConfig(
                 portInUrl,
                 networks,
                 tls,
-                attempts,
+                attemptListener,
                 observer,
                 deadlineHeaders,
                 circuitBreaker,
@@ -121,21 +121,21 @@ public record CallConfig(
                 portInUrl,
                 networks,
                 tls,
-                attempts,
+                attemptListener,
                 observer,
                 deadlineHeaders,
                 circuitBreaker,
                 tcpTable);
     }
 
-    public CallConfig withAttempts(@Nullable Consumer<CallAttemptEvent> attempts) {
+    public CallConfig withAttemptListener(@Nullable Consumer<CallAttemptEvent> attemptListener) {
         return new CallConfig(
                 threads,
                 keepAlive,
                 portInUrl,
                 networks,
                 tls,
-                attempts,
+                attemptListener,
                 observer,
                 deadlineHeaders,
                 circuitBreaker,
@@ -149,7 +149,7 @@ public record CallConfig(
                 portInUrl,
                 networks,
                 tls,
-                attempts,
+                attemptListener,
                 observer,
                 deadlineHeaders,
                 circuitBreaker,
@@ -163,7 +163,7 @@ public record CallConfig(
                 portInUrl,
                 networks,
                 tls,
-                attempts,
+                attemptListener,
                 observer,
                 deadlineHeaders,
                 circuitBreaker,
@@ -177,7 +177,7 @@ public record CallConfig(
                 portInUrl,
                 networks,
                 tls,
-                attempts,
+                attemptListener,
                 observer,
                 deadlineHeaders,
                 circuitBreaker,

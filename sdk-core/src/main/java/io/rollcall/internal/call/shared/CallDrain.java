@@ -17,26 +17,26 @@ import java.util.concurrent.TimeoutException;
  * blocking a thread.
  */
 public final class CallDrain {
-    private static final long QUIET_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long QUIET_PERIOD_NANOS = Duration.ofMillis(200).toNanos();
     private static final long CHECK_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
 
-    private final CallEnvironment calls;
-    private final CompletableFuture<Boolean> done = new CompletableFuture<>();
-    private final boolean quiet;
-    private long count;
-    private long quietSince;
+    private final CallEnvironment environment;
+    private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private final boolean initiallyQuiet;
+    private long callCount;
+    private long quietStartNanos;
 
     /** Creates a drain. Call this constructor when shutdown starts. */
-    public CallDrain(CallEnvironment calls) {
-        this.calls = calls;
-        this.quiet = !calls.outgoing().isAnyRunning();
-        this.count = calls.outgoing().count();
+    public CallDrain(CallEnvironment environment) {
+        this.environment = environment;
+        this.initiallyQuiet = !environment.outgoingCalls().isAnyRunning();
+        this.callCount = environment.outgoingCalls().startedCount();
     }
 
-    /** Blocks until no call has run for 200 ms. Returns false if {@code bound} elapses first. */
-    public boolean await(Duration bound) {
+    /** Blocks until no call has run for 200 ms. Returns false if {@code timeout} elapses first. */
+    public boolean await(Duration timeout) {
         try {
-            return whenOver(bound).get(bound.plusSeconds(1).toNanos(), TimeUnit.NANOSECONDS);
+            return whenDrained(timeout).get(timeout.plusSeconds(1).toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -45,48 +45,53 @@ public final class CallDrain {
         }
     }
 
-    /** Returns a future that completes with true when no call has run for 200 ms, or with false after {@code bound}. */
-    public CompletableFuture<Boolean> whenOver(Duration bound) {
-        if (quiet && isQuiet()) {
-            done.complete(true);
+    /**
+     * Returns a future that completes with true when no call has run for 200 ms, or with false after {@code timeout}.
+     */
+    public CompletableFuture<Boolean> whenDrained(Duration timeout) {
+        if (initiallyQuiet && isQuiet()) {
+            result.complete(true);
         } else {
-            quietSince = time().nanoTime();
-            check(quietSince + bound.toNanos());
+            quietStartNanos = time().nanoTime();
+            checkDrained(quietStartNanos + timeout.toNanos());
         }
-        return done;
+        return result;
     }
 
-    private void check(long end) {
+    private void checkDrained(long deadlineNanos) {
         long now = time().nanoTime();
         if (!isQuiet()) {
-            quietSince = now;
+            quietStartNanos = now;
         }
-        if (now - quietSince >= QUIET_NANOS) {
-            done.complete(true);
-        } else if (now - end >= 0) {
-            done.complete(false);
+        if (now - quietStartNanos >= QUIET_PERIOD_NANOS) {
+            result.complete(true);
+        } else if (now - deadlineNanos >= 0) {
+            result.complete(false);
         } else {
-            checkLater(end);
+            scheduleCheck(deadlineNanos);
         }
     }
 
-    private void checkLater(long end) {
+    private void scheduleCheck(long deadlineNanos) {
         try {
-            calls.runtime().scheduler().schedule(() -> check(end), CHECK_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+            environment
+                    .runtime()
+                    .scheduler()
+                    .schedule(() -> checkDrained(deadlineNanos), CHECK_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            done.complete(false);
+            result.complete(false);
         }
     }
 
     /** Returns true if no call is running and no call has started since the previous check. */
     private boolean isQuiet() {
-        boolean running = calls.outgoing().isAnyRunning();
-        long before = count;
-        count = calls.outgoing().count();
-        return !running && count == before;
+        boolean running = environment.outgoingCalls().isAnyRunning();
+        long previousCount = callCount;
+        callCount = environment.outgoingCalls().startedCount();
+        return !running && callCount == previousCount;
     }
 
     private TimeSource time() {
-        return calls.runtime().time();
+        return environment.runtime().time();
     }
 }

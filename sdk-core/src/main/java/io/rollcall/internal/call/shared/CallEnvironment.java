@@ -12,9 +12,9 @@ import java.util.concurrent.Executor;
  * @param config the user's settings
  * @param probes the connection probes for unreachable instances
  * @param openResponses the responses whose body is incomplete
- * @param outgoing the running calls
+ * @param outgoingCalls the running calls
  * @param bulkheads the limits on concurrent calls to each service
- * @param hosts detects vanished hosts for the built-in clients
+ * @param hostMonitor detects vanished hosts for the built-in clients
  */
 public record CallEnvironment(
         SdkRuntime runtime,
@@ -22,9 +22,9 @@ public record CallEnvironment(
         CallConfig config,
         Probes probes,
         OpenResponses openResponses,
-        OutgoingCalls outgoing,
+        OutgoingCalls outgoingCalls,
         Bulkheads bulkheads,
-        HostMonitor hosts) {
+        HostMonitor hostMonitor) {
     /** Creates the initial state. */
     public static CallEnvironment of(SdkRuntime runtime, Executor background, CallConfig config) {
         OpenResponses responses = new OpenResponses();

@@ -17,74 +17,76 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A composite observer that catches the exceptions of its delegates and reports each result only once. Thread-safe. */
-public record CallObservers(List<CallObserver> all) implements CallObserver {
+public record CallObservers(List<CallObserver> delegates) implements CallObserver {
     private static final Logger LOG = LoggerFactory.getLogger(CallObserver.class);
 
     /** Combines the given observers. Returns null if the list is empty. */
-    public static @Nullable CallObserver of(List<CallObserver> all) {
-        return all.isEmpty() ? null : new CallObservers(List.copyOf(all));
+    public static @Nullable CallObserver of(List<CallObserver> delegates) {
+        return delegates.isEmpty() ? null : new CallObservers(List.copyOf(delegates));
     }
 
     @Override
     public Caller caller() {
-        return new CompositeCaller(each(all, CallObserver::caller));
+        return new CompositeCaller(invokeAll(delegates, CallObserver::caller));
     }
 
-    private record CompositeCaller(List<Caller> all) implements Caller {
+    private record CompositeCaller(List<Caller> delegates) implements Caller {
         @Override
         public ObservedCall begin(String service, CallRequest request, @Nullable BiConsumer<String, String> headers) {
-            return new CompositeCall(each(all, caller -> caller.begin(service, request, headers)), new AtomicBoolean());
+            return new CompositeCall(
+                    invokeAll(delegates, caller -> caller.begin(service, request, headers)), new AtomicBoolean());
         }
     }
 
-    private record CompositeCall(List<ObservedCall> all, AtomicBoolean ended) implements ObservedCall {
+    private record CompositeCall(List<ObservedCall> delegates, AtomicBoolean completed) implements ObservedCall {
         @Override
         public ObservedAttempt attempted(
                 ServiceInstance instance, Kind kind, @Nullable BiConsumer<String, String> headers) {
             return new CompositeAttempt(
-                    each(all, call -> call.attempted(instance, kind, headers)), new AtomicBoolean());
+                    invokeAll(delegates, call -> call.attempted(instance, kind, headers)), new AtomicBoolean());
         }
 
         @Override
         public void responded(int status) {
-            end(all, ended, call -> call.responded(status));
+            notifyOnce(delegates, completed, call -> call.responded(status));
         }
 
         @Override
         public void failed(Throwable cause) {
-            end(all, ended, call -> call.failed(cause));
+            notifyOnce(delegates, completed, call -> call.failed(cause));
         }
     }
 
-    private record CompositeAttempt(List<ObservedAttempt> all, AtomicBoolean ended) implements ObservedAttempt {
+    private record CompositeAttempt(List<ObservedAttempt> delegates, AtomicBoolean completed)
+            implements ObservedAttempt {
         @Override
         public void responded(int status) {
-            end(all, ended, attempt -> attempt.responded(status));
+            notifyOnce(delegates, completed, attempt -> attempt.responded(status));
         }
 
         @Override
         public void failed(@Nullable Throwable cause) {
-            end(all, ended, attempt -> attempt.failed(cause));
+            notifyOnce(delegates, completed, attempt -> attempt.failed(cause));
         }
     }
 
-    private static <T> void end(List<T> all, AtomicBoolean ended, Consumer<T> event) {
-        if (ended.compareAndSet(false, true)) {
-            each(all, one -> {
-                event.accept(one);
-                return one;
+    private static <T> void notifyOnce(List<T> delegates, AtomicBoolean completed, Consumer<T> event) {
+        if (completed.compareAndSet(false, true)) {
+            invokeAll(delegates, delegate -> {
+                event.accept(delegate);
+                return delegate;
             });
         }
     }
 
     /** Applies {@code call} to each observer, and returns the results of the observers that did not throw. */
-    private static <T, R> List<R> each(List<T> all, Function<T, R> call) {
-        List<R> results = new ArrayList<>(all.size());
-        for (T one : all) {
+    private static <T, R> List<R> invokeAll(List<T> delegates, Function<T, R> call) {
+        List<R> results = new ArrayList<>(delegates.size());
+        for (T delegate : delegates) {
             try {
-                results.add(call.apply(one));
+                results.add(call.apply(delegate));
             } catch (RuntimeException | Error e) {
-                LOG.warn("An observer failed; the call continues. Next: fix {}.", one, e);
+                LOG.warn("An observer failed; the call continues. Next: fix {}.", delegate, e);
             }
         }
         return results;

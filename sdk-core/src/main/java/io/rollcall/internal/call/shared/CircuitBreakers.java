@@ -22,38 +22,39 @@ import org.jspecify.annotations.Nullable;
  * only once per instance.
  */
 public final class CircuitBreakers implements InstrumentationListener, AutoCloseable {
-    private final @Nullable CircuitBreakerConfig byDefault;
-    private final Map<String, CircuitBreakerConfig> byService;
+    private final @Nullable CircuitBreakerConfig defaultConfig;
+    private final Map<String, CircuitBreakerConfig> configByService;
     private final @Nullable CircuitBreakerRegistry registry;
     /** The registered breakers, keyed by service name and then by instance ID. */
-    private final Map<String, Map<String, CircuitBreaker>> registered = new HashMap<>();
+    private final Map<String, Map<String, CircuitBreaker>> registeredBreakers = new HashMap<>();
 
     /**
      * Creates the factory.
      *
-     * @param byDefault the configuration for services that are not in {@code byService}, or null for no breakers
-     * @param byService the configuration for each service; the map must not change. It is not copied, because a copy
-     *     would lose its case-insensitive lookup.
+     * @param defaultConfig the configuration for services that are not in {@code configByService}, or null for no
+     *     breakers
+     * @param configByService the configuration for each service; the map must not change. It is not copied, because a
+     *     copy would lose its case-insensitive lookup.
      * @param registry receives the breakers, or null
      */
     public CircuitBreakers(
-            @Nullable CircuitBreakerConfig byDefault,
-            Map<String, CircuitBreakerConfig> byService,
+            @Nullable CircuitBreakerConfig defaultConfig,
+            Map<String, CircuitBreakerConfig> configByService,
             @Nullable CircuitBreakerRegistry registry) {
-        this.byDefault = byDefault;
-        this.byService = byService;
+        this.defaultConfig = defaultConfig;
+        this.configByService = configByService;
         this.registry = registry;
     }
 
     /** Returns whether any service has circuit breakers. */
     public boolean isEnabled() {
-        return byDefault != null || !byService.isEmpty();
+        return defaultConfig != null || !configByService.isEmpty();
     }
 
     /** Returns the configuration for the instances of {@code service}, or null if they have no breakers. */
     @Nullable
     public CircuitBreakerConfig config(String service) {
-        return byService.getOrDefault(service, byDefault);
+        return configByService.getOrDefault(service, defaultConfig);
     }
 
     /**
@@ -68,7 +69,7 @@ public final class CircuitBreakers implements InstrumentationListener, AutoClose
         synchronized (this) {
             registry.remove(name);
             CircuitBreaker breaker = registry.circuitBreaker(name, config);
-            registered
+            registeredBreakers
                     .computeIfAbsent(instance.service(), service -> new HashMap<>())
                     .put(instance.id(), breaker);
             return breaker;
@@ -82,8 +83,8 @@ public final class CircuitBreakers implements InstrumentationListener, AutoClose
      */
     @Override
     public synchronized void onServiceChanged(ServiceChangedEvent event) {
-        if (!event.removed().isEmpty() && registered.containsKey(event.service())) {
-            retain(
+        if (!event.removed().isEmpty() && registeredBreakers.containsKey(event.service())) {
+            retainBreakers(
                     event.service(),
                     event.after().instances().stream().map(ServiceInstance::id).collect(Collectors.toSet()));
         }
@@ -91,17 +92,17 @@ public final class CircuitBreakers implements InstrumentationListener, AutoClose
 
     @Override
     public synchronized void onServiceEvicted(ServiceEvictedEvent event) {
-        retain(event.service(), Set.of());
+        retainBreakers(event.service(), Set.of());
     }
 
     /** Removes all breakers from the registry. */
     @Override
     public synchronized void close() {
-        Set.copyOf(registered.keySet()).forEach(service -> retain(service, Set.of()));
+        Set.copyOf(registeredBreakers.keySet()).forEach(service -> retainBreakers(service, Set.of()));
     }
 
-    private void retain(String service, Set<String> ids) {
-        Map<String, CircuitBreaker> breakers = registered.get(service);
+    private void retainBreakers(String service, Set<String> ids) {
+        Map<String, CircuitBreaker> breakers = registeredBreakers.get(service);
         if (breakers == null || registry == null) {
             return;
         }
@@ -115,7 +116,7 @@ public final class CircuitBreakers implements InstrumentationListener, AutoClose
             }
         }
         if (breakers.isEmpty()) {
-            registered.remove(service);
+            registeredBreakers.remove(service);
         }
     }
 }

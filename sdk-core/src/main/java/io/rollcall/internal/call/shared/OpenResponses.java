@@ -21,16 +21,16 @@ public final class OpenResponses {
     private static final int SWITCHING_PROTOCOLS = 101;
     private static final String EVENT_STREAM = "text/event-stream";
 
-    private final Set<Entry> open = ConcurrentHashMap.newKeySet();
-    private final ReferenceQueue<Object> dropped = new ReferenceQueue<>();
+    private final Set<Entry> entries = ConcurrentHashMap.newKeySet();
+    private final ReferenceQueue<Object> leakQueue = new ReferenceQueue<>();
 
     /**
      * Starts tracking the response to {@code attempt}. The selection stays in flight until the entry is
-     * {@linkplain #end removed}.
+     * {@linkplain #untrack removed}.
      */
-    public Entry begin(Object attempt, Selection selection, int status, @Nullable String contentType) {
-        Entry entry = new Entry(attempt, dropped, selection, hasEnd(status, contentType));
-        open.add(entry);
+    public Entry track(Object attempt, Selection selection, int status, @Nullable String contentType) {
+        Entry entry = new Entry(attempt, leakQueue, selection, isFinite(status, contentType));
+        entries.add(entry);
         return entry;
     }
 
@@ -38,27 +38,27 @@ public final class OpenResponses {
      * Returns false for event streams and upgraded connections. Shutdown does not wait for such responses, because they
      * may last indefinitely.
      */
-    private static boolean hasEnd(int status, @Nullable String contentType) {
+    private static boolean isFinite(int status, @Nullable String contentType) {
         return status != SWITCHING_PROTOCOLS
                 && (contentType == null || !contentType.toLowerCase(Locale.ROOT).startsWith(EVENT_STREAM));
     }
 
-    public void end(Entry entry) {
-        open.remove(entry);
+    public void untrack(Entry entry) {
+        entries.remove(entry);
     }
 
     /**
      * Returns whether any caller is still reading a response body. Event streams and upgraded connections do not count.
      */
-    boolean isAnyRead() {
-        endDropped();
-        return open.stream().anyMatch(entry -> entry.read);
+    boolean isAnyBeingRead() {
+        closeLeaked();
+        return entries.stream().anyMatch(entry -> entry.beingRead);
     }
 
-    public void endDropped() {
-        for (Reference<?> next = dropped.poll(); next != null; next = dropped.poll()) {
-            Entry entry = (Entry) next;
-            end(entry);
+    public void closeLeaked() {
+        for (Reference<?> reference = leakQueue.poll(); reference != null; reference = leakQueue.poll()) {
+            Entry entry = (Entry) reference;
+            untrack(entry);
             entry.selection.close();
         }
     }
@@ -69,17 +69,17 @@ public final class OpenResponses {
      */
     public static final class Entry extends PhantomReference<Object> {
         private final Selection selection;
-        private final boolean hasEnd;
-        private volatile boolean read;
+        private final boolean finite;
+        private volatile boolean beingRead;
 
-        private Entry(Object attempt, ReferenceQueue<Object> dropped, Selection selection, boolean hasEnd) {
-            super(attempt, dropped);
+        private Entry(Object attempt, ReferenceQueue<Object> leakQueue, Selection selection, boolean finite) {
+            super(attempt, leakQueue);
             this.selection = selection;
-            this.hasEnd = hasEnd;
+            this.finite = finite;
         }
 
-        public void read() {
-            read = hasEnd;
+        public void markBeingRead() {
+            beingRead = finite;
         }
     }
 }

@@ -6,18 +6,18 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Counts the running calls of this process across all clients. A call counts as running until its response headers
- * arrive, and again while its body {@linkplain OpenResponses#isAnyRead is being read}.
+ * arrive, and again while its body {@linkplain OpenResponses#isAnyBeingRead is being read}.
  *
  * <p><em>Concurrency:</em> thread-safe. Counting takes no lock.
  */
 public final class OutgoingCalls {
     /** The message for a call that fails because Rollcall is closed. */
-    public static final String CLOSED = "Rollcall is closed";
+    public static final String CLOSED_MESSAGE = "Rollcall is closed";
 
-    private final LongAdder begun = new LongAdder();
-    private final LongAdder answered = new LongAdder();
+    private final LongAdder startedCalls = new LongAdder();
+    private final LongAdder completedCalls = new LongAdder();
     private final OpenResponses responses;
-    private final Set<Abortable> pending = ConcurrentHashMap.newKeySet();
+    private final Set<Abortable> pendingCalls = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /** A call that must fail when Rollcall is closed. */
@@ -31,26 +31,26 @@ public final class OutgoingCalls {
 
     /** Records the start of a call. The caller must later call {@link #recordEnd}. */
     public void recordStart() {
-        begun.increment();
+        startedCalls.increment();
     }
 
     /** Records that a call has received its response headers or has failed. */
     public void recordEnd() {
-        answered.increment();
+        completedCalls.increment();
     }
 
     public void add(Abortable call) {
-        pending.add(call);
+        pendingCalls.add(call);
     }
 
     public void remove(Abortable call) {
-        pending.remove(call);
+        pendingCalls.remove(call);
     }
 
     /** Fails all incomplete calls that were started by {@code callAsync}. */
     public void close() {
         closed = true;
-        pending.forEach(Abortable::abort);
+        pendingCalls.forEach(Abortable::abort);
     }
 
     public boolean isClosed() {
@@ -58,8 +58,8 @@ public final class OutgoingCalls {
     }
 
     /** Returns the total number of calls that have started. */
-    long count() {
-        return begun.sum();
+    long startedCount() {
+        return startedCalls.sum();
     }
 
     /**
@@ -68,7 +68,7 @@ public final class OutgoingCalls {
      * call is still running.
      */
     public boolean isAnyRunning() {
-        long over = answered.sum();
-        return begun.sum() != over || responses.isAnyRead();
+        long completedCount = completedCalls.sum();
+        return startedCalls.sum() != completedCount || responses.isAnyBeingRead();
     }
 }

@@ -22,16 +22,16 @@ import okhttp3.Dns;
 public record Probe(
         ServiceInstance instance, AllowedNetworks networks, Dns dns, Supplier<Socket> sockets, int timeoutMillis)
         implements BooleanSupplier {
-    private static final int TIMEOUT_MILLIS = 2_000;
+    private static final int DEFAULT_TIMEOUT_MILLIS = 2_000;
 
     /** Creates a probe with default settings, for a client whose connection settings are unknown. */
     public static Probe of(ServiceInstance instance, AllowedNetworks networks) {
-        return new Probe(instance, networks, Dns.SYSTEM, Socket::new, TIMEOUT_MILLIS);
+        return new Probe(instance, networks, Dns.SYSTEM, Socket::new, DEFAULT_TIMEOUT_MILLIS);
     }
 
     /** Returns a probe with the same settings for another instance. */
-    public Probe of(ServiceInstance other) {
-        return new Probe(other, networks, dns, sockets, timeoutMillis);
+    public Probe withInstance(ServiceInstance newInstance) {
+        return new Probe(newInstance, networks, dns, sockets, timeoutMillis);
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class Probes {
     private final AllowedNetworks networks;
-    private final Map<String, Probe> last = new ConcurrentHashMap<>();
+    private final Map<String, Probe> probeByService = new ConcurrentHashMap<>();
 
     public Probes(AllowedNetworks networks) {
         this.networks = networks;
@@ -20,16 +20,16 @@ public final class Probes {
 
     /** Stores the probe settings of a client whose connection to an instance of {@code service} failed. */
     public void rememberProbe(String service, Probe probe) {
-        last.put(service, probe);
+        probeByService.put(service, probe);
     }
 
-    public void forget(String service) {
-        last.remove(service);
+    public void evict(String service) {
+        probeByService.remove(service);
     }
 
     /** Returns the probe for an unreachable instance. */
-    public Probe of(ServiceInstance instance) {
-        Probe known = last.get(instance.service());
-        return known == null ? Probe.of(instance, networks) : known.of(instance);
+    public Probe forInstance(ServiceInstance instance) {
+        Probe lastProbe = probeByService.get(instance.service());
+        return lastProbe == null ? Probe.of(instance, networks) : lastProbe.withInstance(instance);
     }
 }

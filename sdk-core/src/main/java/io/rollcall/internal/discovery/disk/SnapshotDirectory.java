@@ -42,48 +42,48 @@ public final class SnapshotDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
     private static final int MAX_BYTES = 16 << 20;
     private static final String TEMPORARY_PREFIX = ".rollcall-";
-    private static final Duration ORPHAN_AGE = Duration.ofHours(1);
+    private static final Duration MIN_ORPHAN_AGE = Duration.ofHours(1);
 
     private final Path directory;
     private final SnapshotFormat format;
     private final TimeSource time;
     private final UnaryOperator<ServiceView> restriction;
-    private volatile boolean cleaned;
+    private volatile boolean orphansRemoved;
     /** The services whose latest state could not be written. */
-    private final Set<String> unwritten = ConcurrentHashMap.newKeySet();
+    private final Set<String> unwrittenServices = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a store for the snapshots of one registry. The directory does not need to exist.
      *
-     * @param registry the endpoints of the registry, without credentials
+     * @param endpoints the endpoints of the registry, without credentials
      * @param maxAge the age above which files are ignored
      * @param restriction filters each view that is read, because the allowed networks or secure services may have
      *     changed since it was written
      */
     public SnapshotDirectory(
             Path directory,
-            List<String> registry,
+            List<String> endpoints,
             Duration maxAge,
             TimeSource time,
             UnaryOperator<ServiceView> restriction) {
         this.directory = directory;
-        this.format = new SnapshotFormat(List.copyOf(registry), maxAge);
+        this.format = new SnapshotFormat(List.copyOf(endpoints), maxAge);
         this.time = time;
         this.restriction = restriction;
     }
 
     /** Returns how often the file of an unchanged service is rewritten, so that the file does not expire. */
-    Duration renewal() {
+    Duration rewriteInterval() {
         return format.maxAge().dividedBy(24);
     }
 
     /** Returns the stored view of {@code service}, or empty if there is no usable file. */
     public Optional<StoredView> read(String service) {
-        Path file = file(service);
+        Path file = fileFor(service);
         try {
-            byte[] content = content(file);
-            StoredView stored = format.read(service, content, time.currentTimeMillis());
-            return Optional.of(new StoredView(restriction.apply(stored.view()), stored.age()));
+            byte[] content = readContent(file);
+            StoredView storedView = format.read(service, content, time.currentTimeMillis());
+            return Optional.of(new StoredView(restriction.apply(storedView.view()), storedView.age()));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (UnreadableException e) {
@@ -95,7 +95,7 @@ public final class SnapshotDirectory {
         }
     }
 
-    private static byte[] content(Path file) throws IOException {
+    private static byte[] readContent(Path file) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new UnreadableException("it is not a regular file");
         }
@@ -109,20 +109,20 @@ public final class SnapshotDirectory {
      * fails.
      */
     boolean write(ServiceView view) {
-        Path file = file(view.service());
+        Path file = fileFor(view.service());
         try {
             if (view.instances().isEmpty()) {
                 Files.deleteIfExists(file);
             } else {
-                prepare();
-                replace(file, format.write(view, time.currentTimeMillis()));
+                prepareDirectory();
+                writeAtomically(file, format.write(view, time.currentTimeMillis()));
             }
-            if (unwritten.remove(view.service()) && unwritten.isEmpty()) {
+            if (unwrittenServices.remove(view.service()) && unwrittenServices.isEmpty()) {
                 LOG.info("The snapshots in {} are up to date again.", directory);
             }
             return true;
         } catch (IOException e) {
-            if (unwritten.add(view.service()) && unwritten.size() == 1) {
+            if (unwrittenServices.add(view.service()) && unwrittenServices.size() == 1) {
                 LOG.warn(
                         "Snapshots cannot be written to {} ({}). A restart during a registry outage may find"
                                 + " outdated snapshots or none.",
@@ -133,37 +133,37 @@ public final class SnapshotDirectory {
         }
     }
 
-    private void replace(Path file, byte[] content) throws IOException {
+    private void writeAtomically(Path file, byte[] content) throws IOException {
         if (content.length > MAX_BYTES) {
             throw new IOException(
                     "The snapshot has " + content.length + " bytes (expected: at most " + MAX_BYTES + ")");
         }
-        Path temporary = Files.createTempFile(directory, TEMPORARY_PREFIX, ".tmp");
+        Path tempFile = Files.createTempFile(directory, TEMPORARY_PREFIX, ".tmp");
         try {
-            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                ByteBuffer rest = ByteBuffer.wrap(content);
-                while (rest.hasRemaining()) {
-                    channel.write(rest);
+            try (FileChannel channel = FileChannel.open(tempFile, StandardOpenOption.WRITE)) {
+                ByteBuffer buffer = ByteBuffer.wrap(content);
+                while (buffer.hasRemaining()) {
+                    channel.write(buffer);
                 }
                 channel.force(true);
             }
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
-            Files.deleteIfExists(temporary);
+            Files.deleteIfExists(tempFile);
         }
     }
 
-    private void prepare() throws IOException {
+    private void prepareDirectory() throws IOException {
         if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory, ownerOnly());
+            Files.createDirectories(directory, ownerOnlyPermissions());
         }
-        if (!cleaned) {
-            cleaned = true;
+        if (!orphansRemoved) {
+            orphansRemoved = true;
             removeOrphans();
         }
     }
 
-    private static FileAttribute<?>[] ownerOnly() {
+    private static FileAttribute<?>[] ownerOnlyPermissions() {
         boolean posix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
         return posix
                 ? new FileAttribute<?>[] {
@@ -174,10 +174,10 @@ public final class SnapshotDirectory {
 
     /** Removes temporary files of processes that were killed while writing. */
     private void removeOrphans() throws IOException {
-        long oldest = time.currentTimeMillis() - ORPHAN_AGE.toMillis();
+        long cutoffMillis = time.currentTimeMillis() - MIN_ORPHAN_AGE.toMillis();
         try (DirectoryStream<Path> orphans = Files.newDirectoryStream(directory, TEMPORARY_PREFIX + "*.tmp")) {
             for (Path file : orphans) {
-                if (Files.getLastModifiedTime(file).toMillis() < oldest) {
+                if (Files.getLastModifiedTime(file).toMillis() < cutoffMillis) {
                     Files.deleteIfExists(file);
                 }
             }
@@ -188,7 +188,7 @@ public final class SnapshotDirectory {
      * Returns the file of {@code service}. Colons are escaped because Windows forbids them in file names. The
      * {@code rollcall-} prefix prevents names that Windows reserves, such as {@code con} or {@code nul}.
      */
-    private Path file(String service) {
+    private Path fileFor(String service) {
         return directory.resolve("rollcall-" + service.replace(":", "%3A") + ".json");
     }
 }

@@ -29,33 +29,33 @@ public final class SnapshotFile {
     private final String service;
     private final TimeSource time;
     private final ScheduledExecutorService scheduler;
-    private final Executor disk;
+    private final Executor diskExecutor;
     private boolean reading;
-    private @Nullable StoredView stored;
+    private @Nullable StoredView storedView;
     private @Nullable RegistryException failure;
-    private @Nullable ServiceView waiting;
-    private @Nullable ServiceView written;
-    private long writtenNanos;
+    private @Nullable ServiceView pendingView;
+    private @Nullable ServiceView writtenView;
+    private long lastWriteNanos;
     private boolean scheduled;
 
     /**
      * Creates a handle for the file of {@code service}.
      *
      * @param directory the snapshot directory, or null if snapshots are not stored
-     * @param disk runs blocking tasks one at a time
+     * @param diskExecutor runs blocking tasks one at a time
      */
     public SnapshotFile(
             @Nullable SnapshotDirectory directory,
             String service,
             TimeSource time,
             ScheduledExecutorService scheduler,
-            Executor disk) {
+            Executor diskExecutor) {
         this.directory = directory;
         this.service = service;
         this.time = time;
         this.scheduler = scheduler;
-        this.disk = disk;
-        this.writtenNanos = time.nanoTime() - WRITE_INTERVAL.toNanos();
+        this.diskExecutor = diskExecutor;
+        this.lastWriteNanos = time.nanoTime() - WRITE_INTERVAL.toNanos();
     }
 
     /**
@@ -64,30 +64,31 @@ public final class SnapshotFile {
      * @param onLateFailure receives the lookup failure if the lookup failed while the file was being read
      */
     public void read(Consumer<RegistryException> onLateFailure) {
-        SnapshotDirectory from = directory;
-        if (from == null) {
+        SnapshotDirectory sourceDirectory = directory;
+        if (sourceDirectory == null) {
             return;
         }
         synchronized (this) {
             reading = true;
         }
         try {
-            disk.execute(() -> onReadResult(from.read(service).orElse(null), onLateFailure));
+            diskExecutor.execute(
+                    () -> onReadResult(sourceDirectory.read(service).orElse(null), onLateFailure));
         } catch (RejectedExecutionException e) {
             LOG.debug("Not reading {} from disk because the executor is shut down.", service, e);
             onReadResult(null, onLateFailure);
         }
     }
 
-    private void onReadResult(@Nullable StoredView found, Consumer<RegistryException> onLateFailure) {
-        RegistryException earlier;
+    private void onReadResult(@Nullable StoredView view, Consumer<RegistryException> onLateFailure) {
+        RegistryException lookupFailure;
         synchronized (this) {
             reading = false;
-            stored = found;
-            earlier = failure;
+            storedView = view;
+            lookupFailure = failure;
         }
-        if (earlier != null) {
-            onLateFailure.accept(earlier);
+        if (lookupFailure != null) {
+            onLateFailure.accept(lookupFailure);
         }
     }
 
@@ -102,9 +103,9 @@ public final class SnapshotFile {
 
     /** Returns the instance list that was read from disk, or null if there is none. Later calls return null. */
     public synchronized @Nullable StoredView take() {
-        StoredView taken = stored;
-        stored = null;
-        return taken;
+        StoredView view = storedView;
+        storedView = null;
+        return view;
     }
 
     /** Schedules a write of {@code view}, unless the same view was written recently. */
@@ -112,26 +113,26 @@ public final class SnapshotFile {
         if (directory == null) {
             return;
         }
-        long delay;
+        long delayNanos;
         synchronized (this) {
-            long since = time.nanoTime() - writtenNanos;
-            if (waiting == null
-                    && isSame(view, written)
-                    && since < directory.renewal().toNanos()) {
+            long elapsedNanos = time.nanoTime() - lastWriteNanos;
+            if (pendingView == null
+                    && isSame(view, writtenView)
+                    && elapsedNanos < directory.rewriteInterval().toNanos()) {
                 return;
             }
-            waiting = view;
+            pendingView = view;
             if (scheduled) {
                 return;
             }
             scheduled = true;
-            delay = Math.max(0, WRITE_INTERVAL.toNanos() - since);
+            delayNanos = Math.max(0, WRITE_INTERVAL.toNanos() - elapsedNanos);
         }
         try {
-            if (delay == 0) {
-                submit();
+            if (delayNanos == 0) {
+                submitWrite();
             } else {
-                scheduler.schedule(this::submit, delay, TimeUnit.NANOSECONDS);
+                scheduler.schedule(this::submitWrite, delayNanos, TimeUnit.NANOSECONDS);
             }
         } catch (RejectedExecutionException e) {
             LOG.debug("Not writing {} to disk because the scheduler is shut down.", service, e);
@@ -141,7 +142,7 @@ public final class SnapshotFile {
     /** Starts any scheduled write immediately. */
     public void flush() {
         if (directory != null) {
-            submit();
+            submitWrite();
         }
     }
 
@@ -149,9 +150,9 @@ public final class SnapshotFile {
         return other != null && !view.supersedes(other) && !other.supersedes(view) && !view.differsFrom(other);
     }
 
-    private void submit() {
+    private void submitWrite() {
         try {
-            disk.execute(this::write);
+            diskExecutor.execute(this::writePendingView);
         } catch (RejectedExecutionException | OutOfMemoryError e) {
             LOG.debug("Not writing {} to disk: no thread is available, or the executor is shut down.", service, e);
             synchronized (this) {
@@ -160,21 +161,21 @@ public final class SnapshotFile {
         }
     }
 
-    private void write() {
+    private void writePendingView() {
         ServiceView view;
         synchronized (this) {
-            view = waiting;
+            view = pendingView;
             scheduled = false;
             if (view == null || directory == null) {
                 return;
             }
-            waiting = null;
-            written = view;
-            writtenNanos = time.nanoTime();
+            pendingView = null;
+            writtenView = view;
+            lastWriteNanos = time.nanoTime();
         }
         if (!directory.write(view)) {
             synchronized (this) {
-                written = null;
+                writtenView = null;
             }
         }
     }

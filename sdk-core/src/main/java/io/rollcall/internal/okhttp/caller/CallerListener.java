@@ -17,7 +17,7 @@ public final class CallerListener extends EventListener {
      * Holds the event listener for an attempt while this thread clones the caller's call. OkHttp invokes the listener
      * factory during the clone, and the factory takes the listener from here.
      */
-    private static final ThreadLocal<@Nullable EventListener> OF_ATTEMPT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable EventListener> ATTEMPT_LISTENER = new ThreadLocal<>();
 
     private final @Nullable CallObserver observer;
     private final Deadline deadline;
@@ -30,9 +30,10 @@ public final class CallerListener extends EventListener {
     }
 
     /** Returns a factory that adds a {@code CallerListener} in front of each listener from {@code listeners}. */
-    public static Factory before(Factory listeners, @Nullable CallObserver observer, TimeSource time) {
-        Factory others = listeners instanceof CapturingFactory noting ? noting.others() : listeners;
-        return new CapturingFactory(observer, time, others);
+    public static Factory prependTo(Factory listeners, @Nullable CallObserver observer, TimeSource time) {
+        Factory delegate =
+                listeners instanceof CapturingFactory capturingFactory ? capturingFactory.delegate() : listeners;
+        return new CapturingFactory(observer, time, delegate);
     }
 
     @Override
@@ -40,7 +41,7 @@ public final class CallerListener extends EventListener {
         CallerTag.of(call, time.nanoTime(), deadline == Deadline.none() ? Deadline.current() : deadline);
         DispatcherExecutor.setStartingCall(call);
         if (observer != null) {
-            of(call, observer);
+            callerOf(call, observer);
         }
     }
 
@@ -49,12 +50,12 @@ public final class CallerListener extends EventListener {
      * from the original call. This works only with Rollcall's listener factory. If the application has replaced that
      * factory, its listener sees the clone as a separate call.
      */
-    public static Call copy(Call caller, EventListener listener) {
-        OF_ATTEMPT.set(listener == EventListener.NONE ? listener : new ForwardingEventListener(caller, listener));
+    public static Call cloneCall(Call caller, EventListener listener) {
+        ATTEMPT_LISTENER.set(listener == EventListener.NONE ? listener : new ForwardingEventListener(caller, listener));
         try {
             return caller.clone();
         } finally {
-            OF_ATTEMPT.remove();
+            ATTEMPT_LISTENER.remove();
         }
     }
 
@@ -62,19 +63,19 @@ public final class CallerListener extends EventListener {
      * Returns the caller's context, as captured when the call started. If the application has replaced the client's
      * listener factory, the context is captured now, from the current thread.
      */
-    public static Caller of(Call call, CallObserver observer) {
+    public static Caller callerOf(Call call, CallObserver observer) {
         return call.tag(Caller.class, observer::caller);
     }
 
-    private record CapturingFactory(@Nullable CallObserver observer, TimeSource time, Factory others)
+    private record CapturingFactory(@Nullable CallObserver observer, TimeSource time, Factory delegate)
             implements Factory {
         @Override
         public EventListener create(Call call) {
-            EventListener ofAttempt = OF_ATTEMPT.get();
-            if (ofAttempt != null) {
-                return ofAttempt;
+            EventListener attemptListener = ATTEMPT_LISTENER.get();
+            if (attemptListener != null) {
+                return attemptListener;
             }
-            return new CallerListener(observer, Deadline.current(), time).plus(others.create(call));
+            return new CallerListener(observer, Deadline.current(), time).plus(delegate.create(call));
         }
     }
 }

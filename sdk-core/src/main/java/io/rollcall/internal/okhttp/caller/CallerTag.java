@@ -17,10 +17,10 @@ public final class CallerTag {
     private final long startNanos;
     private final Deadline deadline;
     private volatile @Nullable String service;
-    private volatile long balancedNanos;
+    private volatile long balancingStartNanos;
     private volatile boolean balanced;
     private volatile boolean calledOrdinaryHost;
-    private volatile @Nullable String admittedTo;
+    private volatile @Nullable String bulkheadName;
     private volatile @Nullable Reason abortReason;
     private @Nullable EventListener listener;
     private boolean attempted;
@@ -70,13 +70,13 @@ public final class CallerTag {
      * started, or zero for a follow-up request such as a redirect.
      */
     long startBalancing(String name, long now) {
-        boolean first = !balanced;
-        if (first) {
+        boolean isFirst = !balanced;
+        if (isFirst) {
             balanced = true;
-            balancedNanos = now;
+            balancingStartNanos = now;
         }
         service = name;
-        return first ? now - startNanos : 0;
+        return isFirst ? now - startNanos : 0;
     }
 
     /** Records the target service of an asynchronous call before the call is queued. */
@@ -84,14 +84,14 @@ public final class CallerTag {
         service = name;
     }
 
-    /** Returns the start of the exception message for {@code call}, with {@code why} as the explanation. */
-    public String summary(Call call, String why) {
-        return summary(call, service, why);
+    /** Returns the start of the exception message for {@code call}, which includes {@code explanation}. */
+    public String formatSummary(Call call, String explanation) {
+        return formatSummary(call, service, explanation);
     }
 
-    static String summary(Call call, @Nullable String service, String why) {
+    static String formatSummary(Call call, @Nullable String service, String explanation) {
         return call.request().method() + " " + call.request().url().redact() + " got no response from " + service + ": "
-                + why;
+                + explanation;
     }
 
     /** Returns the target service of the call, or null if it is not known yet. */
@@ -101,18 +101,18 @@ public final class CallerTag {
     }
 
     /** Returns the time at which the call was first balanced. */
-    long balancedNanos() {
-        return balancedNanos;
+    long balancingStartNanos() {
+        return balancingStartNanos;
     }
 
     /** Records that this asynchronous call holds a permit of the bulkhead {@code name}. */
     void admit(String name) {
-        admittedTo = name;
+        bulkheadName = name;
     }
 
     /** Returns whether this call holds a permit for the service {@code name}. */
     public boolean isAdmittedTo(String name) {
-        return name.equals(admittedTo);
+        return name.equals(bulkheadName);
     }
 
     /** Marks this asynchronous call to fail as soon as it runs. */
@@ -127,18 +127,18 @@ public final class CallerTag {
 
     /** Returns the event listener that the call had before its first attempt. */
     public EventListener listener(Interceptor.Chain chain) {
-        EventListener known = listener;
-        if (known == null) {
-            known = chain.getEventListener();
-            listener = known;
+        EventListener result = listener;
+        if (result == null) {
+            result = chain.getEventListener();
+            listener = result;
         }
-        return known;
+        return result;
     }
 
     /** Returns true on the first invocation and false afterwards. */
-    public synchronized boolean isFirstAttempt() {
-        boolean first = !attempted;
+    public synchronized boolean claimFirstAttempt() {
+        boolean isFirst = !attempted;
         attempted = true;
-        return first;
+        return isFirst;
     }
 }

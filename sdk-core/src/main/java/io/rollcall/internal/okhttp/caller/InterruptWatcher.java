@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * {@code scheduled} before it looks for calls. No call is therefore left without a poll.
  */
 public final class InterruptWatcher {
-    private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
     private final ScheduledExecutorService scheduler;
-    private final Map<Call, Thread> waiting = new ConcurrentHashMap<>();
+    private final Map<Call, Thread> waitingThreads = new ConcurrentHashMap<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean closed;
 
@@ -47,11 +47,11 @@ public final class InterruptWatcher {
     /** Watches the current thread while {@code sender} runs, and later any thread that reads the response body. */
     public Response watch(Call call, Sender sender) throws IOException {
         Response response;
-        enter(call);
+        watchCurrentThread(call);
         try {
             response = sender.send();
         } finally {
-            waiting.remove(call);
+            waitingThreads.remove(call);
         }
         return response.newBuilder()
                 .body(new WatchedBody(response.body(), call))
@@ -64,20 +64,20 @@ public final class InterruptWatcher {
      */
     public void close() {
         closed = true;
-        waiting.keySet().forEach(Call::cancel);
+        waitingThreads.keySet().forEach(Call::cancel);
     }
 
-    private void enter(Call call) {
-        waiting.put(call, Thread.currentThread());
-        pollLater();
+    private void watchCurrentThread(Call call) {
+        waitingThreads.put(call, Thread.currentThread());
+        schedulePoll();
     }
 
-    private void pollLater() {
+    private void schedulePoll() {
         if (scheduled.get() || scheduled.getAndSet(true)) {
             return;
         }
         try {
-            scheduler.schedule(this::poll, POLL_NANOS, TimeUnit.NANOSECONDS);
+            scheduler.schedule(this::poll, POLL_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // Rollcall is closed, so the scheduler has stopped.
         }
@@ -85,11 +85,11 @@ public final class InterruptWatcher {
 
     private void poll() {
         scheduled.set(false);
-        if (!waiting.isEmpty()) {
-            pollLater();
+        if (!waitingThreads.isEmpty()) {
+            schedulePoll();
         }
-        waiting.forEach((call, thread) -> {
-            if (thread.isInterrupted() && waiting.remove(call, thread)) {
+        waitingThreads.forEach((call, thread) -> {
+            if (thread.isInterrupted() && waitingThreads.remove(call, thread)) {
                 call.cancel();
             }
         });
@@ -130,14 +130,14 @@ public final class InterruptWatcher {
 
         @Override
         public long read(Buffer sink, long byteCount) throws IOException {
-            enter(call);
+            watchCurrentThread(call);
             if (closed) {
                 call.cancel();
             }
             try {
                 return super.read(sink, byteCount);
             } finally {
-                waiting.remove(call);
+                waitingThreads.remove(call);
             }
         }
     }

@@ -14,11 +14,11 @@ import okhttp3.EventListener;
  */
 public final class LateCancellation extends EventListener {
     private final CallerTag caller;
-    private final OutgoingCalls outgoing;
+    private final OutgoingCalls outgoingCalls;
 
-    public LateCancellation(CallerTag caller, OutgoingCalls outgoing) {
+    public LateCancellation(CallerTag caller, OutgoingCalls outgoingCalls) {
         this.caller = caller;
-        this.outgoing = outgoing;
+        this.outgoingCalls = outgoingCalls;
     }
 
     @Override
@@ -29,10 +29,15 @@ public final class LateCancellation extends EventListener {
         }
         if (OkHttpFailures.isCallTimeout(e) && OkHttpFailures.isCanceled(e.getCause())) {
             e.addSuppressed(caller.history()
-                    .failure(service, Reason.TIMEOUT, caller.summary(call, TimeoutListener.EXPIRED), null));
-        } else if (OkHttpFailures.isCanceled(e) && outgoing.isClosed()) {
-            e.addSuppressed(
-                    caller.history().failure(service, Reason.CLOSED, caller.summary(call, OutgoingCalls.CLOSED), null));
+                    .createFailure(
+                            service,
+                            Reason.TIMEOUT,
+                            caller.formatSummary(call, TimeoutListener.EXPIRED_MESSAGE),
+                            null));
+        } else if (OkHttpFailures.isCanceled(e) && outgoingCalls.isClosed()) {
+            e.addSuppressed(caller.history()
+                    .createFailure(
+                            service, Reason.CLOSED, caller.formatSummary(call, OutgoingCalls.CLOSED_MESSAGE), null));
         }
     }
 }

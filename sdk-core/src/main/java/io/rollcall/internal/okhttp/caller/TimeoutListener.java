@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimeoutListener extends EventListener {
     /** The message for a call that exceeded OkHttp's call timeout. */
-    public static final String EXPIRED = "OkHttp's call timeout has expired";
+    public static final String EXPIRED_MESSAGE = "OkHttp's call timeout has expired";
 
     private final CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
 
@@ -41,7 +41,7 @@ public final class TimeoutListener extends EventListener {
      * Cancels {@code call} because it exceeded the request's {@code timeout}. Returns the call's exception, or null if
      * the call was not addressed to a service.
      */
-    public static @Nullable ServiceCallException cancel(Call call, OkHttpClient client, Duration timeout) {
+    public static @Nullable ServiceCallException cancelOnTimeout(Call call, OkHttpClient client, Duration timeout) {
         call.tag(TimedOut.class, TimedOut::new);
         call.cancel();
         CallerTag caller = Objects.requireNonNullElseGet(call.tag(CallerTag.class), CallerTag::ofUnstartedCall);
@@ -53,16 +53,16 @@ public final class TimeoutListener extends EventListener {
         if (service == null) {
             return null;
         }
-        String summary = CallerTag.summary(
+        String summary = CallerTag.formatSummary(
                 call, service, "the request's timeout of " + DurationFormat.of(timeout) + " has expired");
-        return caller.history().failure(service, Reason.TIMEOUT, summary, null);
+        return caller.history().createFailure(service, Reason.TIMEOUT, summary, null);
     }
 
     /** Attaches {@code failure} to the exception of {@code call} if OkHttp's call timeout caused the cancellation. */
     public static void attachIfTimedOut(Call call, Supplier<ServiceCallException> failure) {
         call.addEventListener(new EventListener() {
             @Override
-            public void callFailed(Call failed, IOException e) {
+            public void callFailed(Call failedCall, IOException e) {
                 if (OkHttpFailures.isCallTimeout(e)
                         && ServiceCallException.find(e).isEmpty()) {
                     e.addSuppressed(failure.get());
@@ -72,15 +72,15 @@ public final class TimeoutListener extends EventListener {
     }
 
     /**
-     * Tells {@code late} whether {@code call} was cancelled by a timeout. If the cause is not known yet, {@code late}
-     * is invoked when the call ends. A thread that can outlive the call needs an earlier {@link #addTo}, because OkHttp
-     * does not repeat events for a late listener.
+     * Tells {@code callback} whether {@code call} was cancelled by a timeout. If the cause is not known yet,
+     * {@code callback} is invoked when the call ends. A thread that can outlive the call needs an earlier
+     * {@link #addTo}, because OkHttp does not repeat events for a late listener.
      */
-    public static void whenKnown(Call call, Consumer<Boolean> late) {
+    public static void whenCauseKnown(Call call, Consumer<Boolean> callback) {
         if (call.tag(TimedOut.class) != null) {
-            late.accept(true);
+            callback.accept(true);
         } else {
-            addTo(call).timedOut.thenAccept(late);
+            addTo(call).timedOut.thenAccept(callback);
         }
     }
 

@@ -41,14 +41,14 @@ public final class HiddenRetryAfter {
      */
     public static Response hideHeader(Response response, Request request) {
         if (response.code() != UNAVAILABLE
-                || (request.tag(ServiceInstance.class) == null && !JdkRules.applyTo(request))) {
+                || (request.tag(ServiceInstance.class) == null && !JdkRules.appliesTo(request))) {
             return response;
         }
         String value = response.header(HEADER);
-        return value != null && isHidden(value) ? HiddenHeaders.hideHeader(response, HEADER, value) : response;
+        return value != null && mustHide(value) ? HiddenHeaders.hideHeader(response, HEADER, value) : response;
     }
 
-    private static boolean isHidden(String value) {
+    private static boolean mustHide(String value) {
         return value.matches("[0-9]+") && (value.length() > MAX_DIGITS || Integer.parseInt(value) == 0);
     }
 }

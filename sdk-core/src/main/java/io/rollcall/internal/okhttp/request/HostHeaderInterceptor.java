@@ -21,20 +21,20 @@ public final class HostHeaderInterceptor implements Interceptor {
     /** Sends {@code request} with its instance's address as the {@code Host}, unless the caller set that header. */
     public static Response proceed(Chain chain, Request request) throws IOException {
         ServiceInstance instance = request.tag(ServiceInstance.class);
-        if (instance == null || !isNamedByUrl(request)) {
+        if (instance == null || !hasDefaultHostHeader(request)) {
             return chain.proceed(request);
         }
-        String named = request.url().scheme() + "://" + request.header("Host") + "/";
-        String own = request.url().scheme() + "://" + instance.authority() + "/";
+        String serviceBaseUrl = request.url().scheme() + "://" + request.header("Host") + "/";
+        String instanceBaseUrl = request.url().scheme() + "://" + instance.authority() + "/";
         Response response = chain.proceed(
                 request.newBuilder().header("Host", instance.authority()).build());
         String location = response.header("Location");
-        return location == null || !location.startsWith(own)
+        return location == null || !location.startsWith(instanceBaseUrl)
                 ? response
-                : replaceLocation(response, named + location.substring(own.length()));
+                : replaceLocation(response, serviceBaseUrl + location.substring(instanceBaseUrl.length()));
     }
 
-    private static boolean isNamedByUrl(Request request) {
+    private static boolean hasDefaultHostHeader(Request request) {
         return String.valueOf(request.header("Host"))
                 .replaceFirst(":[0-9]+$", "")
                 .equals(request.url().host());

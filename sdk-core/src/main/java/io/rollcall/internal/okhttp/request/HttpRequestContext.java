@@ -24,16 +24,16 @@ import org.jspecify.annotations.Nullable;
  * {@code Host}. Multiple values of a header are joined with commas, as in Envoy. A query parameter without a value
  * yields an empty string.
  *
- * @param cookies the client's cookie jar
+ * @param cookieJar the client's cookie jar
  */
 public record HttpRequestContext(
-        Request request, CookieJar cookies, @Nullable RequestContext tag) implements RequestContext, CallRequest {
+        Request request, CookieJar cookieJar, @Nullable RequestContext tag) implements RequestContext, CallRequest {
 
-    public static HttpRequestContext of(Request request, CookieJar cookies) {
-        return new HttpRequestContext(request, cookies, request.tag(RequestContext.class));
+    public static HttpRequestContext of(Request request, CookieJar cookieJar) {
+        return new HttpRequestContext(request, cookieJar, request.tag(RequestContext.class));
     }
 
-    public static boolean isRepeatable(Request request) {
+    public static boolean isSafeToRetry(Request request) {
         return isIdempotent(request) && hasReplayableBody(request);
     }
 
@@ -48,7 +48,7 @@ public record HttpRequestContext(
     }
 
     private static boolean isIdempotent(Request request) {
-        return Idempotency.of(request.method(), request.header(RollcallHeaders.IDEMPOTENCY_KEY));
+        return Idempotency.isIdempotent(request.method(), request.header(RollcallHeaders.IDEMPOTENCY_KEY));
     }
 
     @Override
@@ -83,8 +83,8 @@ public record HttpRequestContext(
 
     @Override
     public @Nullable String attribute(String name) {
-        String tagged = tag == null ? null : tag.attribute(name);
-        return tagged != null ? tagged : readFromRequest(name);
+        String tagAttribute = tag == null ? null : tag.attribute(name);
+        return tagAttribute != null ? tagAttribute : readFromRequest(name);
     }
 
     private @Nullable String readFromRequest(String name) {
@@ -103,9 +103,9 @@ public record HttpRequestContext(
     }
 
     private @Nullable String header(String name) {
-        String added = headerAddedByOkHttp(name);
-        if (added != null) {
-            return added;
+        String implicitHeader = headerAddedByOkHttp(name);
+        if (implicitHeader != null) {
+            return implicitHeader;
         }
         // Count first, because request.headers(name) would allocate a list for each call.
         Headers headers = request.headers();
@@ -131,13 +131,13 @@ public record HttpRequestContext(
     }
 
     private @Nullable String cookie() {
-        List<Cookie> loaded = cookies.loadForRequest(request.url());
-        if (loaded.isEmpty()) {
+        List<Cookie> cookies = cookieJar.loadForRequest(request.url());
+        if (cookies.isEmpty()) {
             return null;
         }
         return String.join(
                 "; ",
-                loaded.stream()
+                cookies.stream()
                         .map(cookie -> cookie.name() + "=" + cookie.value())
                         .toList());
     }
@@ -158,13 +158,13 @@ public record HttpRequestContext(
     }
 
     @Override
-    public void forEach(BiConsumer<String, String> properties) {
+    public void forEach(BiConsumer<String, String> action) {
         Headers headers = request.headers();
         for (int i = 0; i < headers.size(); i++) {
-            properties.accept(headers.name(i), headers.value(i));
+            action.accept(headers.name(i), headers.value(i));
         }
         for (String parameter : String.valueOf(request.url().encodedQuery()).split("&")) {
-            properties.accept(QUERY_PREFIX, parameter);
+            action.accept(QUERY_PREFIX, parameter);
         }
     }
 

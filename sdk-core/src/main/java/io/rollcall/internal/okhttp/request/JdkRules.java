@@ -21,7 +21,7 @@ public enum JdkRules {
      */
     private static final String NO_ENCODING = "identity;q=1.000";
 
-    public static boolean applyTo(Request request) {
+    public static boolean appliesTo(Request request) {
         return request.tag(JdkRules.class) != null;
     }
 
@@ -46,8 +46,8 @@ public enum JdkRules {
     }
 
     /** Returns {@code request} without the placeholder header. Call this method in a network interceptor. */
-    public static Request toSend(Request request) {
-        return NO_ENCODING.equals(request.header(ACCEPT_ENCODING)) && applyTo(request)
+    public static Request removePlaceholder(Request request) {
+        return NO_ENCODING.equals(request.header(ACCEPT_ENCODING)) && appliesTo(request)
                 ? request.newBuilder().removeHeader(ACCEPT_ENCODING).build()
                 : request;
     }

@@ -11,13 +11,13 @@ import java.util.function.Supplier;
  * @param declared the configured services
  * @param withTlsSetting the services that are listed as secure or have their own expected TLS name, in lowercase. The
  *     registry may spell them differently.
- * @param followed the services that are currently watched
+ * @param watched the services that are currently watched
  * @param registered fetches the names from the registry, and blocks while doing so
  */
 public record ServiceNames(
         Collection<String> declared,
         Collection<String> withTlsSetting,
-        Supplier<? extends Collection<String>> followed,
+        Supplier<? extends Collection<String>> watched,
         Supplier<? extends Collection<String>> registered) {
 
     /** Returns a source that contains only the given names. */

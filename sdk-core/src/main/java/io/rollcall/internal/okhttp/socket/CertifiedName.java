@@ -14,33 +14,33 @@ import okhttp3.OkHttpClient;
 /** Creates the hostname verifiers that check an instance's certificate against another name than the URL's host. */
 final class CertifiedName {
     /** OkHttp's default verifier, which only a client exposes. A cleartext client does not load the trust store. */
-    static final HostnameVerifier STANDARD = new OkHttpClient.Builder()
+    static final HostnameVerifier DEFAULT_VERIFIER = new OkHttpClient.Builder()
             .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
             .build()
             .hostnameVerifier();
 
     /** The type of a URI among the subject alternative names (RFC 5280, section 4.2.1.6). */
-    private static final Integer URI_NAME = 6;
+    private static final Integer URI_NAME_TYPE = 6;
 
     private CertifiedName() {}
 
     /** Returns a verifier for the DNS name or SPIFFE ID that the caller expects from {@code service}. */
     static HostnameVerifier forExpectedName(String service, String name) {
-        return ServiceTls.isSpiffeId(name) ? new SpiffeId(service, name) : new DnsName(service, name, STANDARD);
+        return ServiceTls.isSpiffeId(name) ? new SpiffeId(service, name) : new DnsName(service, name, DEFAULT_VERIFIER);
     }
 
-    /** Returns a verifier that makes {@code usual} check the DNS name {@code name} instead of {@code service}. */
-    static HostnameVerifier of(String service, String name, HostnameVerifier usual) {
-        return new DnsName(service, name, usual);
+    /** Returns a verifier that makes {@code delegate} check the DNS name {@code name} instead of {@code service}. */
+    static HostnameVerifier of(String service, String name, HostnameVerifier delegate) {
+        return new DnsName(service, name, delegate);
     }
 
     // OkHttp reuses a connection only for calls with equal verifiers. The verifiers are records, so calls that expect
     // the same name share connections, and calls that expect different names never do.
 
-    private record DnsName(String service, String name, HostnameVerifier usual) implements HostnameVerifier {
+    private record DnsName(String service, String name, HostnameVerifier delegate) implements HostnameVerifier {
         @Override
         public boolean verify(String hostname, SSLSession session) {
-            return usual.verify(hostname.equals(service) ? name : hostname, session);
+            return delegate.verify(hostname.equals(service) ? name : hostname, session);
         }
     }
 
@@ -49,7 +49,7 @@ final class CertifiedName {
         public boolean verify(String hostname, SSLSession session) {
             return hostname.equals(service)
                     ? uriNames(session).equals(List.of(id))
-                    : STANDARD.verify(hostname, session);
+                    : DEFAULT_VERIFIER.verify(hostname, session);
         }
     }
 
@@ -60,7 +60,7 @@ final class CertifiedName {
             return names == null
                     ? List.of()
                     : names.stream()
-                            .filter(name -> URI_NAME.equals(name.get(0)))
+                            .filter(name -> URI_NAME_TYPE.equals(name.get(0)))
                             .map(name -> name.get(1))
                             .toList();
         } catch (SSLPeerUnverifiedException | CertificateParsingException e) {

@@ -71,8 +71,8 @@ class DelegatingSocket extends Socket {
     }
 
     @Override
-    public void setTcpNoDelay(boolean on) throws SocketException {
-        socket.setTcpNoDelay(on);
+    public void setTcpNoDelay(boolean enabled) throws SocketException {
+        socket.setTcpNoDelay(enabled);
     }
 
     @Override
@@ -81,8 +81,8 @@ class DelegatingSocket extends Socket {
     }
 
     @Override
-    public void setSoLinger(boolean on, int linger) throws SocketException {
-        socket.setSoLinger(on, linger);
+    public void setSoLinger(boolean enabled, int linger) throws SocketException {
+        socket.setSoLinger(enabled, linger);
     }
 
     @Override
@@ -121,8 +121,8 @@ class DelegatingSocket extends Socket {
     }
 
     @Override
-    public void setKeepAlive(boolean on) throws SocketException {
-        socket.setKeepAlive(on);
+    public void setKeepAlive(boolean enabled) throws SocketException {
+        socket.setKeepAlive(enabled);
     }
 
     @Override

@@ -19,40 +19,41 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceProxySelector extends ProxySelector {
     private final ServiceHosts hosts;
-    private final ProxySelector usual;
+    private final ProxySelector delegate;
 
-    private ServiceProxySelector(ServiceHosts hosts, ProxySelector usual) {
+    private ServiceProxySelector(ServiceHosts hosts, ProxySelector delegate) {
         this.hosts = hosts;
-        this.usual = usual;
+        this.delegate = delegate;
     }
 
     /**
      * Wraps a proxy selector.
      *
-     * @param usual the selector for other hosts; it is unwrapped if it belongs to a client that is already balanced
+     * @param delegate the selector for other hosts; it is unwrapped if it belongs to a client that is already balanced
      */
-    public static ServiceProxySelector of(ServiceHosts hosts, ProxySelector usual) {
-        return new ServiceProxySelector(hosts, usual instanceof ServiceProxySelector known ? known.usual : usual);
+    public static ServiceProxySelector of(ServiceHosts hosts, ProxySelector delegate) {
+        return new ServiceProxySelector(
+                hosts, delegate instanceof ServiceProxySelector wrapper ? wrapper.delegate : delegate);
     }
 
     @Override
     public List<Proxy> select(URI uri) {
         HttpUrl url = HttpUrl.get(uri);
-        return url != null && hosts.serviceOf(url) != null ? List.of(Proxy.NO_PROXY) : usual.select(uri);
+        return url != null && hosts.serviceOf(url) != null ? List.of(Proxy.NO_PROXY) : delegate.select(uri);
     }
 
     @Override
     public void connectFailed(URI uri, SocketAddress proxy, IOException e) {
-        usual.connectFailed(uri, proxy, e);
+        delegate.connectFailed(uri, proxy, e);
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof ServiceProxySelector that && hosts == that.hosts && usual.equals(that.usual);
+        return other instanceof ServiceProxySelector that && hosts == that.hosts && delegate.equals(that.delegate);
     }
 
     @Override
     public int hashCode() {
-        return 31 * System.identityHashCode(hosts) + usual.hashCode();
+        return 31 * System.identityHashCode(hosts) + delegate.hashCode();
     }
 }

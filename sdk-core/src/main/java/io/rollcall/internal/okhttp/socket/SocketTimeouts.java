@@ -18,43 +18,43 @@ public final class SocketTimeouts {
      * A marker value for a timeout that the user did not set. The marker is OkHttp's default plus one millisecond. If
      * the user later sets a timeout of exactly 10 s, Rollcall can tell it apart from the default.
      */
-    private static final int DEFAULT_MILLIS = OKHTTP_DEFAULT_MILLIS + 1;
+    private static final int UNSET_MARKER_MILLIS = OKHTTP_DEFAULT_MILLIS + 1;
 
     private SocketTimeouts() {}
 
-    /** Sets a marker value on {@code balanced} for each timeout that {@code base} has left at OkHttp's default. */
-    public static void markDefaults(OkHttpClient base, OkHttpClient.Builder balanced) {
+    /** Sets a marker value on {@code builder} for each timeout that {@code base} has left at OkHttp's default. */
+    public static void markDefaults(OkHttpClient base, OkHttpClient.Builder builder) {
         if (base.readTimeoutMillis() == OKHTTP_DEFAULT_MILLIS) {
-            balanced.readTimeout(Duration.ofMillis(DEFAULT_MILLIS));
+            builder.readTimeout(Duration.ofMillis(UNSET_MARKER_MILLIS));
         }
         if (base.writeTimeoutMillis() == OKHTTP_DEFAULT_MILLIS) {
-            balanced.writeTimeout(Duration.ofMillis(DEFAULT_MILLIS));
+            builder.writeTimeout(Duration.ofMillis(UNSET_MARKER_MILLIS));
         }
     }
 
     /** Disables the timeouts that the user did not set. */
     public static Interceptor.Chain withoutDefaults(Interceptor.Chain chain) {
-        return withDefaults(chain, 0);
+        return replaceDefaults(chain, 0);
     }
 
     /** Returns {@code chain} with its default timeouts raised to the longest timeout of {@code policy}. */
     public static Interceptor.Chain forPolicy(Interceptor.Chain chain, ServicePolicy policy) {
-        int longest = Math.max(millis(policy.timeout()), millis(policy.attemptTimeout()));
-        return longest > DEFAULT_MILLIS ? withDefaults(chain, longest) : chain;
+        int maxTimeoutMillis = Math.max(toMillis(policy.timeout()), toMillis(policy.attemptTimeout()));
+        return maxTimeoutMillis > UNSET_MARKER_MILLIS ? replaceDefaults(chain, maxTimeoutMillis) : chain;
     }
 
-    private static int millis(@Nullable Duration timeout) {
+    private static int toMillis(@Nullable Duration timeout) {
         return timeout == null ? 0 : (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
     }
 
-    private static Interceptor.Chain withDefaults(Interceptor.Chain chain, int millis) {
-        Interceptor.Chain changed = chain;
-        if (chain.readTimeoutMillis() == DEFAULT_MILLIS) {
-            changed = changed.withReadTimeout(millis, TimeUnit.MILLISECONDS);
+    private static Interceptor.Chain replaceDefaults(Interceptor.Chain chain, int millis) {
+        Interceptor.Chain result = chain;
+        if (chain.readTimeoutMillis() == UNSET_MARKER_MILLIS) {
+            result = result.withReadTimeout(millis, TimeUnit.MILLISECONDS);
         }
-        if (chain.writeTimeoutMillis() == DEFAULT_MILLIS) {
-            changed = changed.withWriteTimeout(millis, TimeUnit.MILLISECONDS);
+        if (chain.writeTimeoutMillis() == UNSET_MARKER_MILLIS) {
+            result = result.withWriteTimeout(millis, TimeUnit.MILLISECONDS);
         }
-        return changed;
+        return result;
     }
 }

@@ -14,22 +14,22 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Concurrency.</b> This object's monitor guards the state. No listener is called while the monitor is held.
  */
 final class EndpointOrder {
-    private List<GuardedEndpoint> forWrites;
-    private List<GuardedEndpoint> forReads;
+    private List<GuardedEndpoint> writeOrder;
+    private List<GuardedEndpoint> readOrder;
     /** The watch that was opened last, or null if that watch must not attract the reads. */
     private @Nullable WatchedEndpoint newestWatch;
 
     EndpointOrder(List<GuardedEndpoint> endpoints) {
-        this.forWrites = endpoints;
-        this.forReads = endpoints;
+        this.writeOrder = endpoints;
+        this.readOrder = endpoints;
     }
 
     synchronized List<GuardedEndpoint> forWrites() {
-        return forWrites;
+        return writeOrder;
     }
 
     synchronized List<GuardedEndpoint> forReads() {
-        return forReads;
+        return readOrder;
     }
 
     synchronized void onWatchOpening(WatchedEndpoint watch) {
@@ -38,7 +38,7 @@ final class EndpointOrder {
 
     synchronized void onWatchConnection(WatchedEndpoint watch) {
         if (watch == newestWatch) {
-            forReads = Stream.concat(Stream.of(watch.endpoint()), forWrites.stream())
+            readOrder = Stream.concat(Stream.of(watch.endpoint()), writeOrder.stream())
                     .distinct()
                     .toList();
         }
@@ -50,8 +50,8 @@ final class EndpointOrder {
                 Comparator.comparing(endpoint -> endpoint.backend().equals(node));
         WatchedEndpoint watch;
         synchronized (this) {
-            forWrites = forWrites.stream().sorted(nodeLast).toList();
-            forReads = forReads.stream().sorted(nodeLast).toList();
+            writeOrder = writeOrder.stream().sorted(nodeLast).toList();
+            readOrder = readOrder.stream().sorted(nodeLast).toList();
             watch = newestWatch;
             if (watch == null || !watch.endpoint().backend().equals(node)) {
                 return;

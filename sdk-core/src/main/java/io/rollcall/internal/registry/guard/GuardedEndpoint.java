@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  * it has responded and is therefore healthy. An unreadable response for a single service does not count as a failure
  * either. If consecutive responses for two different services are unreadable, the endpoint counts as failed.
  *
- * <p>This class is thread-safe. Its monitor guards {@code unreadable} and the creation of the breaker.
+ * <p>This class is thread-safe. Its monitor guards {@code lastUnreadableService} and the creation of the breaker.
  */
 final class GuardedEndpoint {
-    private static final int WINDOW = 4;
+    private static final int SLIDING_WINDOW_SIZE = 4;
     private static final int CALLS_TO_OPEN = 2;
-    private static final Backoff OPEN_TIME = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(8));
+    private static final Backoff OPEN_STATE_BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(8));
 
     private final RegistryBackend backend;
     private final TimeSource time;
@@ -37,7 +37,7 @@ final class GuardedEndpoint {
     /**
      * The service whose response was unreadable most recently. A readable response resets the field to an empty string.
      */
-    private String unreadable = "";
+    private String lastUnreadableService = "";
 
     GuardedEndpoint(RegistryBackend backend, TimeSource time, Randomness randomness) {
         this.backend = backend;
@@ -49,25 +49,25 @@ final class GuardedEndpoint {
      * Returns the circuit breaker, creating it if necessary. The sliding window of a new breaker is prefilled with
      * successful calls.
      */
-    private synchronized CircuitBreaker createdBreaker() {
-        CircuitBreaker created = breaker;
-        if (created == null) {
-            created = CircuitBreaker.of(
+    private synchronized CircuitBreaker getOrCreateBreaker() {
+        CircuitBreaker result = breaker;
+        if (result == null) {
+            result = CircuitBreaker.of(
                     backend.toString(),
                     MonotonicClock.applyTo(CircuitBreakerConfig.custom(), time)
-                            .slidingWindowSize(WINDOW)
+                            .slidingWindowSize(SLIDING_WINDOW_SIZE)
                             .minimumNumberOfCalls(CALLS_TO_OPEN)
-                            .waitIntervalFunctionInOpenState(openings ->
-                                    TimeUnit.NANOSECONDS.toMillis(OPEN_TIME.equalJitterNanos(openings, randomness)))
+                            .waitIntervalFunctionInOpenState(openings -> TimeUnit.NANOSECONDS.toMillis(
+                                    OPEN_STATE_BACKOFF.equalJitterNanos(openings, randomness)))
                             .permittedNumberOfCallsInHalfOpenState(1)
                             .recordException(GuardedEndpoint::isTransient)
                             .build());
-            for (int call = 0; call < WINDOW; call++) {
-                created.onSuccess(0, TimeUnit.NANOSECONDS);
+            for (int call = 0; call < SLIDING_WINDOW_SIZE; call++) {
+                result.onSuccess(0, TimeUnit.NANOSECONDS);
             }
-            breaker = created;
+            breaker = result;
         }
-        return created;
+        return result;
     }
 
     synchronized void closeBreaker() {
@@ -79,9 +79,9 @@ final class GuardedEndpoint {
     }
 
     /** Returns whether a call is permitted now. If the result is true, the caller must invoke {@link #call}. */
-    boolean acquire() {
-        CircuitBreaker known = breaker;
-        return known == null || known.tryAcquirePermission();
+    boolean tryAcquirePermission() {
+        CircuitBreaker currentBreaker = breaker;
+        return currentBreaker == null || currentBreaker.tryAcquirePermission();
     }
 
     /**
@@ -89,17 +89,17 @@ final class GuardedEndpoint {
      * that may not report a result, such as a watch. The permit of such a request would leak.
      */
     boolean isPermitted() {
-        boolean permitted = acquire();
+        boolean permitted = tryAcquirePermission();
         if (permitted) {
-            release();
+            releasePermission();
         }
         return permitted;
     }
 
-    private void release() {
-        CircuitBreaker known = breaker;
-        if (known != null) {
-            known.releasePermission();
+    private void releasePermission() {
+        CircuitBreaker currentBreaker = breaker;
+        if (currentBreaker != null) {
+            currentBreaker.releasePermission();
         }
     }
 
@@ -109,54 +109,55 @@ final class GuardedEndpoint {
      * @param service the service that the call is about, or an empty string
      */
     <T> T call(String service, Function<RegistryBackend, T> call) {
-        long startedNanos = time.nanoTime();
+        long startNanos = time.nanoTime();
         try {
             T result = call.apply(backend);
-            readable();
-            recordSuccess(startedNanos);
+            recordReadableResponse();
+            recordSuccess(startNanos);
             return result;
         } catch (RuntimeException | Error e) {
-            if (e.getCause() instanceof UnreadableException && concernsOnly(service)) {
-                release();
+            if (e.getCause() instanceof UnreadableException && recordUnreadableAndCheckIsolated(service)) {
+                releasePermission();
             } else {
-                recordFailure(startedNanos, e);
+                recordFailure(startNanos, e);
             }
             throw e;
         }
     }
 
-    private synchronized void readable() {
-        unreadable = "";
+    private synchronized void recordReadableResponse() {
+        lastUnreadableService = "";
     }
 
     /**
      * Records an unreadable response for {@code service}. Returns false if the previous response was unreadable too and
      * was for another service.
      */
-    private synchronized boolean concernsOnly(String service) {
-        boolean only = !service.isEmpty() && (unreadable.isEmpty() || unreadable.equals(service));
-        unreadable = service;
-        return only;
+    private synchronized boolean recordUnreadableAndCheckIsolated(String service) {
+        boolean isIsolated =
+                !service.isEmpty() && (lastUnreadableService.isEmpty() || lastUnreadableService.equals(service));
+        lastUnreadableService = service;
+        return isIsolated;
     }
 
     /** Records a response from the endpoint. A response closes an open circuit breaker. */
-    void recordSuccess(long startedNanos) {
-        CircuitBreaker known = breaker;
-        if (known == null) {
+    void recordSuccess(long startNanos) {
+        CircuitBreaker currentBreaker = breaker;
+        if (currentBreaker == null) {
             return;
         }
-        if (known.getState() == CircuitBreaker.State.OPEN) {
-            known.transitionToClosedState();
+        if (currentBreaker.getState() == CircuitBreaker.State.OPEN) {
+            currentBreaker.transitionToClosedState();
         } else {
-            known.onSuccess(time.nanoTime() - startedNanos, TimeUnit.NANOSECONDS);
+            currentBreaker.onSuccess(time.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
         }
     }
 
-    void recordFailure(long startedNanos, Throwable failure) {
+    void recordFailure(long startNanos, Throwable failure) {
         if (isTransient(failure)) {
-            createdBreaker().onError(time.nanoTime() - startedNanos, TimeUnit.NANOSECONDS, failure);
+            getOrCreateBreaker().onError(time.nanoTime() - startNanos, TimeUnit.NANOSECONDS, failure);
         } else {
-            recordSuccess(startedNanos);
+            recordSuccess(startNanos);
         }
     }
 

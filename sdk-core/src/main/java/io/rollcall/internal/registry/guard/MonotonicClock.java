@@ -30,8 +30,8 @@ public final class MonotonicClock {
 
     /** Returns a monotonic clock that starts at the epoch. */
     private static Clock of(TimeSource time) {
-        long start = time.nanoTime();
-        InstantSource monotonic = () -> Instant.EPOCH.plusNanos(time.nanoTime() - start);
-        return monotonic.withZone(ZoneOffset.UTC);
+        long startNanos = time.nanoTime();
+        InstantSource source = () -> Instant.EPOCH.plusNanos(time.nanoTime() - startNanos);
+        return source.withZone(ZoneOffset.UTC);
     }
 }

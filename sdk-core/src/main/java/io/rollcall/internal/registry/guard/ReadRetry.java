@@ -24,26 +24,26 @@ public final class ReadRetry implements AutoCloseable {
      * @param registry the resilience4j registry that holds the retry until this object is closed, or null
      */
     public ReadRetry(@Nullable RetryConfig config, @Nullable RetryRegistry registry, Randomness randomness) {
-        RetryConfig transientOnly = transientOnly(config == null ? defaults(randomness) : config);
+        RetryConfig effectiveConfig = restrictToTransientFailures(config == null ? defaultConfig(randomness) : config);
         this.registry = registry;
         if (registry == null) {
-            this.retry = Retry.of(NAME, transientOnly);
+            this.retry = Retry.of(NAME, effectiveConfig);
         } else {
             // Remove any existing Retry with this name. The registry would otherwise return that Retry, which may have
             // a different configuration.
             registry.remove(NAME);
-            this.retry = registry.retry(NAME, transientOnly);
+            this.retry = registry.retry(NAME, effectiveConfig);
         }
     }
 
-    private static RetryConfig defaults(Randomness randomness) {
+    private static RetryConfig defaultConfig(Randomness randomness) {
         return RetryConfig.custom()
                 .maxAttempts(DEFAULT_ATTEMPTS)
                 .intervalFunction(attempt -> MIN_DELAY_MILLIS + (long) (randomness.nextDouble() * DELAY_SPREAD_MILLIS))
                 .build();
     }
 
-    private static RetryConfig transientOnly(RetryConfig config) {
+    private static RetryConfig restrictToTransientFailures(RetryConfig config) {
         return RetryConfig.custom()
                 .maxAttempts(config.getMaxAttempts())
                 .intervalBiFunction(config.getIntervalBiFunction())
@@ -57,7 +57,7 @@ public final class ReadRetry implements AutoCloseable {
      * Starts the retry context for one read. The asynchronous context returns each delay instead of sleeping, so the
      * caller can wait on Rollcall's scheduler.
      */
-    <T> Retry.AsyncContext<T> start() {
+    <T> Retry.AsyncContext<T> newContext() {
         return retry.asyncContext();
     }
 

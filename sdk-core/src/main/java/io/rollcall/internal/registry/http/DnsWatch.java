@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * the running lookup accesses {@code mismatches}.
  */
 final class DnsWatch {
-    static final Duration INTERVAL = Duration.ofSeconds(30);
+    static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(30);
     private static final int MISMATCHES_TO_MOVE = 2;
     private static final Logger LOG = LoggerFactory.getLogger(DnsWatch.class);
 
@@ -41,7 +41,7 @@ final class DnsWatch {
     private final Runnable onMoved;
     private final Set<InetAddress> connectedAddresses = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean running = new AtomicBoolean();
-    private volatile long lookedUpNanos;
+    private volatile long lastLookupNanos;
     private volatile int mismatches;
 
     /** Creates a watch that runs {@code onMoved} whenever {@code host} has moved to another address. */
@@ -51,7 +51,7 @@ final class DnsWatch {
         this.time = time;
         this.executor = executor;
         this.onMoved = onMoved;
-        this.lookedUpNanos = time.nanoTime();
+        this.lastLookupNanos = time.nanoTime();
     }
 
     /**
@@ -60,7 +60,7 @@ final class DnsWatch {
      */
     void recordAddress(Route route) {
         InetAddress address = route.socketAddress().getAddress();
-        if (route.proxy().type() == Proxy.Type.DIRECT && address != null && !IpLiteral.hasForm(host)) {
+        if (route.proxy().type() == Proxy.Type.DIRECT && address != null && !IpLiteral.looksLikeAddress(host)) {
             connectedAddresses.add(address);
         }
     }
@@ -68,11 +68,11 @@ final class DnsWatch {
     /** Starts a lookup if it is due, without blocking. Call this method whenever data arrives from the registry. */
     void checkIfDue() {
         long now = time.nanoTime();
-        boolean due = !connectedAddresses.isEmpty() && now - lookedUpNanos >= INTERVAL.toNanos();
+        boolean due = !connectedAddresses.isEmpty() && now - lastLookupNanos >= LOOKUP_INTERVAL.toNanos();
         if (due && running.compareAndSet(false, true)) {
-            lookedUpNanos = now;
+            lastLookupNanos = now;
             try {
-                executor.execute(this::lookUp);
+                executor.execute(this::runLookup);
             } catch (RejectedExecutionException | OutOfMemoryError e) {
                 running.set(false);
                 LOG.debug(
@@ -83,7 +83,7 @@ final class DnsWatch {
         }
     }
 
-    private void lookUp() {
+    private void runLookup() {
         try {
             if (hasMoved()) {
                 LOG.info("The registry host {} now resolves to another address; reconnecting.", host);

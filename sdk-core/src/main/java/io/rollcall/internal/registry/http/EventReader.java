@@ -15,65 +15,65 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is not thread-safe.
  */
 final class EventReader {
-    private static final long MAX_EVENT = 32 << 20;
+    private static final long MAX_EVENT_BYTES = 32 << 20;
     /** The stream fails if the reader has to skip more than this many bytes of one oversized event. */
-    private static final long MAX_REST = 4 * MAX_EVENT;
+    private static final long MAX_SKIPPED_BYTES = 4 * MAX_EVENT_BYTES;
 
-    static final String TOO_LARGE = "an event is larger than " + MAX_EVENT + " bytes";
+    static final String TOO_LARGE_MESSAGE = "an event is larger than " + MAX_EVENT_BYTES + " bytes";
 
-    private static final int SKIP_CHUNK = 8 * 1024;
+    private static final int SKIP_CHUNK_SIZE = 8 * 1024;
     private static final String DEFAULT_TYPE = "message";
-    private static final int LONGEST_FIELD = "event".length();
+    private static final int MAX_FIELD_NAME_LENGTH = "event".length();
 
     private final BufferedSource source;
     /** The bytes that have been received but not parsed yet. */
-    private final Buffer received;
+    private final Buffer buffer;
 
-    private final Events events;
+    private final Listener listener;
     /** The first data line of the current event. Most events have only one data line. */
     private byte @Nullable [] data;
     /** All data lines of the current event, if it has more than one. */
-    private final Buffer lines = new Buffer();
+    private final Buffer dataLines = new Buffer();
 
     private String type = DEFAULT_TYPE;
     /** The number of bytes since the last blank line. */
-    private long size;
-    /** Whether the current event was truncated. */
-    private boolean cut;
+    private long eventSize;
+
+    private boolean truncated;
 
     /** Receives the parsed events on the reading thread. */
-    interface Events {
+    interface Listener {
         /** Called whenever bytes arrive, even if they are only a comment or part of an event. */
-        void dataReceived();
+        void onDataReceived();
 
         /**
          * Called for each complete event.
          *
-         * @param isCut whether the data was truncated because the event was too large
+         * @param truncated whether the data was truncated because the event was too large
          */
-        void event(String type, byte[] data, boolean isCut);
+        void onEvent(String type, byte[] data, boolean truncated);
 
         /** Called when all received data has been parsed and the reader is about to block. */
-        default void caughtUp() {}
+        default void onCaughtUp() {}
     }
 
-    EventReader(BufferedSource source, Events events) {
+    EventReader(BufferedSource source, Listener listener) {
         this.source = source;
-        this.received = source.getBuffer();
-        this.events = events;
+        this.buffer = source.getBuffer();
+        this.listener = listener;
     }
 
     /** Reads events until the stream ends. An incomplete last event is dropped, as the standard requires. */
     void readAll() throws IOException {
         while (true) {
-            long room = MAX_EVENT - size;
-            long end = endOfLine(room);
-            if (end >= 0) {
-                line(end);
-            } else if (received.size() >= room) {
-                cut = true;
-                if (room == 0 || skipRestOf(room)) {
-                    dispatch();
+            long remainingBytes = MAX_EVENT_BYTES - eventSize;
+            long lineEnd = findLineEnd(remainingBytes);
+            if (lineEnd >= 0) {
+                readLine(lineEnd);
+            } else if (buffer.size() >= remainingBytes) {
+                truncated = true;
+                if (remainingBytes == 0 || skipOversizedEvent(remainingBytes)) {
+                    dispatchEvent();
                 }
             } else {
                 return;
@@ -84,122 +84,122 @@ final class EventReader {
     /**
      * Returns the index of the next LF, or -1 if there is none within {@code length} bytes or the stream ends first.
      */
-    private long endOfLine(long length) throws IOException {
-        long searched = 0;
+    private long findLineEnd(long length) throws IOException {
+        long searchOffset = 0;
         while (true) {
-            long end = received.indexOf((byte) '\n', searched, length);
-            if (end >= 0 || received.size() >= length) {
-                return end;
+            long lineEnd = buffer.indexOf((byte) '\n', searchOffset, length);
+            if (lineEnd >= 0 || buffer.size() >= length) {
+                return lineEnd;
             }
-            searched = received.size();
-            if (!receive()) {
+            searchOffset = buffer.size();
+            if (!fillBuffer()) {
                 return -1;
             }
         }
     }
 
     /** Blocks until more data arrives. Returns false at the end of the stream. */
-    private boolean receive() throws IOException {
-        events.caughtUp();
-        boolean isEmpty = received.exhausted();
+    private boolean fillBuffer() throws IOException {
+        listener.onCaughtUp();
+        boolean isEmpty = buffer.exhausted();
         if (isEmpty) {
             // Put a dummy byte into the empty buffer before reading. When a buffer is empty, okio allocates a new
             // segment for the next read.
-            received.writeByte(0);
+            buffer.writeByte(0);
         }
-        boolean more;
+        boolean hasData;
         try {
-            more = source.request(received.size() + 1);
+            hasData = source.request(buffer.size() + 1);
         } finally {
             if (isEmpty) {
-                received.skip(1);
+                buffer.skip(1);
             }
         }
-        if (more) {
-            events.dataReceived();
+        if (hasData) {
+            listener.onDataReceived();
         }
-        return more;
+        return hasData;
     }
 
-    /** Consumes one line, whose LF is at index {@code end}. */
-    private void line(long end) throws IOException {
-        boolean crlf = end > 0 && received.getByte(end - 1) == '\r';
-        long length = crlf ? end - 1 : end;
-        size += end + 1;
+    /** Consumes one line, whose LF is at index {@code lineEnd}. */
+    private void readLine(long lineEnd) throws IOException {
+        boolean crlf = lineEnd > 0 && buffer.getByte(lineEnd - 1) == '\r';
+        long length = crlf ? lineEnd - 1 : lineEnd;
+        eventSize += lineEnd + 1;
         if (length > 0) {
-            field(length);
+            readField(length);
         }
-        received.skip(crlf ? 2 : 1);
+        buffer.skip(crlf ? 2 : 1);
         if (length == 0) {
-            dispatch();
+            dispatchEvent();
         }
     }
 
     /**
      * Parses the start of an oversized line and skips the rest of its event. Returns false if the stream ends first.
      */
-    private boolean skipRestOf(long begin) throws IOException {
-        field(begin);
+    private boolean skipOversizedEvent(long prefixLength) throws IOException {
+        readField(prefixLength);
         boolean inLine = true;
-        for (long skipped = 0; skipped < MAX_REST; ) {
-            long length = endOfLine(SKIP_CHUNK);
-            if (length < 0 && received.size() < SKIP_CHUNK) {
+        for (long skippedBytes = 0; skippedBytes < MAX_SKIPPED_BYTES; ) {
+            long length = findLineEnd(SKIP_CHUNK_SIZE);
+            if (length < 0 && buffer.size() < SKIP_CHUNK_SIZE) {
                 return false;
             }
-            boolean blank = !inLine && (length == 0 || length == 1 && received.getByte(0) == '\r');
+            boolean blank = !inLine && (length == 0 || length == 1 && buffer.getByte(0) == '\r');
             inLine = length < 0;
-            long part = inLine ? SKIP_CHUNK : length + 1;
-            received.skip(part);
-            skipped += part;
+            long chunkSize = inLine ? SKIP_CHUNK_SIZE : length + 1;
+            buffer.skip(chunkSize);
+            skippedBytes += chunkSize;
             if (blank) {
                 return true;
             }
         }
-        throw new UnreadableException("an event is larger than " + MAX_REST + " bytes");
+        throw new UnreadableException("an event is larger than " + MAX_SKIPPED_BYTES + " bytes");
     }
 
     /** Parses a field from the next {@code length} bytes, which exclude the line ending. */
-    private void field(long length) throws IOException {
-        long colon = received.indexOf((byte) ':', 0, Math.min(length, LONGEST_FIELD + 1));
-        if (colon < 0 && length > LONGEST_FIELD) {
-            received.skip(length);
+    private void readField(long length) throws IOException {
+        long colon = buffer.indexOf((byte) ':', 0, Math.min(length, MAX_FIELD_NAME_LENGTH + 1));
+        if (colon < 0 && length > MAX_FIELD_NAME_LENGTH) {
+            buffer.skip(length);
             return;
         }
-        String name = received.readUtf8(colon < 0 ? length : colon);
-        long rest = colon < 0 ? 0 : length - colon - 1;
+        String name = buffer.readUtf8(colon < 0 ? length : colon);
+        long valueLength = colon < 0 ? 0 : length - colon - 1;
         if (colon >= 0) {
-            received.skip(1);
+            buffer.skip(1);
         }
-        if (rest > 0 && received.getByte(0) == ' ') {
-            received.skip(1);
-            rest--;
+        if (valueLength > 0 && buffer.getByte(0) == ' ') {
+            buffer.skip(1);
+            valueLength--;
         }
         switch (name) {
-            case "event" -> type = received.readUtf8(rest);
-            case "data" -> data(rest);
-            default -> received.skip(rest);
+            case "event" -> type = buffer.readUtf8(valueLength);
+            case "data" -> readData(valueLength);
+            default -> buffer.skip(valueLength);
         }
     }
 
-    private void data(long length) throws IOException {
+    private void readData(long length) throws IOException {
         if (data == null) {
-            data = received.readByteArray(length);
+            data = buffer.readByteArray(length);
             return;
         }
-        if (lines.exhausted()) {
-            lines.write(data);
+        if (dataLines.exhausted()) {
+            dataLines.write(data);
         }
-        lines.writeByte('\n').write(received, length);
+        dataLines.writeByte('\n').write(buffer, length);
     }
 
-    private void dispatch() {
-        byte[] content = lines.exhausted() ? data : lines.readByteArray();
+    private void dispatchEvent() {
+        byte[] content = dataLines.exhausted() ? data : dataLines.readByteArray();
         if (content != null) {
-            events.event(type.isEmpty() ? DEFAULT_TYPE : type, content, cut);
+            listener.onEvent(type.isEmpty() ? DEFAULT_TYPE : type, content, truncated);
         }
         data = null;
         type = DEFAULT_TYPE;
-        size = 0;
-        cut = false;
+        eventSize = 0;
+        truncated = false;
     }
 }

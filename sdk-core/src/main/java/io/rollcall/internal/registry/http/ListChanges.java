@@ -30,68 +30,74 @@ final class ListChanges {
 
     private static final Comparator<ServiceInstance> BY_ID = Comparator.comparing(ServiceInstance::id);
 
-    private final ServiceView before;
+    private final ServiceView previousView;
     private final List<ServiceInstance> instances;
     private final Set<String> suspects;
     private final Map<String, Departure> departures;
-    private final List<InvalidEntry> invalid;
+    private final List<InvalidEntry> rejectedEntries;
 
-    ListChanges(ServiceView before) {
-        this.before = before;
-        this.instances = new ArrayList<>(before.instances());
+    ListChanges(ServiceView previousView) {
+        this.previousView = previousView;
+        this.instances = new ArrayList<>(previousView.instances());
         this.instances.sort(BY_ID); // Sort defensively. A conforming registry has already sorted the list.
-        this.suspects = new HashSet<>(before.suspects());
-        this.departures = new HashMap<>(before.departures().size() < MAX_DEPARTURES ? before.departures() : Map.of());
-        this.invalid = new ArrayList<>(before.invalidEntries());
+        this.suspects = new HashSet<>(previousView.suspects());
+        this.departures =
+                new HashMap<>(previousView.departures().size() < MAX_DEPARTURES ? previousView.departures() : Map.of());
+        this.rejectedEntries = new ArrayList<>(previousView.invalidEntries());
     }
 
     /** Returns the view that results from applying the changes in {@code json}. */
     ServiceView apply(JsonNode json, InvalidEntries invalidEntries) throws UnreadableException {
-        JsonNode changed = json.path("changed");
-        JsonNode removed = json.path("removed");
-        if (!changed.isArray() || !removed.isArray() || !json.path("revision").canConvertToLong()) {
+        JsonNode changedEntries = json.path("changed");
+        JsonNode removedEntries = json.path("removed");
+        if (!changedEntries.isArray()
+                || !removedEntries.isArray()
+                || !json.path("revision").canConvertToLong()) {
             throw new UnreadableException("changes have no revision, or no arrays \"changed\" and \"removed\"");
         }
-        changed.forEach(entry -> forget(id(entry)));
-        var read = invalidEntries.read(
-                before.service(), changed, entry -> InstanceJson.read(before.service(), entry), ListChanges::id);
-        read.legal().forEach(this::put);
-        invalid.addAll(read.invalid());
+        changedEntries.forEach(entry -> clearState(idOf(entry)));
+        var parsedEntries = invalidEntries.read(
+                previousView.service(),
+                changedEntries,
+                entry -> InstanceJson.read(previousView.service(), entry),
+                ListChanges::idOf);
+        parsedEntries.valid().forEach(this::putInstance);
+        rejectedEntries.addAll(parsedEntries.invalid());
         // If an update makes an entry invalid, remove the instance. Its previous valid version is out of date and must
         // not be used.
-        read.invalid().forEach(entry -> remove(entry.id()));
-        for (JsonNode entry : changed) {
+        parsedEntries.invalid().forEach(entry -> removeInstance(entry.id()));
+        for (JsonNode entry : changedEntries) {
             if (entry.path("suspect").booleanValue(false)) {
-                suspects.add(id(entry));
+                suspects.add(idOf(entry));
             }
         }
-        for (JsonNode entry : removed) {
-            forget(id(entry));
-            remove(id(entry));
+        for (JsonNode entry : removedEntries) {
+            clearState(idOf(entry));
+            removeInstance(idOf(entry));
         }
-        departures.putAll(ListReader.departures(removed));
+        departures.putAll(ListReader.readDepartures(removedEntries));
         long revision = json.path("revision").longValue();
-        return before.toBuilder()
+        return previousView.toBuilder()
                 .revision(revision)
-                .validator(ListReader.validator(before.incarnation(), revision))
+                .validator(ListReader.validator(previousView.incarnation(), revision))
                 .instances(instances)
                 .suspects(suspects)
                 .departures(departures)
-                .invalidEntries(invalid)
+                .invalidEntries(rejectedEntries)
                 .build();
     }
 
-    static String id(JsonNode entry) {
+    static String idOf(JsonNode entry) {
         return entry.path("instanceId").stringValue("");
     }
 
-    private void forget(String id) {
+    private void clearState(String id) {
         suspects.remove(id);
         departures.remove(id);
-        invalid.removeIf(entry -> entry.id().equals(id));
+        rejectedEntries.removeIf(entry -> entry.id().equals(id));
     }
 
-    private void put(ServiceInstance instance) {
+    private void putInstance(ServiceInstance instance) {
         int index = Collections.binarySearch(instances, instance, BY_ID);
         if (index < 0) {
             instances.add(-index - 1, instance);
@@ -100,7 +106,7 @@ final class ListChanges {
         }
     }
 
-    private void remove(String id) {
+    private void removeInstance(String id) {
         instances.removeIf(instance -> instance.id().equals(id));
     }
 }

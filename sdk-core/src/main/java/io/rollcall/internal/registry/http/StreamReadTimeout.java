@@ -19,27 +19,27 @@ import org.jspecify.annotations.Nullable;
 final class StreamReadTimeout implements AutoCloseable {
     private static final int CHECKS_PER_TIMEOUT = 4;
 
-    private final Duration limit;
+    private final Duration idleTimeout;
     private final Timer timer = new Timer();
-    private volatile boolean heard;
-    private volatile boolean exceeded;
+    private volatile boolean dataReceived;
+    private volatile boolean expired;
     private @Nullable Call call;
     private int idleChecks;
 
-    StreamReadTimeout(Duration limit) {
-        this.limit = limit;
-        timer.timeout(limit.toNanos() / CHECKS_PER_TIMEOUT, TimeUnit.NANOSECONDS);
+    StreamReadTimeout(Duration idleTimeout) {
+        this.idleTimeout = idleTimeout;
+        timer.timeout(idleTimeout.toNanos() / CHECKS_PER_TIMEOUT, TimeUnit.NANOSECONDS);
     }
 
-    /** Monitors {@code limited} until this object is closed. */
-    synchronized void start(Call limited) {
-        call = limited;
+    /** Monitors {@code call} until this object is closed. */
+    synchronized void start(Call call) {
+        this.call = call;
         timer.enter();
     }
 
     void recordActivity() {
-        if (!heard) {
-            heard = true;
+        if (!dataReceived) {
+            dataReceived = true;
         }
     }
 
@@ -47,13 +47,13 @@ final class StreamReadTimeout implements AutoCloseable {
      * Returns a timeout exception if this timeout cancelled the call. Returns {@code cause} if the call failed for
      * another reason.
      */
-    IOException reason(IOException cause) {
-        if (!exceeded) {
+    IOException translateFailure(IOException cause) {
+        if (!expired) {
             return cause;
         }
-        IOException silence = new SocketTimeoutException("nothing was received for " + DurationFormat.of(limit));
-        silence.initCause(cause);
-        return silence;
+        IOException timeout = new SocketTimeoutException("nothing was received for " + DurationFormat.of(idleTimeout));
+        timeout.initCause(cause);
+        return timeout;
     }
 
     @Override
@@ -62,14 +62,14 @@ final class StreamReadTimeout implements AutoCloseable {
         timer.exit();
     }
 
-    private synchronized void check() {
-        idleChecks = heard ? 0 : idleChecks + 1;
-        heard = false;
+    private synchronized void checkIdle() {
+        idleChecks = dataReceived ? 0 : idleChecks + 1;
+        dataReceived = false;
         timer.exit();
         if (call != null && idleChecks < CHECKS_PER_TIMEOUT) {
             timer.enter();
         } else if (call != null) {
-            exceeded = true;
+            expired = true;
             call.cancel();
         }
     }
@@ -78,7 +78,7 @@ final class StreamReadTimeout implements AutoCloseable {
     private final class Timer extends AsyncTimeout {
         @Override
         protected void timedOut() {
-            check();
+            checkIdle();
         }
     }
 }

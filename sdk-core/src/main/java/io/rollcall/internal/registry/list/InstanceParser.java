@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
  * {@code 10.0.0.1:8080?zone=eu-1a&weight=50}, or an object with the fields of an HTTP registration.
  */
 final class InstanceParser {
-    private static final Set<String> KEYS =
+    private static final Set<String> ALLOWED_KEYS =
             new TreeSet<>(Set.of("instanceId", "ip", "port", "secure", "status", "metadata"));
     private static final String SECURE = "secure";
 
@@ -25,62 +25,62 @@ final class InstanceParser {
      * @throws IllegalArgumentException if the entry is invalid. The message starts with the name of the invalid field.
      */
     static ServiceInstance read(String service, JsonNode entry) {
-        return entry.isString() ? address(service, entry.stringValue()) : object(service, entry);
+        return entry.isString() ? parseAddress(service, entry.stringValue()) : parseObject(service, entry);
     }
 
-    private static ServiceInstance address(String service, String text) {
+    private static ServiceInstance parseAddress(String service, String text) {
         HttpUrl url = HttpUrl.parse("http://" + text.strip());
         if (url == null || !text.strip().matches("[^/?#@]+:[0-9]+(\\?[^#]*)?")) {
             throw new IllegalArgumentException("address: \"" + text
                     + "\" (expected: host:port, as in 10.0.0.1:8080 or 10.0.0.1:8080?zone=eu-1a&weight=50)");
         }
-        ServiceInstance.Builder instance =
+        ServiceInstance.Builder builder =
                 ServiceInstance.named(service).host(url.host()).port(url.port());
         for (String key : url.queryParameterNames()) {
             String value = String.valueOf(url.queryParameter(key));
             if (key.equals(SECURE)) {
-                instance.secure(isTrue(value));
+                builder.secure(parseSecure(value));
             } else {
-                instance.metadata(key, value);
+                builder.metadata(key, value);
             }
         }
-        return instance.build();
+        return builder.build();
     }
 
-    private static ServiceInstance object(String service, JsonNode entry) {
+    private static ServiceInstance parseObject(String service, JsonNode entry) {
         if (!entry.isObject()) {
             throw new IllegalArgumentException(
                     "instance: " + entry.getNodeType() + " (expected: an address, or an object with ip and port)");
         }
         entry.propertyNames().stream()
-                .filter(key -> !KEYS.contains(key))
+                .filter(key -> !ALLOWED_KEYS.contains(key))
                 .findFirst()
                 .ifPresent(key -> {
-                    throw new IllegalArgumentException(key + ": unknown (expected: one of " + KEYS + ")");
+                    throw new IllegalArgumentException(key + ": unknown (expected: one of " + ALLOWED_KEYS + ")");
                 });
-        ServiceInstance.Builder instance = ServiceInstance.named(service)
+        ServiceInstance.Builder builder = ServiceInstance.named(service)
                 .host(entry.path("ip").asString(""))
                 .port(entry.path("port").asInt(0))
-                .secure(isTrue(entry.path(SECURE).asString("false")))
-                .status(status(entry.path("status").asString("UP")));
+                .secure(parseSecure(entry.path(SECURE).asString("false")))
+                .status(parseStatus(entry.path("status").asString("UP")));
         if (entry.has("instanceId")) {
-            instance.id(entry.path("instanceId").asString(""));
+            builder.id(entry.path("instanceId").asString(""));
         }
         entry.path("metadata")
                 .properties()
-                .forEach(
-                        each -> instance.metadata(each.getKey(), each.getValue().asString("")));
-        return instance.build();
+                .forEach(property ->
+                        builder.metadata(property.getKey(), property.getValue().asString("")));
+        return builder.build();
     }
 
-    private static boolean isTrue(String text) {
+    private static boolean parseSecure(String text) {
         if (!text.equals("true") && !text.equals("false")) {
             throw new IllegalArgumentException(SECURE + ": " + text + " (expected: true or false)");
         }
         return text.equals("true");
     }
 
-    private static InstanceStatus status(String name) {
+    private static InstanceStatus parseStatus(String name) {
         return Arrays.stream(InstanceStatus.values())
                 .filter(status -> status.name().equals(name))
                 .findAny()

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A read-only registry that serves a manually maintained list of instances. This class is thread-safe. */
 final class ListRegistry implements RegistryBackend {
-    private static final Duration PERIOD = Duration.ofSeconds(1);
-    private static final int MAX_NAME = 120;
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final int MAX_NAME_LENGTH = 120;
 
     private final String name;
     private final Supplier<ServiceList> list;
@@ -33,7 +33,7 @@ final class ListRegistry implements RegistryBackend {
      * @param list supplies the current list, and throws a {@link RegistryException} while no list is available
      */
     ListRegistry(String url, Supplier<ServiceList> list, SharedThreads threads) {
-        this.name = url.length() <= MAX_NAME ? url : url.substring(0, MAX_NAME) + "…";
+        this.name = url.length() <= MAX_NAME_LENGTH ? url : url.substring(0, MAX_NAME_LENGTH) + "…";
         this.list = list;
         this.watches = new Watches(name, threads);
     }
@@ -49,19 +49,19 @@ final class ListRegistry implements RegistryBackend {
 
     private ServiceList list() {
         if (closed) {
-            throw closed();
+            throw closedException();
         }
         return list.get();
     }
 
-    private RegistryException closed() {
+    private RegistryException closedException() {
         return new RegistryException(Kind.UNAVAILABLE, name + ": the client is closed. Next: Connect again.");
     }
 
     @Override
-    public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
+    public Optional<ServiceView> fetch(String service, @Nullable ServiceView cachedView) {
         ServiceView view = list().view(service);
-        return known != null && known.revision() == view.revision() ? Optional.empty() : Optional.of(view);
+        return cachedView != null && cachedView.revision() == view.revision() ? Optional.empty() : Optional.of(view);
     }
 
     @Override
@@ -71,13 +71,13 @@ final class ListRegistry implements RegistryBackend {
 
     @Override
     public Watch watch(Set<String> services, WatchListener listener) {
-        return watches.startPolling(this, services, PERIOD, listener);
+        return watches.startPolling(this, services, POLL_INTERVAL, listener);
     }
 
     @Override
     public void close() {
         closed = true;
-        watches.end(closed());
+        watches.end(closedException());
     }
 
     @Override

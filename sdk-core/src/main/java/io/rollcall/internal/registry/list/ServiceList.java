@@ -22,30 +22,30 @@ import tools.jackson.databind.JsonNode;
  */
 record ServiceList(long revision, List<String> services, Map<String, ServiceView> views) {
     /** The empty list that precedes the first version. */
-    static final ServiceList NOTHING = new ServiceList(0, List.of(), Map.of());
+    static final ServiceList EMPTY = new ServiceList(0, List.of(), Map.of());
 
     /**
      * Parses the next version of the list. Invalid entries are skipped.
      *
-     * @param written an object that maps each service name to its instances
+     * @param json an object that maps each service name to its instances
      */
-    ServiceList next(JsonNode written, InvalidEntries invalidEntries) {
-        List<String> names = invalidEntries.legalNames(written.propertyNames());
-        Map<String, ServiceView> next = new HashMap<>();
+    ServiceList parseNextVersion(JsonNode json, InvalidEntries invalidEntries) {
+        List<String> names = invalidEntries.legalNames(json.propertyNames());
+        Map<String, ServiceView> newViews = new HashMap<>();
         for (String service : names) {
-            next.put(service, next(service, written.path(service), invalidEntries));
+            newViews.put(service, parseView(service, json.path(service), invalidEntries));
         }
-        for (String gone : views.keySet()) {
-            next.computeIfAbsent(gone, service -> after(view(service), List.of(), List.of()));
+        for (String previousService : views.keySet()) {
+            newViews.computeIfAbsent(previousService, service -> updateView(view(service), List.of(), List.of()));
         }
-        return new ServiceList(revision + 1, names, next);
+        return new ServiceList(revision + 1, names, newViews);
     }
 
-    private ServiceView next(String service, JsonNode written, InvalidEntries invalidEntries) {
+    private ServiceView parseView(String service, JsonNode json, InvalidEntries invalidEntries) {
         Set<String> ids = new HashSet<>();
         // A single entry does not have to be wrapped in an array.
-        Iterable<JsonNode> entries = written.isArray() ? written : List.of(written);
-        Entries<ServiceInstance> read = invalidEntries.read(
+        Iterable<JsonNode> entries = json.isArray() ? json : List.of(json);
+        Entries<ServiceInstance> parsedEntries = invalidEntries.read(
                 service,
                 entries,
                 entry -> {
@@ -57,19 +57,21 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
                     return instance;
                 },
                 JsonNode::toString);
-        return after(view(service), read.legal(), read.invalid());
+        return updateView(view(service), parsedEntries.valid(), parsedEntries.invalid());
     }
 
-    private ServiceView after(ServiceView before, List<ServiceInstance> instances, List<InvalidEntry> invalidEntries) {
-        if (before.instances().equals(instances) && before.invalidEntries().equals(invalidEntries)) {
-            return before;
+    private ServiceView updateView(
+            ServiceView previousView, List<ServiceInstance> instances, List<InvalidEntry> invalidEntries) {
+        if (previousView.instances().equals(instances)
+                && previousView.invalidEntries().equals(invalidEntries)) {
+            return previousView;
         }
         // A person maintains this list, so report each missing instance as deregistered. Rollcall then does not treat
         // the instance as lost.
         Map<String, Departure> departures = new HashMap<>();
-        before.instances().forEach(instance -> departures.put(instance.id(), Departure.DEREGISTERED));
+        previousView.instances().forEach(instance -> departures.put(instance.id(), Departure.DEREGISTERED));
         instances.forEach(instance -> departures.remove(instance.id()));
-        return ServiceView.builder(before.service())
+        return ServiceView.builder(previousView.service())
                 .revision(revision + 1)
                 .instances(instances)
                 .departures(departures)
@@ -78,7 +80,7 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
     }
 
     ServiceView view(String service) {
-        ServiceView known = views.get(service);
-        return known != null ? known : ServiceView.builder(service).build();
+        ServiceView view = views.get(service);
+        return view != null ? view : ServiceView.builder(service).build();
     }
 }

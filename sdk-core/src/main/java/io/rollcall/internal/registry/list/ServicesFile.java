@@ -32,16 +32,16 @@ import tools.jackson.databind.JsonNode;
 final class ServicesFile implements Supplier<ServiceList> {
     private static final Logger LOG = LoggerFactory.getLogger(ServicesFile.class);
     private static final int MAX_BYTES = 8 << 20;
-    private static final Duration SETTLED = Duration.ofMillis(500);
+    private static final Duration DEBOUNCE_DELAY = Duration.ofMillis(500);
     private static final byte[] UNREADABLE = {0};
 
     private final Path file;
     private final InvalidEntries invalidEntries;
     private final TimeSource time;
-    private ServiceList list = ServiceList.NOTHING;
-    private byte[] seen = UNREADABLE;
-    private long seenNanos;
-    private byte[] taken = UNREADABLE;
+    private ServiceList list = ServiceList.EMPTY;
+    private byte[] lastContent = UNREADABLE;
+    private long lastChangeNanos;
+    private byte[] parsedContent = UNREADABLE;
 
     private ServicesFile(Path file, BackendContext context) {
         this.file = file;
@@ -65,27 +65,29 @@ final class ServicesFile implements Supplier<ServiceList> {
 
     @Override
     public synchronized ServiceList get() {
-        byte[] now = UNREADABLE;
+        byte[] content = UNREADABLE;
         IOException failure = null;
         try {
-            now = content();
+            content = readContent();
         } catch (IOException e) {
             failure = e;
         }
-        if (!Arrays.equals(now, seen)) {
-            seen = now;
-            seenNanos = time.nanoTime();
+        if (!Arrays.equals(content, lastContent)) {
+            lastContent = content;
+            lastChangeNanos = time.nanoTime();
         }
-        boolean known = list.revision() > 0;
-        if (known && (Arrays.equals(now, taken) || time.nanoTime() - seenNanos < SETTLED.toNanos())) {
+        boolean hasList = list.revision() > 0;
+        if (hasList
+                && (Arrays.equals(content, parsedContent)
+                        || time.nanoTime() - lastChangeNanos < DEBOUNCE_DELAY.toNanos())) {
             return list;
         }
-        taken = now;
+        parsedContent = content;
         try {
-            list = list.next(services(now, failure), invalidEntries);
+            list = list.parseNextVersion(parseServices(content, failure), invalidEntries);
         } catch (IOException e) {
             String problem = file + " cannot be read as services: " + Untrusted.line(String.valueOf(e.getMessage()));
-            if (!known) {
+            if (!hasList) {
                 throw new RegistryException(
                         RegistryException.Kind.UNAVAILABLE,
                         problem + ". Next: correct the file. Rollcall reloads it automatically.",
@@ -98,7 +100,7 @@ final class ServicesFile implements Supplier<ServiceList> {
         return list;
     }
 
-    private byte[] content() throws IOException {
+    private byte[] readContent() throws IOException {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw new UnreadableException("it is not a regular file");
         }
@@ -107,18 +109,18 @@ final class ServicesFile implements Supplier<ServiceList> {
         }
     }
 
-    private JsonNode services(byte[] content, @Nullable IOException failure) throws IOException {
+    private JsonNode parseServices(byte[] content, @Nullable IOException failure) throws IOException {
         if (failure != null) {
             throw failure;
         }
-        JsonNode services = document(content).path("services");
+        JsonNode services = parseDocument(content).path("services");
         if (!services.isObject()) {
             throw new UnreadableException("it lacks the key services, which lists the instances of each service");
         }
         return services;
     }
 
-    private JsonNode document(byte[] content) throws UnreadableException {
+    private JsonNode parseDocument(byte[] content) throws UnreadableException {
         try {
             return file.toString().endsWith(".json") ? Json.object(content) : Yaml.read(content);
         } catch (NoClassDefFoundError e) {

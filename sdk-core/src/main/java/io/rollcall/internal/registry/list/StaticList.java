@@ -22,13 +22,13 @@ final class StaticList {
      * @throws IllegalArgumentException if the URL is malformed or an instance is invalid
      */
     static Supplier<ServiceList> of(URI url, BackendContext context) {
-        ObjectNode written = Json.newObject();
+        ObjectNode json = Json.newObject();
         for (String service : url.getRawSchemeSpecificPart().split(";", -1)) {
-            int equals = service.indexOf('=');
-            if (equals > 0) {
+            int separatorIndex = service.indexOf('=');
+            if (separatorIndex > 0) {
                 ArrayNode instances =
-                        written.putArray(service.substring(0, equals).strip());
-                Stream.of(service.substring(equals + 1).split(",", -1))
+                        json.putArray(service.substring(0, separatorIndex).strip());
+                Stream.of(service.substring(separatorIndex + 1).split(",", -1))
                         .filter(address -> !address.isBlank())
                         .forEach(address -> instances.add(address.strip()));
             } else if (!service.isBlank()) {
@@ -37,9 +37,10 @@ final class StaticList {
             }
         }
         // Throw at startup if an entry is invalid. Unlike a file, a URL cannot be corrected while the process runs.
-        written.properties()
+        json.properties()
                 .forEach(service -> service.getValue().forEach(entry -> InstanceParser.read(service.getKey(), entry)));
-        ServiceList list = ServiceList.NOTHING.next(written, new InvalidEntries("static:", context.onInvalidEntries()));
+        ServiceList list =
+                ServiceList.EMPTY.parseNextVersion(json, new InvalidEntries("static:", context.onInvalidEntries()));
         return () -> list;
     }
 }

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests calls whose attempts are sent by the application's own client. */
-class DelegatedCallTest extends DelegatedCalls {
+class DelegatedCallTest extends DelegatedCallFixture {
     @Test
     void attemptThatIsClosedWhileItsResponseIsReportedKeepsTheOutcome() throws IOException {
         List<Outcome> outcomes = new ArrayList<>();
@@ -53,7 +53,7 @@ class DelegatedCallTest extends DelegatedCalls {
                 .build();
         users.update(List.of(instance("u-1", UNUSED_PORT)));
         AtomicReference<DelegatedAttempt> attempt = new AtomicReference<>();
-        ObservedAttempt closing = new ObservedAttempt() {
+        ObservedAttempt closingObserver = new ObservedAttempt() {
             @Override
             public void responded(int status) {
                 attempt.get().close();
@@ -62,11 +62,11 @@ class DelegatedCallTest extends DelegatedCalls {
         observers.add(() -> (service, request, headers) -> new ObservedCall() {
             @Override
             public ObservedAttempt attempted(
-                    ServiceInstance to, CallAttemptEvent.Kind kind, BiConsumer<String, String> set) {
-                return closing;
+                    ServiceInstance instance, CallAttemptEvent.Kind kind, BiConsumer<String, String> headerSetter) {
+                return closingObserver;
             }
         });
-        attempt.set(new DelegatedCall(users, CallRequest.idempotent("GET"), environment()).first());
+        attempt.set(new DelegatedCall(users, CallRequest.idempotent("GET"), environment()).startFirstAttempt());
 
         attempt.get().responded(200);
 
@@ -74,11 +74,11 @@ class DelegatedCallTest extends DelegatedCalls {
     }
 
     @Test
-    void failureListsTheAttemptsAndWhyThereIsNoOther() throws IOException {
-        retry(retry -> retry.attempts(2));
+    void failureListsAttemptsAndReasonForStopping() throws IOException {
+        setRetryPolicy(retry -> retry.attempts(2));
         DelegatedCall call = call();
 
-        DelegatedAttempt last = next(call, fail(call.first(), AttemptFailure.TIMEOUT));
+        DelegatedAttempt last = nextAttempt(call, fail(call.startFirstAttempt(), AttemptFailure.TIMEOUT));
         fail(last, AttemptFailure.TIMEOUT);
 
         assertThat(failure(call, last))
@@ -91,11 +91,11 @@ class DelegatedCallTest extends DelegatedCalls {
     @Test
     void sendsDeadlineAndDoesNotBlameInstanceIfItWasTooShort() throws IOException {
         DelegatedCall call;
-        try (Deadline.Scope served = Deadline.after(Duration.ofMillis(80), time).open()) {
+        try (Deadline.Scope scope = Deadline.after(Duration.ofMillis(80), time).open()) {
             call = call();
         }
         time.advance(Duration.ofMillis(30));
-        DelegatedAttempt attempt = call.first();
+        DelegatedAttempt attempt = call.startFirstAttempt();
 
         assertThat(attempt.headers()).containsExactly(Map.entry(Deadline.HEADER, "50"));
         assertThat(attempt.timeout()).isEqualTo(Duration.ofMillis(50));
@@ -109,7 +109,7 @@ class DelegatedCallTest extends DelegatedCalls {
     @Test
     void callersOwnFailureIsThrownUnchanged() throws IOException {
         DelegatedCall call = call();
-        DelegatedAttempt attempt = call.first();
+        DelegatedAttempt attempt = call.startFirstAttempt();
 
         attempt.failed(AttemptFailure.CANCELLED, REFUSED);
 
@@ -127,37 +127,37 @@ class DelegatedCallTest extends DelegatedCalls {
                 .hasCause(cause);
     }
 
-    static List<IOException> ownFailures() {
+    static List<IOException> localFailures() {
         return List.of(new FileNotFoundException("upload.png"), new NoSuchFileException("upload.png"));
     }
 
     @ParameterizedTest
-    @MethodSource("ownFailures")
-    void sendersReadErrorDoesNotCountAgainstInstance(IOException own) {
+    @MethodSource("localFailures")
+    void sendersReadErrorDoesNotCountAgainstInstance(IOException localFailure) {
         assertThatThrownBy(() -> call().execute(attempt -> {
-                    throw own;
+                    throw localFailure;
                 }))
-                .isSameAs(own);
+                .isSameAs(localFailure);
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
     }
 
     @Test
     @Tag("F40")
-    void causesInACircleAreReported() throws IOException {
-        instances(1);
+    void reportsFailureWithCircularCauses() throws IOException {
+        setInstanceCount(1);
         DelegatedCall call = call();
-        IOException one = new IOException("one");
-        IOException other = new IOException("other", one);
-        one.initCause(other);
-        DelegatedAttempt attempt = call.first();
-        attempt.failed(AttemptFailure.NOT_SENT, one);
+        IOException failure = new IOException("one");
+        IOException cause = new IOException("other", failure);
+        failure.initCause(cause);
+        DelegatedAttempt attempt = call.startFirstAttempt();
+        attempt.failed(AttemptFailure.NOT_SENT, failure);
 
         assertThat(failure(call, attempt)).hasMessageContaining("there is no other instance");
     }
 
     @Test
     void isInFlightUntilItIsClosed() throws IOException {
-        DelegatedAttempt attempt = call().first();
+        DelegatedAttempt attempt = call().startFirstAttempt();
         attempt.responded(200, header -> null);
 
         assertThat(inFlight()).isEqualTo(1);
@@ -168,7 +168,7 @@ class DelegatedCallTest extends DelegatedCalls {
 
     @Test
     void attemptWithoutResultIsNotCounted() throws IOException {
-        call().first().close();
+        call().startFirstAttempt().close();
 
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
         assertThat(inFlight()).isZero();
@@ -176,7 +176,7 @@ class DelegatedCallTest extends DelegatedCalls {
 
     @Test
     void onlyTheFirstResultCounts() throws IOException {
-        DelegatedAttempt attempt = call().first();
+        DelegatedAttempt attempt = call().startFirstAttempt();
         attempt.onReply();
         attempt.failed(AttemptFailure.CANCELLED, REFUSED);
         attempt.failed(AttemptFailure.NOT_SENT, REFUSED);
@@ -190,7 +190,7 @@ class DelegatedCallTest extends DelegatedCalls {
     void brokenConnectionCountsIfTheInstanceCannotBeConnectedTo() throws IOException {
         DelegatedCall call = call();
 
-        fail(call.first(), AttemptFailure.CONNECTION_LOST);
+        fail(call.startFirstAttempt(), AttemptFailure.CONNECTION_LOST);
 
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.UNREACHABLE);
     }
@@ -200,7 +200,7 @@ class DelegatedCallTest extends DelegatedCalls {
         try (ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             balancer.update(List.of(instance("u-1", socket.getLocalPort())));
             for (int i = 0; i < 3; i++) {
-                fail(call().first(), AttemptFailure.CONNECTION_LOST);
+                fail(call().startFirstAttempt(), AttemptFailure.CONNECTION_LOST);
             }
         }
 
@@ -211,20 +211,20 @@ class DelegatedCallTest extends DelegatedCalls {
 
     @Test
     void reportedLoadIsPassedOn() throws IOException {
-        instances(2);
-        DelegatedAttempt busy = call().first();
-        busy.responded(200, Map.of(RollcallHeaders.REQUESTS_IN_FLIGHT, "40")::get);
-        busy.close();
+        setInstanceCount(2);
+        DelegatedAttempt busyAttempt = call().startFirstAttempt();
+        busyAttempt.responded(200, Map.of(RollcallHeaders.REQUESTS_IN_FLIGHT, "40")::get);
+        busyAttempt.close();
 
         assertThat(balancer.choose(RequestContext.empty()).id())
-                .isNotEqualTo(busy.instance().id());
+                .isNotEqualTo(busyAttempt.instance().id());
     }
 
     @Test
     void callTimeoutCoversAllAttempts() throws IOException {
-        policy(policy -> policy.timeout(Duration.ofSeconds(3)).attemptTimeout(Duration.ofSeconds(2)));
+        setPolicy(policy -> policy.timeout(Duration.ofSeconds(3)).attemptTimeout(Duration.ofSeconds(2)));
         DelegatedCall call = call();
-        DelegatedAttempt attempt = call.first();
+        DelegatedAttempt attempt = call.startFirstAttempt();
 
         assertThat(attempt.timeout()).isEqualTo(Duration.ofSeconds(2));
         time.advance(Duration.ofSeconds(2));
@@ -236,14 +236,14 @@ class DelegatedCallTest extends DelegatedCalls {
 
     @Test
     void attemptHasNoTimeoutByDefault() throws IOException {
-        assertThat(call().first().timeout()).isNull();
+        assertThat(call().startFirstAttempt().timeout()).isNull();
     }
 
     @Test
     void httpsIsForSecureInstancesOnly() {
         secure = true;
 
-        assertThatThrownBy(call()::first)
+        assertThatThrownBy(call()::startFirstAttempt)
                 .isInstanceOf(ServiceCallException.class)
                 .hasMessageContaining("is for https, but no eligible instance is registered as secure");
     }
@@ -254,20 +254,20 @@ class DelegatedCallTest extends DelegatedCalls {
                 .slidingWindowSize(1)
                 .minimumNumberOfCalls(1)
                 .build();
-        instances(2);
-        DelegatedAttempt first = call().first();
+        setInstanceCount(2);
+        DelegatedAttempt first = call().startFirstAttempt();
         fail(first, AttemptFailure.NOT_SENT);
 
-        assertThat(List.of(call().first(), call().first(), call().first()))
+        assertThat(List.of(call().startFirstAttempt(), call().startFirstAttempt(), call().startFirstAttempt()))
                 .extracting(attempt -> attempt.instance().id())
                 .doesNotContain(first.instance().id());
     }
 
     @Test
-    void noInstanceIsAFailureOfTheCall() {
+    void failsWithoutInstances() {
         balancer.update(List.of());
 
-        assertThatThrownBy(call()::first)
+        assertThatThrownBy(call()::startFirstAttempt)
                 .isInstanceOf(ServiceCallException.class)
                 .hasMessageContaining("users");
     }
@@ -275,7 +275,7 @@ class DelegatedCallTest extends DelegatedCalls {
     @ParameterizedTest
     @EnumSource(mode = Mode.EXCLUDE, names = "CANCELLED")
     void allFailuresOfTheInstanceCountAgainstIt(AttemptFailure failure) throws IOException {
-        fail(call().first(), failure);
+        fail(call().startFirstAttempt(), failure);
 
         assertThat(attempts)
                 .singleElement()
@@ -283,14 +283,14 @@ class DelegatedCallTest extends DelegatedCalls {
     }
 
     @Test
-    void observersLearnOfEachAttemptAndHowTheCallEnded() throws IOException {
-        RecordingObserver observer = observer();
+    void notifiesObserversOfAttemptsAndResult() throws IOException {
+        RecordingObserver observer = addObserver();
         DelegatedCall call = call();
 
-        DelegatedAttempt first = fail(call.first(), AttemptFailure.NOT_SENT);
-        DelegatedAttempt second = next(call, first);
+        DelegatedAttempt first = fail(call.startFirstAttempt(), AttemptFailure.NOT_SENT);
+        DelegatedAttempt second = nextAttempt(call, first);
         second.responded(404, header -> null);
-        call.next(second);
+        call.decideRetry(second);
 
         assertThat(observer.calls())
                 .containsExactly(
@@ -301,25 +301,26 @@ class DelegatedCallTest extends DelegatedCalls {
     }
 
     @Test
-    void observersLearnThatACallFailedOrWasGivenUp() throws IOException {
-        RecordingObserver observer = observer();
-        retry(retry -> retry.attempts(1));
+    void notifiesObserversOfFailureAndCancellation() throws IOException {
+        RecordingObserver observer = addObserver();
+        setRetryPolicy(retry -> retry.attempts(1));
 
-        DelegatedCall failed = call();
-        failure(failed, fail(failed.first(), AttemptFailure.NOT_SENT));
-        assertThat(observer.ends()).containsExactly("failed ConnectException");
+        DelegatedCall failedCall = call();
+        failure(failedCall, fail(failedCall.startFirstAttempt(), AttemptFailure.NOT_SENT));
+        assertThat(observer.callOutcomes()).containsExactly("failed ConnectException");
 
         balancer.setPolicy(ServicePolicy.defaults());
-        DelegatedCall waiting = call();
-        waiting.cancel(selected(waiting.next(fail(waiting.first(), AttemptFailure.NOT_SENT))));
-        assertThat(observer.ends()).hasSize(2).last().isEqualTo("failed CancellationException");
+        DelegatedCall cancelledCall = call();
+        cancelledCall.cancel(nextSelection(
+                cancelledCall.decideRetry(fail(cancelledCall.startFirstAttempt(), AttemptFailure.NOT_SENT))));
+        assertThat(observer.callOutcomes()).hasSize(2).last().isEqualTo("failed CancellationException");
 
         balancer.update(List.of());
-        assertThatThrownBy(call()::first).isInstanceOf(ServiceCallException.class);
-        assertThat(observer.ends()).hasSize(3).last().isEqualTo("failed ServiceCallException");
+        assertThatThrownBy(call()::startFirstAttempt).isInstanceOf(ServiceCallException.class);
+        assertThat(observer.callOutcomes()).hasSize(3).last().isEqualTo("failed ServiceCallException");
     }
 
-    private RecordingObserver observer() {
+    private RecordingObserver addObserver() {
         RecordingObserver observer = new RecordingObserver();
         observers.add(observer);
         return observer;

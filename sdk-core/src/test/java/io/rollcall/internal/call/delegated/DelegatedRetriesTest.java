@@ -25,14 +25,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests which attempts are retried. */
-class DelegatedRetriesTest extends DelegatedCalls {
+class DelegatedRetriesTest extends DelegatedCallFixture {
     @Test
     void failedConnectionIsTriedAtEachOtherInstance() throws IOException {
         DelegatedCall call = call();
 
-        DelegatedAttempt first = call.first();
-        DelegatedAttempt second = next(call, fail(first, AttemptFailure.NOT_SENT));
-        DelegatedAttempt third = next(call, fail(second, AttemptFailure.NOT_SENT));
+        DelegatedAttempt first = call.startFirstAttempt();
+        DelegatedAttempt second = nextAttempt(call, fail(first, AttemptFailure.NOT_SENT));
+        DelegatedAttempt third = nextAttempt(call, fail(second, AttemptFailure.NOT_SENT));
         third.onReply();
         third.close();
 
@@ -49,57 +49,57 @@ class DelegatedRetriesTest extends DelegatedCalls {
     }
 
     @Test
-    void withoutAnotherInstanceTheCallEnds() throws IOException {
-        instances(1);
+    void failsIfNoOtherInstanceExists() throws IOException {
+        setInstanceCount(1);
         DelegatedCall call = call();
 
-        assertThat(failure(call, fail(call.first(), AttemptFailure.NOT_SENT)))
+        assertThat(failure(call, fail(call.startFirstAttempt(), AttemptFailure.NOT_SENT)))
                 .hasMessageContaining("there is no other instance.");
     }
 
     @Test
     void retriesSpendTheBudgetOfTheService() throws IOException {
-        retry(retry -> retry.budget(0).minPerSecond(1));
+        setRetryPolicy(retry -> retry.budget(0).minPerSecond(1));
 
         for (int i = 0; i < 3; i++) {
-            DelegatedCall granted = call();
-            next(granted, fail(granted.first(), AttemptFailure.TIMEOUT));
+            DelegatedCall retriedCall = call();
+            nextAttempt(retriedCall, fail(retriedCall.startFirstAttempt(), AttemptFailure.TIMEOUT));
         }
-        DelegatedCall refused = call();
-        assertThat(failure(refused, fail(refused.first(), AttemptFailure.TIMEOUT)))
+        DelegatedCall rejectedCall = call();
+        assertThat(failure(rejectedCall, fail(rejectedCall.startFirstAttempt(), AttemptFailure.TIMEOUT)))
                 .hasMessageContaining("the retry budget of the service is exhausted.");
     }
 
     @Test
-    void noneOfItsCallsFailsWhenAnInstanceDies() throws IOException {
-        instances(2);
+    void retriesAllCallsOfDeadInstance() throws IOException {
+        setInstanceCount(2);
         List<DelegatedCall> calls = new ArrayList<>();
         List<DelegatedAttempt> first = new ArrayList<>();
         for (int i = 0; i < 80; i++) {
             calls.add(call());
-            first.add(calls.get(i).first());
+            first.add(calls.get(i).startFirstAttempt());
         }
 
-        int lost = 0;
+        int lostCalls = 0;
         for (int i = 0; i < calls.size(); i++) {
             if (first.get(i).instance().id().equals("u-1")) {
-                lost++;
-                next(calls.get(i), fail(first.get(i), AttemptFailure.CONNECTION_LOST));
+                lostCalls++;
+                nextAttempt(calls.get(i), fail(first.get(i), AttemptFailure.CONNECTION_LOST));
             }
         }
-        assertThat(lost).isGreaterThan(20);
+        assertThat(lostCalls).isGreaterThan(20);
     }
 
     @Test
     @Tag("F55")
-    void aRefusalCostsNothing() throws IOException {
-        retry(retry -> retry.attempts(2).budget(0).minPerSecond(0));
-        instances(5);
+    void refusedConnectionUsesNoAttemptOrBudget() throws IOException {
+        setRetryPolicy(retry -> retry.attempts(2).budget(0).minPerSecond(0));
+        setInstanceCount(5);
 
         DelegatedCall call = call();
-        DelegatedAttempt attempt = call.first();
-        for (int refused = 0; refused < 4; refused++) {
-            attempt = next(call, fail(attempt, AttemptFailure.NOT_SENT));
+        DelegatedAttempt attempt = call.startFirstAttempt();
+        for (int refusals = 0; refusals < 4; refusals++) {
+            attempt = nextAttempt(call, fail(attempt, AttemptFailure.NOT_SENT));
         }
         assertThat(failure(call, fail(attempt, AttemptFailure.NOT_SENT)))
                 .hasMessageContaining("there is no other instance.");
@@ -107,11 +107,11 @@ class DelegatedRetriesTest extends DelegatedCalls {
 
     @Test
     @Tag("F55")
-    void whereAllRefuseEachRefusalIsAnAttempt() throws IOException {
-        aRefusalCostsNothing();
+    void countsRefusalsAsAttemptsIfAllInstancesRefuse() throws IOException {
+        refusedConnectionUsesNoAttemptOrBudget();
 
         DelegatedCall call = call();
-        DelegatedAttempt last = next(call, fail(call.first(), AttemptFailure.NOT_SENT));
+        DelegatedAttempt last = nextAttempt(call, fail(call.startFirstAttempt(), AttemptFailure.NOT_SENT));
         assertThat(failure(call, fail(last, AttemptFailure.NOT_SENT)))
                 .hasMessageContaining("the limit of attempts (2) is reached.");
         assertThat(inFlight()).isZero();
@@ -119,15 +119,15 @@ class DelegatedRetriesTest extends DelegatedCalls {
 
     @Test
     @Tag("F55")
-    void aConnectionThatIsNotMadeInTimeCostsAnAttempt() throws IOException {
-        retry(retry -> retry.attempts(2).budget(0).minPerSecond(0));
-        IOException late = new SocketTimeoutException("Connect timed out");
+    void countsConnectTimeoutAsAttempt() throws IOException {
+        setRetryPolicy(retry -> retry.attempts(2).budget(0).minPerSecond(0));
+        IOException timeout = new SocketTimeoutException("Connect timed out");
         DelegatedCall call = call();
 
-        DelegatedAttempt first = call.first();
-        first.failed(AttemptFailure.NOT_SENT, late);
-        DelegatedAttempt second = next(call, first);
-        second.failed(AttemptFailure.NOT_SENT, late);
+        DelegatedAttempt first = call.startFirstAttempt();
+        first.failed(AttemptFailure.NOT_SENT, timeout);
+        DelegatedAttempt second = nextAttempt(call, first);
+        second.failed(AttemptFailure.NOT_SENT, timeout);
 
         assertThat(failure(call, second)).hasMessageContaining("the limit of attempts (2) is reached.");
         assertThat(balancer.explain(RequestContext.empty()).toString())
@@ -136,8 +136,8 @@ class DelegatedRetriesTest extends DelegatedCalls {
 
     @Test
     @Tag("F55")
-    void oneAttemptMeansOne() throws IOException {
-        retry(retry -> retry.attempts(1));
+    void neverRetriesIfAttemptLimitIsOne() throws IOException {
+        setRetryPolicy(retry -> retry.attempts(1));
 
         assertThat(isRetried(AttemptFailure.NOT_SENT)).isFalse();
     }
@@ -164,7 +164,7 @@ class DelegatedRetriesTest extends DelegatedCalls {
 
     @Test
     void timeoutsAreNotRetriedIfThePolicySaysSo() throws IOException {
-        retry(retry -> retry.onTimeout(false));
+        setRetryPolicy(retry -> retry.onTimeout(false));
 
         assertThat(isRetried(AttemptFailure.TIMEOUT)).isFalse();
     }
@@ -172,14 +172,14 @@ class DelegatedRetriesTest extends DelegatedCalls {
     @Test
     void statusOfThePolicyIsRetriedAfterABackoff() throws IOException {
         DelegatedCall call = call();
-        DelegatedAttempt attempt = call.first();
+        DelegatedAttempt attempt = call.startFirstAttempt();
         attempt.responded(503, header -> null);
 
-        RetryDecision next = call.next(attempt);
-        call.cancel(selected(next));
+        RetryDecision decision = call.decideRetry(attempt);
+        call.cancel(nextSelection(decision));
 
-        assertThat(next.delay()).isBetween(Duration.ofMillis(12), Duration.ofMillis(25));
-        assertThat(selected(next).instance().id())
+        assertThat(decision.delay()).isBetween(Duration.ofMillis(12), Duration.ofMillis(25));
+        assertThat(nextSelection(decision).instance().id())
                 .isNotEqualTo(attempt.instance().id());
         assertThat(inFlight()).isZero();
     }
@@ -187,35 +187,35 @@ class DelegatedRetriesTest extends DelegatedCalls {
     @Test
     void retriesRejectedRequestImmediately() throws IOException {
         DelegatedCall call = call();
-        DelegatedAttempt attempt = call.first();
+        DelegatedAttempt attempt = call.startFirstAttempt();
         attempt.responded(429, Map.of("Retry-After", "60", RollcallHeaders.REFUSED, "true")::get);
 
-        RetryDecision next = call.next(attempt);
-        call.cancel(selected(next));
+        RetryDecision decision = call.decideRetry(attempt);
+        call.cancel(nextSelection(decision));
 
-        assertThat(next.delay()).isZero();
-        assertThat(selected(next).instance().id())
+        assertThat(decision.delay()).isZero();
+        assertThat(nextSelection(decision).instance().id())
                 .isNotEqualTo(attempt.instance().id());
         assertThat(inFlight()).isZero();
     }
 
     @Test
     void retriesSoleInstanceAfterRetryAfter() throws IOException {
-        instances(1);
+        setInstanceCount(1);
         DelegatedCall call = call();
-        DelegatedAttempt attempt = call.first();
+        DelegatedAttempt attempt = call.startFirstAttempt();
         attempt.responded(503, Map.of("Retry-After", "1")::get);
 
-        RetryDecision next = call.next(attempt);
+        RetryDecision decision = call.decideRetry(attempt);
 
-        assertThat(next.delay()).isEqualTo(Duration.ofSeconds(1));
-        assertThat(selected(next).instance().id()).isEqualTo("u-1");
+        assertThat(decision.delay()).isEqualTo(Duration.ofSeconds(1));
+        assertThat(nextSelection(decision).instance().id()).isEqualTo("u-1");
     }
 
     @Test
     void otherStatusesEndTheCall() throws IOException {
         DelegatedCall call = call();
-        DelegatedAttempt attempt = call.first();
+        DelegatedAttempt attempt = call.startFirstAttempt();
         attempt.responded(500, header -> null);
 
         assertThat(failure(call, attempt)).isNull();
@@ -235,10 +235,11 @@ class DelegatedRetriesTest extends DelegatedCalls {
 
     private boolean isRetried(AttemptFailure failure) throws IOException {
         DelegatedCall call = call();
-        Selection next = call.next(fail(call.first(), failure)).next();
-        if (next != null) {
-            call.cancel(next);
+        Selection selection =
+                call.decideRetry(fail(call.startFirstAttempt(), failure)).next();
+        if (selection != null) {
+            call.cancel(selection);
         }
-        return next != null;
+        return selection != null;
     }
 }

@@ -8,49 +8,49 @@ import java.net.SocketException;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a call returns to an instance that has lost its connection. */
-class LostConnectionTest extends DelegatedCalls {
+class LostConnectionTest extends DelegatedCallFixture {
     @Test
     void retriesIdempotentRequestOnOnlyInstanceUntilAttemptsAreUsed() throws IOException {
-        instances(1);
+        setInstanceCount(1);
         DelegatedCall call = call();
 
-        DelegatedAttempt second = next(call, lose(call.first()));
-        DelegatedAttempt third = next(call, lose(second));
+        DelegatedAttempt second = nextAttempt(call, loseConnection(call.startFirstAttempt()));
+        DelegatedAttempt third = nextAttempt(call, loseConnection(second));
 
-        assertThat(failure(call, lose(third))).hasMessageContaining("the limit of attempts (3) is reached");
+        assertThat(failure(call, loseConnection(third))).hasMessageContaining("the limit of attempts (3) is reached");
         assertThat(inFlight()).isZero();
     }
 
     @Test
     void prefersOtherInstance() throws IOException {
-        instances(2);
+        setInstanceCount(2);
         DelegatedCall call = call();
 
-        DelegatedAttempt first = call.first();
-        DelegatedAttempt second = next(call, lose(first));
-        DelegatedAttempt third = next(call, lose(second));
+        DelegatedAttempt first = call.startFirstAttempt();
+        DelegatedAttempt second = nextAttempt(call, loseConnection(first));
+        DelegatedAttempt third = nextAttempt(call, loseConnection(second));
 
         assertThat(second.instance()).isNotEqualTo(first.instance()).isEqualTo(third.instance());
     }
 
     @Test
     void returnsToFirstInstanceIfOtherInstanceIsDead() throws IOException {
-        instances(2);
+        setInstanceCount(2);
         DelegatedCall call = call();
 
-        DelegatedAttempt first = call.first();
-        DelegatedAttempt second = next(call, lose(first));
-        DelegatedAttempt third = next(call, fail(second, AttemptFailure.NOT_SENT));
+        DelegatedAttempt first = call.startFirstAttempt();
+        DelegatedAttempt second = nextAttempt(call, loseConnection(first));
+        DelegatedAttempt third = nextAttempt(call, fail(second, AttemptFailure.NOT_SENT));
 
         assertThat(third.instance()).isEqualTo(first.instance());
     }
 
     @Test
     void stopsIfInstanceRefusesNewConnection() throws IOException {
-        instances(1);
+        setInstanceCount(1);
         DelegatedCall call = call();
 
-        DelegatedAttempt second = next(call, lose(call.first()));
+        DelegatedAttempt second = nextAttempt(call, loseConnection(call.startFirstAttempt()));
 
         assertThat(failure(call, fail(second, AttemptFailure.NOT_SENT)))
                 .hasMessageContaining("there is no other instance")
@@ -58,35 +58,36 @@ class LostConnectionTest extends DelegatedCalls {
     }
 
     @Test
-    void neverRepeatsPost() throws IOException {
-        instances(1);
+    void neverRetriesPost() throws IOException {
+        setInstanceCount(1);
         idempotent = false;
         DelegatedCall call = call();
 
-        assertThat(failure(call, lose(call.first()))).hasMessageContaining("not idempotent");
+        assertThat(failure(call, loseConnection(call.startFirstAttempt()))).hasMessageContaining("not idempotent");
     }
 
     @Test
     void doesNotRepeatRequestWhoseRedirectTargetIsDown() throws IOException {
-        instances(1);
+        setInstanceCount(1);
         DelegatedCall call = call();
-        DelegatedAttempt first = call.first();
+        DelegatedAttempt first = call.startFirstAttempt();
 
         first.recordFailureAfterSending(REFUSED);
 
-        assertThat(call.next(first).reason()).isEqualTo("there is no other instance");
+        assertThat(call.decideRetry(first).reason()).isEqualTo("there is no other instance");
     }
 
     @Test
     void needsRetryBudget() throws IOException {
-        instances(1);
-        retry(retry -> retry.budget(0).minPerSecond(0));
+        setInstanceCount(1);
+        setRetryPolicy(retry -> retry.budget(0).minPerSecond(0));
         DelegatedCall call = call();
 
-        assertThat(call.next(lose(call.first())).next()).isNull();
+        assertThat(call.decideRetry(loseConnection(call.startFirstAttempt())).next())
+                .isNull();
     }
 
-    private static DelegatedAttempt lose(DelegatedAttempt attempt) {
+    private static DelegatedAttempt loseConnection(DelegatedAttempt attempt) {
         attempt.failed(AttemptFailure.CONNECTION_LOST, new SocketException("Connection reset"));
         return attempt;
     }

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Tests calls through a non-blocking client. */
-class PendingCallTest extends DelegatedCalls {
+class PendingCallTest extends DelegatedCallFixture {
     private final List<CompletableFuture<Object>> replies = new ArrayList<>();
 
     @Test
@@ -43,7 +43,7 @@ class PendingCallTest extends DelegatedCalls {
 
     @Test
     void manyImmediateRefusalsDoNotOverflowStack() {
-        instances(20);
+        setInstanceCount(20);
         List<Integer> depths = new ArrayList<>();
 
         PendingCall<Object> call = start(attempt -> {
@@ -58,7 +58,7 @@ class PendingCallTest extends DelegatedCalls {
 
     @Test
     void failureListsTheAttempts() {
-        retry(retry -> retry.attempts(1));
+        setRetryPolicy(retry -> retry.attempts(1));
         PendingCall<Object> call = start();
 
         replies.get(0).completeExceptionally(new SocketTimeoutException("late"));
@@ -70,8 +70,8 @@ class PendingCallTest extends DelegatedCalls {
     }
 
     @Test
-    void anAttemptEndsWithItsTimeLimit() {
-        policy(policy -> policy.attemptTimeout(Duration.ofSeconds(1)));
+    void cancelsAttemptAfterTimeout() {
+        setPolicy(policy -> policy.attemptTimeout(Duration.ofSeconds(1)));
         PendingCall<Object> call = start();
 
         time.advance(Duration.ofSeconds(1));
@@ -79,7 +79,7 @@ class PendingCallTest extends DelegatedCalls {
         assertThat(replies)
                 .hasSize(2)
                 .first()
-                .satisfies(late -> assertThat(late).isCancelled());
+                .satisfies(reply -> assertThat(reply).isCancelled());
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.TIMEOUT);
         replies.get(1).complete("reply");
         assertThat(call).isCompletedWithValue("reply");
@@ -88,7 +88,7 @@ class PendingCallTest extends DelegatedCalls {
 
     @Test
     void timeoutBetweenResponseAndReplyCarriesDetails() {
-        policy(policy -> policy.attemptTimeout(Duration.ofSeconds(1)));
+        setPolicy(policy -> policy.attemptTimeout(Duration.ofSeconds(1)));
         PendingCall<Object> call = start(attempt -> {
             attempt.responded(200);
             return new CompletableFuture<>();
@@ -147,19 +147,19 @@ class PendingCallTest extends DelegatedCalls {
 
     @Test
     void failsCallWithSendersException() {
-        RuntimeException mistake = new IllegalArgumentException("on purpose");
+        RuntimeException exception = new IllegalArgumentException("on purpose");
 
         PendingCall<Object> call = start(attempt -> {
-            throw mistake;
+            throw exception;
         });
 
-        assertThat(call.handle((reply, failure) -> failure).join()).isSameAs(mistake);
+        assertThat(call.handle((reply, failure) -> failure).join()).isSameAs(exception);
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED);
     }
 
     @Test
     void waitsForFirstLookupUntilTimeout() {
-        policy(policy -> policy.timeout(Duration.ofSeconds(1)));
+        setPolicy(policy -> policy.timeout(Duration.ofSeconds(1)));
         PendingCall<Object> call = new PendingCall<>(call(), this::send).start(new CompletableFuture<>());
 
         assertThat(call).isNotDone();
@@ -177,20 +177,20 @@ class PendingCallTest extends DelegatedCalls {
 
     @Test
     void closingFailsCallsThatWaitForReplyOrRetry() {
-        DelegatedCall waiting = call();
-        PendingCall<Object> forReply = new PendingCall<>(waiting, this::send).start(null);
-        DelegatedCall pausing = call();
-        PendingCall<Object> forRetry = new PendingCall<Object>(pausing, attempt -> {
+        DelegatedCall inFlightCall = call();
+        PendingCall<Object> inFlightFuture = new PendingCall<>(inFlightCall, this::send).start(null);
+        DelegatedCall backoffCall = call();
+        PendingCall<Object> backoffFuture = new PendingCall<Object>(backoffCall, attempt -> {
                     attempt.responded(503);
                     return CompletableFuture.completedFuture("unavailable");
                 })
                 .start(null);
-        assertThat(pausing.outgoingCalls().isAnyRunning()).isTrue();
+        assertThat(backoffCall.outgoingCalls().isAnyRunning()).isTrue();
 
-        waiting.outgoingCalls().close();
-        pausing.outgoingCalls().close();
+        inFlightCall.outgoingCalls().close();
+        backoffCall.outgoingCalls().close();
 
-        assertThat(List.of(forReply, forRetry))
+        assertThat(List.of(inFlightFuture, backoffFuture))
                 .map(call ->
                         ((ServiceCallException) call.handle((reply, e) -> e).getNow(null)).reason())
                 .containsOnly(Reason.CLOSED);
@@ -200,29 +200,31 @@ class PendingCallTest extends DelegatedCalls {
 
     @Test
     void clientsOwnTimeoutKeepsItsType() {
-        retry(retry -> retry.attempts(1));
-        HttpTimeoutException own = new HttpTimeoutException("request timed out");
+        setRetryPolicy(retry -> retry.attempts(1));
+        HttpTimeoutException clientTimeout = new HttpTimeoutException("request timed out");
         PendingCall<Object> call = start();
 
-        replies.get(0).completeExceptionally(own);
+        replies.get(0).completeExceptionally(clientTimeout);
 
-        assertThat(call.handle((reply, e) -> e).join()).isSameAs(own);
-        assertThat(ServiceCallException.find(own).orElseThrow().reason()).isEqualTo(Reason.TIMEOUT);
+        assertThat(call.handle((reply, e) -> e).join()).isSameAs(clientTimeout);
+        assertThat(ServiceCallException.find(clientTimeout).orElseThrow().reason())
+                .isEqualTo(Reason.TIMEOUT);
     }
 
     @Test
     void timeoutThatAcceptsNoSuppressedExceptionIsWrapped() {
-        retry(retry -> retry.attempts(1));
-        RuntimeException shared = new RuntimeException("late", new SocketTimeoutException(), false, false) {};
+        setRetryPolicy(retry -> retry.attempts(1));
+        RuntimeException immutableException =
+                new RuntimeException("late", new SocketTimeoutException(), false, false) {};
         PendingCall<Object> call = start();
 
-        replies.get(0).completeExceptionally(shared);
+        replies.get(0).completeExceptionally(immutableException);
 
         assertThat(call.handle((reply, e) -> e).join())
                 .isInstanceOf(SocketTimeoutException.class)
                 .cause()
                 .isInstanceOf(ServiceCallException.class)
-                .hasCause(shared);
+                .hasCause(immutableException);
     }
 
     private CompletionStage<Object> send(CallAttempt attempt) {

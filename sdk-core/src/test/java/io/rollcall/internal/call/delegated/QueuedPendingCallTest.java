@@ -16,15 +16,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code callAsync} with a bulkhead that allows one call. */
-class QueuedPendingCallTest extends DelegatedCalls {
-    private static final Bulkhead ONE = Bulkhead.builder().maxConcurrentCalls(1).build();
+class QueuedPendingCallTest extends DelegatedCallFixture {
+    private static final Bulkhead SINGLE_PERMIT =
+            Bulkhead.builder().maxConcurrentCalls(1).build();
 
-    private final CallEnvironment calls = environment();
+    private final CallEnvironment environment = environment();
     private final CompletableFuture<String> firstReply = new CompletableFuture<>();
 
     @Test
-    void placeIsFreeBeforeCallerSeesReply() {
-        policy(policy -> policy.bulkhead(ONE.toBuilder().maxQueuedCalls(0).build()));
+    void releasesPermitBeforeCallerSeesReply() {
+        setPolicy(policy ->
+                policy.bulkhead(SINGLE_PERMIT.toBuilder().maxQueuedCalls(0).build()));
         CompletableFuture<String> second =
                 start(firstReply).thenCompose(first -> start(CompletableFuture.completedFuture("second")));
 
@@ -36,35 +38,36 @@ class QueuedPendingCallTest extends DelegatedCalls {
     @ParameterizedTest
     @CsvSource({"400, TIMEOUT", "600, CANCELLED"})
     void timeoutCountsAgainstInstanceUnlessQueueTookHalfOfIt(long queuedMillis, Outcome outcome) {
-        policy(policy -> policy.bulkhead(ONE).timeout(Duration.ofSeconds(1)));
+        setPolicy(policy -> policy.bulkhead(SINGLE_PERMIT).timeout(Duration.ofSeconds(1)));
         start(firstReply);
-        CompletableFuture<String> queued = start(new CompletableFuture<>());
+        CompletableFuture<String> queuedCall = start(new CompletableFuture<>());
         time.advance(Duration.ofMillis(queuedMillis));
 
         firstReply.complete("first");
         time.advance(Duration.ofMillis(1_000 - queuedMillis));
 
-        assertThat(queued).isCompletedExceptionally();
+        assertThat(queuedCall).isCompletedExceptionally();
         assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.SUCCESS, outcome);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void exceptionOfRequestFailsCallAndFreesPlace(boolean waitsForLookup) {
-        policy(policy -> policy.bulkhead(ONE));
+    void exceptionOfRequestFailsCallAndReleasesPermit(boolean waitsForLookup) {
+        setPolicy(policy -> policy.bulkhead(SINGLE_PERMIT));
         CompletableFuture<Object> lookup = new CompletableFuture<>();
         CompletableFuture<String> call = new PendingCall<String>(
-                        new DelegatedCall(balancer, new BrokenRequest(true, true, false), calls), attempt -> firstReply)
+                        new DelegatedCall(balancer, new BrokenRequest(true, true, false), environment),
+                        attempt -> firstReply)
                 .start(waitsForLookup ? lookup : null);
 
         lookup.complete("known");
 
         assertThat(call).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("no tenant");
-        assertThat(calls.bulkheads().runningCalls("users")).isZero();
+        assertThat(environment.bulkheads().runningCalls("users")).isZero();
     }
 
     private CompletableFuture<String> start(CompletableFuture<String> reply) {
-        return new PendingCall<String>(call(calls), attempt -> reply).start(null);
+        return new PendingCall<String>(call(environment), attempt -> reply).start(null);
     }
 
     private record BrokenRequest(boolean isIdempotent, boolean isReplayable, boolean isSecure) implements CallRequest {

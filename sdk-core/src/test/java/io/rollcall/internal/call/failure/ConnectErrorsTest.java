@@ -15,12 +15,14 @@ class ConnectErrorsTest {
 
     @Test
     @Tag("F36")
-    void refusedIsNotTimedOut() {
-        assertThat(ConnectErrors.isRefusal(failed("Connection refused"))).isTrue();
-        assertThat(ConnectErrors.isRefusal(failed("Verbindungsaufbau abgelehnt")))
+    void distinguishesRefusalFromTimeout() {
+        assertThat(ConnectErrors.isRefusal(connectFailure("Connection refused")))
+                .isTrue();
+        assertThat(ConnectErrors.isRefusal(connectFailure("Verbindungsaufbau abgelehnt")))
                 .isTrue();
 
-        assertThat(ConnectErrors.isRefusal(failed("Connection timed out"))).isFalse();
+        assertThat(ConnectErrors.isRefusal(connectFailure("Connection timed out")))
+                .isFalse();
         assertThat(ConnectErrors.isRefusal(new ConnectException("Connection timed out")))
                 .isFalse();
         assertThat(ConnectErrors.isRefusal(new SocketTimeoutException("failed to connect after 2000ms")))
@@ -31,45 +33,46 @@ class ConnectErrorsTest {
 
     @Test
     @Tag("F36")
-    void allAddressesHaveToRefuse() {
-        IOException refused = failed("Connection refused");
-        refused.addSuppressed(failed("Connection refused"));
-        assertThat(ConnectErrors.isRefusal(refused)).isTrue();
+    void isRefusalOnlyIfAllAddressesRefuse() {
+        IOException failure = connectFailure("Connection refused");
+        failure.addSuppressed(connectFailure("Connection refused"));
+        assertThat(ConnectErrors.isRefusal(failure)).isTrue();
 
-        refused.addSuppressed(new SocketTimeoutException("failed to connect after 2000ms"));
-        assertThat(ConnectErrors.isRefusal(refused)).isFalse();
+        failure.addSuppressed(new SocketTimeoutException("failed to connect after 2000ms"));
+        assertThat(ConnectErrors.isRefusal(failure)).isFalse();
     }
 
     @Test
     @Tag("F36")
     void refusalIsFoundAmongCauses() {
-        Throwable wrapped = new IllegalStateException(new IOException("I/O error", failed("Connection refused")));
+        Throwable wrapper =
+                new IllegalStateException(new IOException("I/O error", connectFailure("Connection refused")));
         Exception cause = new Exception("b");
-        Exception circle = new Exception("a", cause);
-        cause.initCause(circle);
+        Exception circularFailure = new Exception("a", cause);
+        cause.initCause(circularFailure);
 
-        assertThat(ConnectErrors.isRefusal(wrapped)).isTrue();
+        assertThat(ConnectErrors.isRefusal(wrapper)).isTrue();
         assertThat(ConnectErrors.isRefusal(new IOException("I/O error"))).isFalse();
-        assertThat(ConnectErrors.isRefusal(circle)).isFalse();
+        assertThat(ConnectErrors.isRefusal(circularFailure)).isFalse();
     }
 
     @Test
     void nothingWasSentIfNoneOfTheFailuresHadAConnection() {
-        IOException first = failed("Connection refused");
-        assertThat(ConnectErrors.isWholeCauseOf(first)).isTrue();
+        IOException first = connectFailure("Connection refused");
+        assertThat(ConnectErrors.hasOnlyConnectErrors(first)).isTrue();
 
         first.addSuppressed(new NoRouteToHostException("No route to host"));
-        assertThat(ConnectErrors.isWholeCauseOf(first)).isTrue();
+        assertThat(ConnectErrors.hasOnlyConnectErrors(first)).isTrue();
 
         first.addSuppressed(new SocketException("Connection reset"));
-        assertThat(ConnectErrors.isWholeCauseOf(new IllegalStateException(first)))
+        assertThat(ConnectErrors.hasOnlyConnectErrors(new IllegalStateException(first)))
                 .isFalse();
     }
 
     /** Builds the exception as OkHttp does. */
-    private static IOException failed(String cause) {
-        IOException failed = new ConnectException("Failed to connect to users/10.0.0.1:80");
-        failed.initCause(new ConnectException(cause));
-        return failed;
+    private static IOException connectFailure(String cause) {
+        IOException failure = new ConnectException("Failed to connect to users/10.0.0.1:80");
+        failure.initCause(new ConnectException(cause));
+        return failure;
     }
 }

@@ -18,18 +18,18 @@ class BulkheadsTest {
 
     @Test
     void admitsQueuedCallsInOrder() {
-        Bulkhead one = DEFAULTS.toBuilder().maxConcurrentCalls(1).build();
-        Bulkheads.Ticket running = bulkheads.enter("users", one);
-        Bulkheads.Ticket gaveUp = bulkheads.enter("users", one);
-        Bulkheads.Ticket second = bulkheads.enter("users", one);
-        Bulkheads.Ticket third = bulkheads.enter("users", one);
+        Bulkhead singlePermit = DEFAULTS.toBuilder().maxConcurrentCalls(1).build();
+        Bulkheads.Ticket first = bulkheads.enter("users", singlePermit);
+        Bulkheads.Ticket cancelledTicket = bulkheads.enter("users", singlePermit);
+        Bulkheads.Ticket second = bulkheads.enter("users", singlePermit);
+        Bulkheads.Ticket third = bulkheads.enter("users", singlePermit);
 
-        gaveUp.close();
+        cancelledTicket.close();
         assertThat(second.isAdmitted()).isFalse();
-        running.close();
-        running.close();
+        first.close();
+        first.close();
 
-        assertThat(Stream.of(gaveUp, second, third).map(Bulkheads.Ticket::isAdmitted))
+        assertThat(Stream.of(cancelledTicket, second, third).map(Bulkheads.Ticket::isAdmitted))
                 .containsExactly(false, true, false);
         assertThat(bulkheads.runningCalls("users")).isOne();
         assertThat(bulkheads.queuedCalls("users")).isOne();
@@ -37,10 +37,10 @@ class BulkheadsTest {
 
     @Test
     void rejectsCallWhenQueueIsFull() {
-        Bulkhead small =
+        Bulkhead bulkhead =
                 DEFAULTS.toBuilder().maxConcurrentCalls(1).maxQueuedCalls(1).build();
 
-        assertThat(Stream.generate(() -> bulkheads.enter("users", small).isRejected())
+        assertThat(Stream.generate(() -> bulkheads.enter("users", bulkhead).isRejected())
                         .limit(3))
                 .containsExactly(false, false, true);
     }
@@ -53,29 +53,29 @@ class BulkheadsTest {
 
     @Test
     void defaultRejectsOnlyWhileLongQueueIsStuck() {
-        List<Bulkheads.Ticket> batch = async("users", 100_000);
+        List<Bulkheads.Ticket> batch = enterAsyncCalls("users", 100_000);
         assertThat(batch).noneMatch(Bulkheads.Ticket::isRejected);
 
-        time.advance(Bulkheads.STUCK_QUEUE);
-        assertThat(async("users", 1).get(0).isRejected()).isTrue();
+        time.advance(Bulkheads.STUCK_QUEUE_TIMEOUT);
+        assertThat(enterAsyncCalls("users", 1).get(0).isRejected()).isTrue();
 
         batch.get(0).close();
-        assertThat(async("users", 1).get(0).isRejected()).isFalse();
+        assertThat(enterAsyncCalls("users", 1).get(0).isRejected()).isFalse();
     }
 
     @Test
     void shortQueueNeverRejectsByDefault() {
-        async("users", 2_000);
+        enterAsyncCalls("users", 2_000);
         time.advance(Duration.ofHours(1));
 
-        assertThat(async("users", 1).get(0).isRejected()).isFalse();
+        assertThat(enterAsyncCalls("users", 1).get(0).isRejected()).isFalse();
     }
 
     @Test
     void healthyServiceKeepsFewCallsWhenOthersHoldAllThreads() {
-        Stream.of("a", "b", "c", "d", "e").forEach(service -> async(service, 2_000));
+        Stream.of("a", "b", "c", "d", "e").forEach(service -> enterAsyncCalls(service, 2_000));
 
-        async("healthy", 100);
+        enterAsyncCalls("healthy", 100);
 
         assertThat(bulkheads.runningCalls("a")).isEqualTo(Bulkheads.MAX_ASYNC_CALLS);
         assertThat(bulkheads.runningCalls("healthy")).isEqualTo(Bulkheads.GUARANTEED_CALLS);
@@ -83,9 +83,9 @@ class BulkheadsTest {
 
     @Test
     void servicesTakeTurnsForFreeThreads() {
-        List<Bulkheads.Ticket> first = async("a", 2_000);
-        Stream.of("b", "c", "d").forEach(service -> async(service, 1_024));
-        Stream.of("e", "f").forEach(service -> async(service, 100));
+        List<Bulkheads.Ticket> first = enterAsyncCalls("a", 2_000);
+        Stream.of("b", "c", "d").forEach(service -> enterAsyncCalls(service, 1_024));
+        Stream.of("e", "f").forEach(service -> enterAsyncCalls(service, 100));
 
         first.subList(0, 2 * Bulkheads.GUARANTEED_CALLS + 30).forEach(Bulkheads.Ticket::close);
 
@@ -116,21 +116,21 @@ class BulkheadsTest {
 
     @Test
     void onlyNestedBlockingCallsToSameServiceShareAPermit() {
-        Bulkhead one =
+        Bulkhead singlePermit =
                 DEFAULTS.toBuilder().maxConcurrentCalls(1).maxQueuedCalls(0).build();
-        Stream.of("a", "b", "c").forEach(service -> bulkheads.enter(service, one));
+        Stream.of("a", "b", "c").forEach(service -> bulkheads.enter(service, singlePermit));
 
-        try (Bulkheads.Scope outer = bulkheads.share("a", one);
-                Bulkheads.Scope inner = bulkheads.share("b", one)) {
-            assertThat(bulkheads.enterBlocking("a", one).isAdmitted()).isTrue();
-            assertThat(bulkheads.enterBlocking("c", one).isRejected()).isTrue();
-            assertThat(bulkheads.enter("a", one).isRejected()).isTrue();
+        try (Bulkheads.Scope outer = bulkheads.sharePermit("a", singlePermit);
+                Bulkheads.Scope inner = bulkheads.sharePermit("b", singlePermit)) {
+            assertThat(bulkheads.enterBlocking("a", singlePermit).isAdmitted()).isTrue();
+            assertThat(bulkheads.enterBlocking("c", singlePermit).isRejected()).isTrue();
+            assertThat(bulkheads.enter("a", singlePermit).isRejected()).isTrue();
         }
 
-        assertThat(bulkheads.enterBlocking("a", one).isRejected()).isTrue();
+        assertThat(bulkheads.enterBlocking("a", singlePermit).isRejected()).isTrue();
     }
 
-    private List<Bulkheads.Ticket> async(String service, int calls) {
+    private List<Bulkheads.Ticket> enterAsyncCalls(String service, int calls) {
         return Stream.generate(() -> bulkheads.enterWithThread(service, DEFAULTS, Async.PLATFORM_THREAD))
                 .limit(calls)
                 .toList();

@@ -18,23 +18,23 @@ class CallDrainTest {
     private final CallEnvironment calls = CallEnvironment.of(
             new SdkRuntime(time, Randomness.seeded(7), time, Runnable::run, Runnable::run),
             Runnable::run,
-            CallConfig.on(Thread::new));
-    private final OutgoingCalls outgoing = calls.outgoing();
+            CallConfig.defaults(Thread::new));
+    private final OutgoingCalls outgoing = calls.outgoingCalls();
 
     @Test
     @Tag("F62")
-    void anIdleProcessDoesNotWait() {
+    void doesNotWaitIfIdle() {
         outgoing.recordStart();
         outgoing.recordEnd();
 
-        assertThat(new CallDrain(calls).whenOver(ofSeconds(10))).isCompletedWithValue(true);
+        assertThat(new CallDrain(calls).whenDrained(ofSeconds(10))).isCompletedWithValue(true);
     }
 
     @Test
     @Tag("F62")
-    void aRequestMayNeedSeveralCalls() {
+    void waitsForConsecutiveCalls() {
         outgoing.recordStart();
-        CompletableFuture<Boolean> over = new CallDrain(calls).whenOver(ofSeconds(10));
+        CompletableFuture<Boolean> drainResult = new CallDrain(calls).whenDrained(ofSeconds(10));
 
         time.advance(ofSeconds(3));
         outgoing.recordEnd();
@@ -42,35 +42,35 @@ class CallDrainTest {
         outgoing.recordStart();
         outgoing.recordEnd(); // This falls between two checks.
         time.advance(ofMillis(180));
-        assertThat(over).isNotDone();
+        assertThat(drainResult).isNotDone();
 
         time.advance(ofMillis(60));
-        assertThat(over).isCompletedWithValue(true);
+        assertThat(drainResult).isCompletedWithValue(true);
     }
 
     @Test
-    void aCallThatEndedWhileTheProcessDrainedMayBeFollowedByAnother() {
-        CallDrain last = new CallDrain(calls);
+    void waitsForFollowUpOfCallThatCompletedDuringDrain() {
+        CallDrain drain = new CallDrain(calls);
         outgoing.recordStart();
         outgoing.recordEnd();
 
-        CompletableFuture<Boolean> over = last.whenOver(ofSeconds(10));
-        assertThat(over).isNotDone();
+        CompletableFuture<Boolean> drainResult = drain.whenDrained(ofSeconds(10));
+        assertThat(drainResult).isNotDone();
 
         time.advance(ofMillis(200));
-        assertThat(over).isCompletedWithValue(true);
+        assertThat(drainResult).isCompletedWithValue(true);
     }
 
     @Test
-    void theWaitIsBounded() {
+    void stopsWaitingAfterTimeout() {
         outgoing.recordStart();
-        CompletableFuture<Boolean> over = new CallDrain(calls).whenOver(ofSeconds(10));
+        CompletableFuture<Boolean> drainResult = new CallDrain(calls).whenDrained(ofSeconds(10));
 
         time.advance(ofMillis(9_900));
-        assertThat(over).isNotDone();
+        assertThat(drainResult).isNotDone();
 
         time.advance(ofMillis(100));
-        assertThat(over).isCompletedWithValue(false);
-        assertThat(new CallDrain(calls).whenOver(ZERO)).isCompletedWithValue(false);
+        assertThat(drainResult).isCompletedWithValue(false);
+        assertThat(new CallDrain(calls).whenDrained(ZERO)).isCompletedWithValue(false);
     }
 }

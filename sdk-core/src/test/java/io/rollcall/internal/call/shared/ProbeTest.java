@@ -14,7 +14,7 @@ class ProbeTest {
 
     @Test
     @Tag("F43")
-    void addressesOutsideAreNotProbed() throws IOException {
+    void skipsAddressesOutsideAllowedNetworks() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             ServiceInstance instance = ServiceInstance.named("orders")
                     .host("127.0.0.1")

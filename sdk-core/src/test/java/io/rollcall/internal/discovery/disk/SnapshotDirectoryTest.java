@@ -51,7 +51,7 @@ class SnapshotDirectoryTest {
     }
 
     private static ServiceView view(String service, int instances) {
-        List<ServiceInstance> all = IntStream.range(0, instances)
+        List<ServiceInstance> entries = IntStream.range(0, instances)
                 .mapToObj(i -> ServiceInstance.named(service)
                         .id("u-" + i)
                         .host("10.0.0.1")
@@ -61,20 +61,21 @@ class SnapshotDirectoryTest {
         return ServiceView.builder(service)
                 .incarnation("incarnation-1")
                 .revision(instances)
-                .instances(all)
+                .instances(entries)
                 .validator("etag")
                 .build();
     }
 
     @Test
-    void aWrittenViewIsReadBackWithoutTheValidator() {
+    void readsWrittenViewWithoutValidator() {
         directory(REGISTRY).write(view(3));
         time.advance(Duration.ofMinutes(5));
 
-        StoredView read = directory(REGISTRY).read("users").orElseThrow();
+        StoredView storedView = directory(REGISTRY).read("users").orElseThrow();
 
-        assertThat(read.view()).isEqualTo(view(3).toBuilder().validator(null).build());
-        assertThat(read.age()).isEqualTo(Duration.ofMinutes(5));
+        assertThat(storedView.view())
+                .isEqualTo(view(3).toBuilder().validator(null).build());
+        assertThat(storedView.age()).isEqualTo(Duration.ofMinutes(5));
     }
 
     @Test
@@ -93,7 +94,7 @@ class SnapshotDirectoryTest {
 
         assertThat(directory(REGISTRY).read("users"))
                 .hasValueSatisfying(
-                        stored -> assertThat(stored.view().instances()).hasSize(2));
+                        storedView -> assertThat(storedView.view().instances()).hasSize(2));
     }
 
     /** Windows does not allow a colon in file names. */
@@ -139,7 +140,7 @@ class SnapshotDirectoryTest {
 
     @Test
     @Tag("F71")
-    void aFlippedDigitMakesTheFileUnusable() throws IOException {
+    void ignoresCorruptedFile() throws IOException {
         directory(REGISTRY).write(view(2));
         Files.writeString(file(), Files.readString(file()).replace("\"port\":2", "\"port\":3"));
 
@@ -148,7 +149,7 @@ class SnapshotDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"evil/@host", "10.0.0.1 ", "10.0.0.1\\u0000"})
-    void anIllegalInstanceMakesTheFileUnusable(String host) throws IOException {
+    void ignoresFileWithInvalidInstance(String host) throws IOException {
         directory(REGISTRY).write(view(2));
         Files.writeString(file(), Files.readString(file()).replace("10.0.0.1", host));
 
@@ -189,14 +190,14 @@ class SnapshotDirectoryTest {
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Creating a symbolic link needs a privilege.")
     void linksAreNotFollowed() throws IOException {
         directory(REGISTRY).write(view(1));
-        Path elsewhere = Files.move(file(), parent.resolve("elsewhere"));
-        Files.createSymbolicLink(file(), elsewhere);
+        Path linkTarget = Files.move(file(), parent.resolve("elsewhere"));
+        Files.createSymbolicLink(file(), linkTarget);
 
         assertThat(directory(REGISTRY).read("users")).isEmpty();
     }
 
     @Test
-    void aDirectoryThatCannotBeCreatedIsReportedAndIgnored() throws IOException {
+    void toleratesDirectoryThatCannotBeCreated() throws IOException {
         Files.writeString(parent.resolve("snapshots"), "a file where the directory should be");
 
         assertThat(directory(REGISTRY).write(view(1))).isFalse();
@@ -206,36 +207,36 @@ class SnapshotDirectoryTest {
     @Test
     void removesOldLeftoversOfKilledProcess() throws IOException {
         Path snapshots = Files.createDirectory(parent.resolve("snapshots"));
-        Path old = Files.writeString(snapshots.resolve(".rollcall-1.tmp"), "");
-        Path young = Files.writeString(snapshots.resolve(".rollcall-2.tmp"), "");
-        Files.setLastModifiedTime(old, FileTime.fromMillis(time.currentTimeMillis() - 3_700_000));
-        Files.setLastModifiedTime(young, FileTime.fromMillis(time.currentTimeMillis() - 60_000));
+        Path oldFile = Files.writeString(snapshots.resolve(".rollcall-1.tmp"), "");
+        Path recentFile = Files.writeString(snapshots.resolve(".rollcall-2.tmp"), "");
+        Files.setLastModifiedTime(oldFile, FileTime.fromMillis(time.currentTimeMillis() - 3_700_000));
+        Files.setLastModifiedTime(recentFile, FileTime.fromMillis(time.currentTimeMillis() - 60_000));
 
         directory(REGISTRY).write(view(1));
 
-        assertThat(old).doesNotExist();
-        assertThat(young).exists();
+        assertThat(oldFile).doesNotExist();
+        assertThat(recentFile).exists();
     }
 
     @Test
     void concurrentWritersLeaveACompleteFileAtAnyTime() throws Exception {
         directory(REGISTRY).write(view(1));
         ExecutorService writers = Executors.newFixedThreadPool(4);
-        List<Future<?>> writing = IntStream.range(0, 4)
+        List<Future<?>> writes = IntStream.range(0, 4)
                 .<Future<?>>mapToObj(writer -> writers.submit(() -> {
-                    SnapshotDirectory own = directory(REGISTRY);
-                    IntStream.range(0, 50).forEach(i -> own.write(view(1 + writer * 100 + i)));
+                    SnapshotDirectory writerDirectory = directory(REGISTRY);
+                    IntStream.range(0, 50).forEach(i -> writerDirectory.write(view(1 + writer * 100 + i)));
                 }))
                 .toList();
 
-        while (writing.stream().anyMatch(task -> !task.isDone())) {
+        while (writes.stream().anyMatch(task -> !task.isDone())) {
             assertThat(directory(REGISTRY).read("users"))
                     .get()
-                    .satisfies(read -> assertThat(read.view().instances())
-                            .hasSize((int) read.view().revision()));
+                    .satisfies(storedView -> assertThat(storedView.view().instances())
+                            .hasSize((int) storedView.view().revision()));
         }
 
-        for (Future<?> task : writing) {
+        for (Future<?> task : writes) {
             task.get();
         }
         writers.shutdown();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class CacheSimulation {
-    private static final int FAULTY_MILLIS = 600_000;
+    private static final int FAULT_PHASE_MILLIS = 600_000;
 
     private final Timeline time = new Timeline();
     private final SplittableRandom random;
@@ -45,7 +45,7 @@ final class CacheSimulation {
     Timeline run() {
         scheduleFaultsAndLookups();
         checkListsRepeatedly();
-        time.advance(FAULTY_MILLIS + 50_000);
+        time.advance(FAULT_PHASE_MILLIS + 50_000);
         time.log("the faults are over");
         clusters.forEach(cluster -> cluster.slow = false);
         services.forEach(caller::useService);
@@ -64,18 +64,20 @@ final class CacheSimulation {
     private void scheduleFaultsAndLookups() {
         int meanGap = List.of(5_000, 20_000, 60_000).get(random.nextInt(3));
         for (Cluster cluster : clusters) {
-            for (long at = 0; at < FAULTY_MILLIS; at += random.nextInt(2 * meanGap)) {
-                time.schedule(at, cluster::disturb);
+            for (long timeMillis = 0; timeMillis < FAULT_PHASE_MILLIS; timeMillis += random.nextInt(2 * meanGap)) {
+                time.schedule(timeMillis, cluster::injectRandomEvent);
             }
         }
         for (String service : services) {
-            long first = random.nextBoolean() ? 0 : random.nextInt(FAULTY_MILLIS);
-            for (long at = first; at < FAULTY_MILLIS; at += random.nextInt(120_000)) {
-                time.schedule(at, () -> caller.useService(service));
+            long firstLookupMillis = random.nextBoolean() ? 0 : random.nextInt(FAULT_PHASE_MILLIS);
+            for (long timeMillis = firstLookupMillis;
+                    timeMillis < FAULT_PHASE_MILLIS;
+                    timeMillis += random.nextInt(120_000)) {
+                time.schedule(timeMillis, () -> caller.useService(service));
             }
         }
         if (folder != null) {
-            time.schedule(random.nextInt(FAULTY_MILLIS), this::restartCallerDuringOutage);
+            time.schedule(random.nextInt(FAULT_PHASE_MILLIS), this::restartCallerDuringOutage);
         }
     }
 
@@ -100,15 +102,17 @@ final class CacheSimulation {
         }
         time.log("a deployment starts");
         caller.useService(service);
-        Cluster.Provider stopped = cluster.running(service).get(0);
+        Cluster.Provider stoppedProvider = cluster.runningProviders(service).get(0);
         // If a cached response lacked the instance during the outage, the caller cannot see the instance leave.
-        boolean isInvisible = cluster.cacheMillis() > 0 && caller.isRetained(stopped);
-        cluster.stopProvider(stopped);
+        boolean isInvisible = cluster.cacheMillis() > 0 && caller.isRetained(stoppedProvider);
+        cluster.stopProvider(stoppedProvider);
         cluster.startProvider(service);
         time.advance(cluster.cacheMillis() + Caller.MARGIN_MILLIS);
         cluster.providers.stream()
-                .filter(one -> one.instance.service().equals(service) && !(one == stopped && isInvisible))
-                .forEach(one -> time.check("follows", caller.calls(one) == one.isRunning(), one));
+                .filter(provider ->
+                        provider.instance.service().equals(service) && !(provider == stoppedProvider && isInvisible))
+                .forEach(
+                        provider -> time.check("follows", caller.routesTo(provider) == provider.isRunning(), provider));
         time.advance(100_000);
     }
 
@@ -116,7 +120,7 @@ final class CacheSimulation {
     private void removeInstanceDuringOutage(Cluster cluster, String service) {
         cluster.nodes.forEach(node -> cluster.failNode(node, 6_000));
         cluster.startProvider(service);
-        cluster.stopProvider(cluster.running(service).get(0));
+        cluster.stopProvider(cluster.runningProviders(service).get(0));
         time.advance(25_000);
     }
 
@@ -131,8 +135,9 @@ final class CacheSimulation {
                     .flatMap(node -> node.watches.stream())
                     .allMatch(SimulatedWatch::confirmsLists);
             // Without confirmations, each service is fetched once per TTL, which jitter shortens by up to 20%.
-            int allowed = services.size() * (confirms ? 2 : 7);
-            time.check("rests", cluster.fetches <= allowed && cluster.openedWatches == 0, cluster.fetches + " fetches");
+            int maxFetches = services.size() * (confirms ? 2 : 7);
+            time.check(
+                    "rests", cluster.fetches <= maxFetches && cluster.openedWatches == 0, cluster.fetches + " fetches");
         }
     }
 }

@@ -20,16 +20,16 @@ class CacheSimulationTest {
     @Test
     @Tag("F91")
     void keepsPromises() {
-        Long only = Long.getLong("rollcall.fuzz.only");
-        runSeeds(only == null ? LongStream.range(0, 200) : LongStream.of(only));
+        Long singleSeed = Long.getLong("rollcall.fuzz.only");
+        runSeeds(singleSeed == null ? LongStream.range(0, 200) : LongStream.of(singleSeed));
     }
 
     @Test
     @Tag("slow")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void keepsPromisesWithNewSeeds() {
-        long first = NIGHTLY_SEEDS * Long.getLong("rollcall.fuzz.seed", 1);
-        runSeeds(LongStream.range(first, first + NIGHTLY_SEEDS));
+        long firstSeed = NIGHTLY_SEEDS * Long.getLong("rollcall.fuzz.seed", 1);
+        runSeeds(LongStream.range(firstSeed, firstSeed + NIGHTLY_SEEDS));
     }
 
     private void runSeeds(LongStream seeds) {

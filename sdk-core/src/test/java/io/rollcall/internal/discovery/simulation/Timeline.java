@@ -23,14 +23,14 @@ final class Timeline {
 
     /** Schedules a task. An exception counts as a violation, because the scheduler would hide it. */
     void schedule(long millis, Runnable task) {
-        Runnable checked = () -> {
+        Runnable guardedTask = () -> {
             try {
                 task.run();
             } catch (RuntimeException e) {
                 check("no exception", false, Arrays.toString(e.getStackTrace()) + e);
             }
         };
-        scheduler.schedule(checked, millis, TimeUnit.MILLISECONDS);
+        scheduler.schedule(guardedTask, millis, TimeUnit.MILLISECONDS);
     }
 
     void log(String event) {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  */
 class CancelledRequestTest {
     private final MockWebServer server = new MockWebServer();
-    private final AtomicLong received = new AtomicLong();
+    private final AtomicLong receivedBytes = new AtomicLong();
     private volatile boolean isWaiting;
     /** Whether the write blocks until the response has been read, as can happen on a busy machine. */
     private volatile boolean writesSlowly;
@@ -56,7 +56,7 @@ class CancelledRequestTest {
                 ServiceNames.declared(Set.of()), host -> false, PortInUrl.DIRECT, TimeSource.system(), Runnable::run);
         OkHttpClient client = new OkHttpClient.Builder()
                 .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
-                .socketFactory(new Sockets())
+                .socketFactory(new SlowSocketFactory())
                 .addNetworkInterceptor(new ExchangeInterceptor(hosts))
                 .build();
         Request request = new Request.Builder().url(server.url("/")).build();
@@ -65,8 +65,8 @@ class CancelledRequestTest {
         Call call = client.newCall(request);
         call.addEventListener(new EventListener() {
             @Override
-            public void requestHeadersStart(Call started) {
-                started.cancel();
+            public void requestHeadersStart(Call startedCall) {
+                startedCall.cancel();
             }
         });
 
@@ -76,7 +76,7 @@ class CancelledRequestTest {
         assertThat(client.connectionPool().idleConnectionCount()).isEqualTo(1);
     }
 
-    private final class Sockets extends SocketFactory {
+    private final class SlowSocketFactory extends SocketFactory {
         private final Thread caller = Thread.currentThread();
 
         @Override
@@ -86,12 +86,12 @@ class CancelledRequestTest {
                 public InputStream getInputStream() throws IOException {
                     return new FilterInputStream(super.getInputStream()) {
                         @Override
-                        public int read(byte[] bytes, int from, int length) throws IOException {
+                        public int read(byte[] bytes, int offset, int length) throws IOException {
                             isWaiting = true;
-                            int read = super.read(bytes, from, length);
+                            int count = super.read(bytes, offset, length);
                             isWaiting = false;
-                            received.addAndGet(read);
-                            return read;
+                            receivedBytes.addAndGet(count);
+                            return count;
                         }
                     };
                 }
@@ -100,14 +100,14 @@ class CancelledRequestTest {
                 public OutputStream getOutputStream() throws IOException {
                     return new FilterOutputStream(super.getOutputStream()) {
                         @Override
-                        public void write(byte[] bytes, int from, int length) throws IOException {
-                            long before = received.get();
-                            out.write(bytes, from, length);
+                        public void write(byte[] bytes, int offset, int length) throws IOException {
+                            long initialBytes = receivedBytes.get();
+                            out.write(bytes, offset, length);
                             // OkHttp's background threads acknowledge settings, and those writes get no response.
                             if (writesSlowly && Thread.currentThread().equals(caller)) {
                                 await().atMost(Duration.ofSeconds(60))
                                         .pollInSameThread()
-                                        .until(() -> received.get() > before && isWaiting);
+                                        .until(() -> receivedBytes.get() > initialBytes && isWaiting);
                                 writesSlowly = false;
                             }
                         }
@@ -122,7 +122,7 @@ class CancelledRequestTest {
         }
 
         @Override
-        public Socket createSocket(String host, int port, InetAddress from, int fromPort) {
+        public Socket createSocket(String host, int port, InetAddress localAddress, int localPort) {
             throw new UnsupportedOperationException();
         }
 
@@ -132,7 +132,7 @@ class CancelledRequestTest {
         }
 
         @Override
-        public Socket createSocket(InetAddress host, int port, InetAddress from, int fromPort) {
+        public Socket createSocket(InetAddress host, int port, InetAddress localAddress, int localPort) {
             throw new UnsupportedOperationException();
         }
     }

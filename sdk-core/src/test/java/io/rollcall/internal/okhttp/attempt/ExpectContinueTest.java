@@ -25,50 +25,50 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests requests with {@code Expect: 100-continue}. */
 class ExpectContinueTest {
     private final TestedService users = TestedService.onRealTime();
-    private final ServerSocket refusing;
+    private final ServerSocket rejectingServer;
 
     ExpectContinueTest() throws IOException {
-        refusing = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        rejectingServer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     }
 
     @BeforeEach
     void start() {
-        TestedService.OWN_THREAD.execute(this::serve);
-        users.offer(ServiceInstance.named("users")
+        TestedService.NEW_THREAD.execute(this::serve);
+        users.addInstance(ServiceInstance.named("users")
                 .id("refusing")
                 .host("127.0.0.1")
-                .port(refusing.getLocalPort())
+                .port(rejectingServer.getLocalPort())
                 .build());
-        users.start(exchange -> HttpInstance.answer(
+        users.start(exchange -> HttpInstance.sendResponse(
                 exchange, 200, new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         users.close();
-        refusing.close();
+        rejectingServer.close();
     }
 
     @ParameterizedTest(name = "{0}, one-shot: {1}")
     @CsvSource({"POST, true", "POST, false", "PUT, true"})
     @Tag("F61")
-    void bodyThatWasNotWrittenIsSentElsewhere(String method, boolean oneShot) throws IOException {
+    void sendsUnwrittenBodyToOtherInstance(String method, boolean oneShot) throws IOException {
         RequestBody body =
-                oneShot ? new TestedService.OneShot() : RequestBody.create("once", MediaType.get("text/plain"));
-        Request careful = TestedService.request()
+                oneShot ? new TestedService.OneShotBody() : RequestBody.create("once", MediaType.get("text/plain"));
+        Request request = TestedService.request()
                 .header("Expect", "100-continue")
                 .method(method, body)
                 .build();
 
-        assertThat(users.text(careful)).isEqualTo("once");
-        assertThat(users.kinds()).containsExactly("refusing FIRST GATEWAY_ERROR", "u-1 RETRY SUCCESS");
+        assertThat(users.fetchBody(request)).isEqualTo("once");
+        assertThat(users.attemptSummaries()).containsExactly("refusing FIRST GATEWAY_ERROR", "u-1 RETRY SUCCESS");
     }
 
     /** Responds to the headers of each request with 503. */
     private void serve() {
         try {
             while (true) {
-                try (Socket socket = refusing.accept()) {
+                try (Socket socket = rejectingServer.accept()) {
                     BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
                     while (!in.readLine().isEmpty()) {}
                     socket.getOutputStream()

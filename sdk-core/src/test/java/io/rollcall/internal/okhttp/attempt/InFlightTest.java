@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.attempt;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -31,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how long a call stays in flight, and when a failed body counts against the instance. */
 class InFlightTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
     File directory = Path.of("").toFile();
@@ -39,17 +39,17 @@ class InFlightTest {
     private TestedService users = TestedService.onRealTime();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     @Test
     void staysInFlightUntilBodyIsClosed() throws IOException {
-        users.start(this::beginAndHang);
+        users.start(this::sendPartialBodyAndHang);
 
         Response response = users.call(TestedService.request().build());
         assertThat(users.inFlight()).isEqualTo(1);
-        assertThat(users.kinds()).containsExactly("u-1 FIRST SUCCESS");
+        assertThat(users.attemptSummaries()).containsExactly("u-1 FIRST SUCCESS");
 
         response.close();
         assertThat(users.inFlight()).isZero();
@@ -81,9 +81,9 @@ class InFlightTest {
         users.start(exchange -> {
             if (exchange.getRequestURI().getPath().equals("/")) {
                 exchange.getResponseHeaders().set("Location", "/next");
-                HttpInstance.answer(exchange, 302, "elsewhere");
+                HttpInstance.sendResponse(exchange, 302, "elsewhere");
             } else {
-                beginAndHang(exchange);
+                sendPartialBodyAndHang(exchange);
             }
         });
 
@@ -98,32 +98,32 @@ class InFlightTest {
     @ValueSource(ints = {200, 204})
     void completesWithBodyEvenIfCallContinues(int status) throws IOException {
         users.start(exchange -> exchange.sendResponseHeaders(status, -1));
-        List<Integer> seen = new ArrayList<>();
+        List<Integer> inFlightCounts = new ArrayList<>();
         OkHttpClient base = new OkHttpClient.Builder()
                 .addInterceptor(chain -> {
                     Response response = chain.proceed(chain.request());
                     response.body().string();
-                    seen.add(users.inFlight());
+                    inFlightCounts.add(users.inFlight());
                     return response;
                 })
                 .build();
 
         users.clients
-                .like(base)
+                .newBalancedClient(base)
                 .newCall(TestedService.request().build())
                 .execute()
                 .close();
 
-        assertThat(seen).containsExactly(0);
+        assertThat(inFlightCounts).containsExactly(0);
     }
 
     @Test
-    void bodyThatBreaksIsAFailedConnection() throws IOException {
+    void countsTruncatedBodyAsConnectionError() throws IOException {
         users.start(exchange -> {
             exchange.sendResponseHeaders(200, 1_000);
             exchange.getResponseBody().write('x');
             exchange.getResponseBody().flush();
-            HttpInstance.breakOff(exchange);
+            HttpInstance.dropConnection(exchange);
         });
 
         try (Response response = users.call(TestedService.request().build())) {
@@ -139,21 +139,21 @@ class InFlightTest {
             exchange.sendResponseHeaders(200, 1_000);
             exchange.getResponseBody().write('x');
             exchange.getResponseBody().flush(); // Otherwise newer JDKs buffer the response headers.
-            HttpInstance.breakOff(exchange);
+            HttpInstance.dropConnection(exchange);
         });
         users.start();
 
         for (int i = 0; i < 3; i++) {
-            assertThatThrownBy(() -> users.text(TestedService.request().build()))
+            assertThatThrownBy(() -> users.fetchBody(TestedService.request().build()))
                     .isInstanceOf(IOException.class);
         }
 
-        assertThat(users.text(TestedService.request().build())).isEqualTo("u-2");
+        assertThat(users.fetchBody(TestedService.request().build())).isEqualTo("u-2");
     }
 
     @Test
-    void aReaderWhoGivesUpDoesNotCountAgainstTheInstance() throws IOException {
-        users.start(this::beginAndHang);
+    void doesNotBlameInstanceIfReaderCancels() throws IOException {
+        users.start(this::sendPartialBodyAndHang);
         Call call = users.client().newCall(TestedService.request().build());
         Response response = call.execute();
 
@@ -166,41 +166,41 @@ class InFlightTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void untilItIsUnreachable(boolean callsOfTheirOwn) throws IOException {
+    void releasesLeakedResponseAfterGarbageCollection(boolean separateAttempts) throws IOException {
         users.close();
         users = TestedService.on(
-                CallRuntime.real(), p -> p.attemptTimeout(callsOfTheirOwn ? Duration.ofHours(1) : null));
+                CallRuntime.real(), p -> p.attemptTimeout(separateAttempts ? Duration.ofHours(1) : null));
         users.start(exchange -> {
             if (exchange.getRequestURI().getPath().equals("/dropped")) {
-                beginAndHang(exchange);
+                sendPartialBodyAndHang(exchange);
             }
-            HttpInstance.answer(exchange, 200, "");
+            HttpInstance.sendResponse(exchange, 200, "");
         });
-        Response kept = users.call(dropped());
-        drop();
+        Response openResponse = users.call(streamingRequest());
+        leakResponse();
         assertThat(users.inFlight()).isEqualTo(2);
 
-        await().atMost(SOON).until(() -> {
+        await().atMost(AWAIT_TIMEOUT).until(() -> {
             System.gc();
-            users.text(TestedService.request().build());
+            users.fetchBody(TestedService.request().build());
             return users.inFlight() == 1;
         });
-        kept.close();
+        openResponse.close();
         assertThat(users.inFlight()).isZero();
         assertThat(users.outcomes).containsOnly(Outcome.SUCCESS);
     }
 
-    private static Request dropped() {
+    private static Request streamingRequest() {
         return TestedService.request().url("http://users/dropped").build();
     }
 
-    private void drop() throws IOException {
-        assertThat(users.call(dropped()).code()).isEqualTo(200);
+    private void leakResponse() throws IOException {
+        assertThat(users.call(streamingRequest()).code()).isEqualTo(200);
     }
 
     @Test
     void unreadResponseCompletesOnCancellation() throws IOException {
-        users.start(this::beginAndHang);
+        users.start(this::sendPartialBodyAndHang);
         Call call = users.client().newCall(TestedService.request().build());
         Response response = call.execute();
 
@@ -212,57 +212,59 @@ class InFlightTest {
     }
 
     @Test
-    void anEventStreamUntilItIsCancelled() {
+    void keepsEventStreamInFlightUntilCancelled() {
         users.start(exchange -> {
             exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
-            beginAndHang(exchange);
+            sendPartialBodyAndHang(exchange);
         });
         EventSource stream = EventSources.createFactory(users.client())
                 .newEventSource(TestedService.request().build(), new EventSourceListener() {});
-        await().atMost(SOON).until(() -> !users.attempts.isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> !users.attempts.isEmpty());
         assertThat(users.inFlight()).isEqualTo(1);
 
         stream.cancel();
 
-        await().atMost(SOON).untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS));
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS));
         assertThat(users.inFlight()).isZero();
     }
 
     @Test
-    void aResponseFromTheCacheWasNoCallToAnInstance() throws IOException {
+    void doesNotCountCachedResponse() throws IOException {
         users.start(200, "Cache-Control", "max-age=60");
         try (Cache cache = new Cache(directory, 100_000)) {
-            OkHttpClient caching = users.client().newBuilder().cache(cache).build();
+            OkHttpClient cachingClient =
+                    users.client().newBuilder().cache(cache).build();
             for (int i = 0; i < 2; i++) {
                 try (Response response =
-                        caching.newCall(TestedService.request().build()).execute()) {
+                        cachingClient.newCall(TestedService.request().build()).execute()) {
                     assertThat(response.body().string()).isEqualTo("status 200");
                 }
             }
         }
 
-        assertThat(users.running.get(0).requests()).hasSize(1);
+        assertThat(users.servers.get(0).requests()).hasSize(1);
         assertThat(users.outcomes).containsExactly(Outcome.SUCCESS, Outcome.CANCELLED);
         assertThat(users.inFlight()).isZero();
     }
 
     @Test
-    void anInterceptorsOwnFailureDoesNotCountAgainstTheInstance() {
+    void doesNotBlameInstanceIfInterceptorThrows() {
         users.start();
-        OkHttpClient odd = users.client()
+        OkHttpClient client = users.client()
                 .newBuilder()
                 .addInterceptor(chain -> {
                     throw new IllegalArgumentException("odd");
                 })
                 .build();
 
-        assertThatThrownBy(() -> odd.newCall(TestedService.request().build()).execute())
+        assertThatThrownBy(() -> client.newCall(TestedService.request().build()).execute())
                 .isInstanceOf(IllegalArgumentException.class);
 
         assertThat(users.outcomes).containsExactly(Outcome.CANCELLED);
     }
 
-    private void beginAndHang(HttpExchange exchange) throws IOException {
+    private void sendPartialBodyAndHang(HttpExchange exchange) throws IOException {
         exchange.sendResponseHeaders(200, 0);
         exchange.getResponseBody().write("begun".getBytes(java.nio.charset.StandardCharsets.UTF_8));
         exchange.getResponseBody().flush();

@@ -42,33 +42,33 @@ class OkHttpRetryLoopTest {
             .build();
     private final BalancedClients clients = new BalancedClients(
             service -> balancer, ServiceNames.declared(Set.of("a.b")), CallRuntime.real(), CallRuntime.config());
-    private final List<HttpInstance> running = new ArrayList<>();
+    private final List<HttpInstance> servers = new ArrayList<>();
 
     @AfterEach
-    void end() {
-        running.forEach(HttpInstance::close);
+    void tearDown() {
+        servers.forEach(HttpInstance::close);
         clients.close();
     }
 
     @Test
     void callsGoToAllInstancesUnderTheServicesName() throws IOException {
-        offer(start("u-1"), start("u-2"));
+        setInstances(start("u-1"), start("u-2"));
 
         assertThat(Set.of(get("/"), get("/"))).containsExactlyInAnyOrder("u-1", "u-2");
-        assertThat(running)
+        assertThat(servers)
                 .flatExtracting(HttpInstance::requests)
                 .extracting(exchange -> exchange.getRequestHeaders().getFirst("Host"))
                 .containsOnly("user-service");
     }
 
     @Test
-    void theResponseSaysWhichInstanceGaveIt() throws IOException {
-        HttpInstance only = start("u-1");
-        offer(only);
+    void tagsResponseWithInstance() throws IOException {
+        HttpInstance onlyInstance = start("u-1");
+        setInstances(onlyInstance);
 
         try (Response response = call(new Request.Builder().url("http://user-service/x"))) {
             assertThat(response.request().tag(ServiceInstance.class))
-                    .isEqualTo(only.instance().build());
+                    .isEqualTo(onlyInstance.instance().build());
             assertThat(response.request().url()).hasToString("http://user-service/x");
         }
     }
@@ -76,9 +76,9 @@ class OkHttpRetryLoopTest {
     @ParameterizedTest
     @ValueSource(strings = {"GET", "POST", "PUT"})
     @Tag("F32")
-    void refusedConnectionIsTriedElsewhere(String method) throws IOException {
-        HttpInstance up = start("u-1");
-        offer(goneInstance("u-0"), up.instance().build());
+    void retriesRefusedConnectionOnOtherInstance(String method) throws IOException {
+        HttpInstance liveInstance = start("u-1");
+        setInstances(deadInstance("u-0"), liveInstance.instance().build());
         RequestBody body = method.equals("GET") ? null : RequestBody.create("order", MediaType.get("text/plain"));
 
         for (int i = 0; i < 4; i++) {
@@ -87,40 +87,40 @@ class OkHttpRetryLoopTest {
                 assertThat(response.body().string()).isEqualTo("u-1");
             }
         }
-        assertThat(up.requests()).hasSize(4);
+        assertThat(liveInstance.requests()).hasSize(4);
     }
 
     @Test
-    void idleConnectionsToAKilledInstanceCostNoIdempotentCall() throws IOException {
-        HttpInstance killed = start("u-1");
-        offer(killed, start("u-2"));
-        Set<String> before = new HashSet<>(Set.of(get("/"), get("/")));
+    void retriesGetOnPooledConnectionToKilledInstance() throws IOException {
+        HttpInstance victim = start("u-1");
+        setInstances(victim, start("u-2"));
+        Set<String> initialIds = new HashSet<>(Set.of(get("/"), get("/")));
 
-        killed.close();
+        victim.close();
 
-        assertThat(before).contains("u-1");
+        assertThat(initialIds).contains("u-1");
         assertThat(Stream.generate(() -> getUnchecked("/")).limit(4)).containsOnly("u-2");
     }
 
     @Test
-    void connectionThatBreaksIsNoReasonToSendAPostAgain() {
-        HttpInstance breaking = start("u-1", HttpInstance::breakOff);
-        offer(breaking, start("u-2", HttpInstance::breakOff));
+    void doesNotRetryPostAfterLostConnection() {
+        HttpInstance brokenInstance = start("u-1", HttpInstance::dropConnection);
+        setInstances(brokenInstance, start("u-2", HttpInstance::dropConnection));
 
         assertThatThrownBy(() -> post(RequestBody.create("order", null)))
                 .isInstanceOfSatisfying(
                         ServiceCallException.class,
                         e -> assertThat(e.mayHaveBeenProcessed()).isTrue());
-        assertThat(running).flatExtracting(HttpInstance::requests).hasSize(1);
+        assertThat(servers).flatExtracting(HttpInstance::requests).hasSize(1);
     }
 
     @Test
-    void connectionThatBreaksIsTriedElsewhereForAnIdempotentCall() {
-        HttpInstance breaking = start("u-1", HttpInstance::breakOff);
-        offer(breaking, start("u-2"));
+    void retriesGetAfterLostConnection() {
+        HttpInstance brokenInstance = start("u-1", HttpInstance::dropConnection);
+        setInstances(brokenInstance, start("u-2"));
 
         assertThat(Stream.generate(() -> getUnchecked("/")).limit(4)).containsOnly("u-2");
-        assertThat(breaking.requests()).isNotEmpty();
+        assertThat(brokenInstance.requests()).isNotEmpty();
     }
 
     @Test
@@ -128,7 +128,7 @@ class OkHttpRetryLoopTest {
         balancer.setPolicy(ServicePolicy.builder()
                 .retry(r -> r.attempts(2).budget(0).minPerSecond(0))
                 .build());
-        offer(start("u-1", HttpInstance::breakOff), start("u-2", HttpInstance::breakOff));
+        setInstances(start("u-1", HttpInstance::dropConnection), start("u-2", HttpInstance::dropConnection));
 
         assertThatThrownBy(() -> get("/")).hasMessageContaining("the retry budget of the service is exhausted");
         assertThat(balancer.explain(RequestContext.empty()).candidates())
@@ -137,19 +137,19 @@ class OkHttpRetryLoopTest {
 
     @Test
     void oneShotBodyIsNeverSentTwice() {
-        HttpInstance breaking = start("u-1", HttpInstance::breakOff);
-        offer(breaking, start("u-2", HttpInstance::breakOff));
+        HttpInstance brokenInstance = start("u-1", HttpInstance::dropConnection);
+        setInstances(brokenInstance, start("u-2", HttpInstance::dropConnection));
 
         assertThatThrownBy(() ->
-                        call(new Request.Builder().url("http://user-service/").put(new OneShot())))
+                        call(new Request.Builder().url("http://user-service/").put(new OneShotBody())))
                 .isInstanceOf(IOException.class);
 
-        assertThat(running).flatExtracting(HttpInstance::requests).hasSize(1);
+        assertThat(servers).flatExtracting(HttpInstance::requests).hasSize(1);
     }
 
     @Test
     void errorListsInstancesAfterThreeAttempts() throws IOException {
-        offer(goneInstance("u-1"), goneInstance("u-2"), goneInstance("u-3"), goneInstance("u-4"));
+        setInstances(deadInstance("u-1"), deadInstance("u-2"), deadInstance("u-3"), deadInstance("u-4"));
         assertThatThrownBy(() -> get("/")).hasMessageContaining("there is no other instance.");
 
         assertThatThrownBy(() -> get("/"))
@@ -161,8 +161,8 @@ class OkHttpRetryLoopTest {
     }
 
     @Test
-    void withoutInstancesTheErrorIsAnIoExceptionThatExplains() {
-        offer(new ServiceInstance[0]);
+    void explainsFailureIfThereIsNoInstance() {
+        setInstances(new ServiceInstance[0]);
 
         assertThatThrownBy(() -> get("/"))
                 .isInstanceOf(ServiceCallException.class)
@@ -171,22 +171,22 @@ class OkHttpRetryLoopTest {
     }
 
     @Test
-    void httpsNeverGoesOutInTheClear() {
-        HttpInstance plain = start("u-1");
-        offer(plain);
+    void neverSendsHttpsRequestInCleartext() {
+        HttpInstance cleartextInstance = start("u-1");
+        setInstances(cleartextInstance);
 
         assertThatThrownBy(() -> call(new Request.Builder().url("https://user-service/")))
                 .isInstanceOf(ServiceCallException.class)
                 .hasMessageContaining("no eligible instance is registered as secure");
-        assertThat(plain.requests()).isEmpty();
+        assertThat(cleartextInstance.requests()).isEmpty();
     }
 
     @Test
     void callsInFlightAreCountedUntilTheResponseBegins() throws IOException {
-        offer(
+        setInstances(
                 start(
                         "u-1",
-                        exchange -> HttpInstance.answer(
+                        exchange -> HttpInstance.sendResponse(
                                 exchange,
                                 200,
                                 balancer.explain(RequestContext.empty())
@@ -200,10 +200,10 @@ class OkHttpRetryLoopTest {
     }
 
     @Test
-    void otherHostsAreLeftAlone() throws IOException {
-        HttpInstance outside = start("outside");
-        offer(new ServiceInstance[0]);
-        String url = "http://127.0.0.1:" + outside.instance().build().port() + "/";
+    void callsOtherHostsDirectly() throws IOException {
+        HttpInstance otherHost = start("outside");
+        setInstances(new ServiceInstance[0]);
+        String url = "http://127.0.0.1:" + otherHost.instance().build().port() + "/";
 
         try (Response response = call(new Request.Builder().url(url))) {
             assertThat(response.body().string()).isEqualTo("outside");
@@ -212,48 +212,48 @@ class OkHttpRetryLoopTest {
 
     @Test
     void keepsSettingsOfCustomClient() throws IOException {
-        offer(start("u-1"));
+        setInstances(start("u-1"));
         OkHttpClient base = new OkHttpClient.Builder()
                 .addInterceptor(chain -> chain.proceed(
                         chain.request().newBuilder().header("x-own", "kept").build()))
                 .build();
 
-        OkHttpClient balanced = clients.like(clients.like(base));
-        balanced.newCall(new Request.Builder().url("http://user-service/").build())
+        OkHttpClient client = clients.newBalancedClient(clients.newBalancedClient(base));
+        client.newCall(new Request.Builder().url("http://user-service/").build())
                 .execute()
                 .close();
 
-        assertThat(running.get(0).requests())
+        assertThat(servers.get(0).requests())
                 .singleElement()
                 .satisfies(
                         e -> assertThat(e.getRequestHeaders().getFirst("x-own")).isEqualTo("kept"));
     }
 
     private HttpInstance start(String id) {
-        return remember(HttpInstance.start("user-service", id));
+        return closeAfterTest(HttpInstance.start("user-service", id));
     }
 
     private HttpInstance start(String id, com.sun.net.httpserver.HttpHandler handler) {
-        return remember(HttpInstance.start("user-service", id, handler));
+        return closeAfterTest(HttpInstance.start("user-service", id, handler));
     }
 
-    private HttpInstance remember(HttpInstance instance) {
-        running.add(instance);
+    private HttpInstance closeAfterTest(HttpInstance instance) {
+        servers.add(instance);
         return instance;
     }
 
-    private void offer(HttpInstance... instances) {
-        offer(Stream.of(instances).map(i -> i.instance().build()).toArray(ServiceInstance[]::new));
+    private void setInstances(HttpInstance... instances) {
+        setInstances(Stream.of(instances).map(i -> i.instance().build()).toArray(ServiceInstance[]::new));
     }
 
-    private void offer(ServiceInstance... instances) {
+    private void setInstances(ServiceInstance... instances) {
         balancer.update(List.of(instances));
     }
 
-    private ServiceInstance goneInstance(String id) {
-        HttpInstance gone = start(id);
-        gone.close();
-        return gone.instance().build();
+    private ServiceInstance deadInstance(String id) {
+        HttpInstance stoppedInstance = start(id);
+        stoppedInstance.close();
+        return stoppedInstance.instance().build();
     }
 
     private String get(String path) throws IOException {
@@ -279,7 +279,7 @@ class OkHttpRetryLoopTest {
     }
 
     /** A request body that can be written only once. */
-    private static final class OneShot extends RequestBody {
+    private static final class OneShotBody extends RequestBody {
         @Override
         public MediaType contentType() {
             return MediaType.get("text/plain");

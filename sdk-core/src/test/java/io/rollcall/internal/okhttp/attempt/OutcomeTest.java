@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.attempt;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -35,57 +36,57 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the outcomes that are reported to the load balancer. */
 class OutcomeTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
-    private final List<Outcome> reported = new CopyOnWriteArrayList<>();
+    private final List<Outcome> outcomes = new CopyOnWriteArrayList<>();
     private final LoadBalancer balancer = LoadBalancer.builder("users")
             .randomness(Randomness.seeded(1))
-            .listener(new Recording())
+            .listener(new EventRecorder())
             .build();
     private final BalancedClients clients = new BalancedClients(
             service -> balancer, ServiceNames.declared(Set.of()), CallRuntime.real(), CallRuntime.config());
-    private final CountDownLatch never = new CountDownLatch(1);
+    private final CountDownLatch hangLatch = new CountDownLatch(1);
     private HttpInstance instance = HttpInstance.start("users", "u-1");
 
     @AfterEach
-    void end() {
+    void tearDown() {
         clients.close();
         instance.close();
     }
 
     @ParameterizedTest
     @CsvSource({"200,SUCCESS", "400,CLIENT_ERROR", "404,CLIENT_ERROR", "500,SERVER_ERROR", "503,GATEWAY_ERROR"})
-    void statusIsTheOutcome(int status, Outcome outcome) throws IOException {
-        serve(exchange -> HttpInstance.answer(exchange, status, ""));
+    void mapsStatusToOutcome(int status, Outcome outcome) throws IOException {
+        serve(exchange -> HttpInstance.sendResponse(exchange, status, ""));
 
         call().execute().close();
 
-        assertThat(reported).containsExactly(outcome);
+        assertThat(outcomes).containsExactly(outcome);
     }
 
     @Test
-    void aCancelledCallDoesNotCountAgainstTheInstance() {
+    void reportsCancelledCallAsCancelled() {
         serve(exchange -> hang());
         Call call = call();
-        call.enqueue(new Ignoring());
-        await().atMost(SOON).until(() -> instance.requests().size() == 1);
+        call.enqueue(new NoOpCallback());
+        await().atMost(AWAIT_TIMEOUT).until(() -> instance.requests().size() == 1);
 
         call.cancel();
 
-        await().atMost(SOON).untilAsserted(() -> assertThat(reported).containsExactly(Outcome.CANCELLED));
+        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(outcomes).containsExactly(Outcome.CANCELLED));
     }
 
     @Test
-    void aCallThatTakesTooLongCountsAgainstTheInstance() {
+    void reportsCallTimeoutAsTimeout() {
         serve(exchange -> hang());
-        OkHttpClient impatient = clients.builtInClient()
+        OkHttpClient shortTimeoutClient = clients.builtInClient()
                 .newBuilder()
                 .callTimeout(Duration.ofSeconds(2))
                 .build();
 
-        assertThatThrownBy(() -> impatient.newCall(request()).execute()).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> shortTimeoutClient.newCall(request()).execute())
+                .isInstanceOf(IOException.class);
 
-        assertThat(reported).containsExactly(Outcome.TIMEOUT);
+        assertThat(outcomes).containsExactly(Outcome.TIMEOUT);
     }
 
     @Test
@@ -99,22 +100,23 @@ class OutcomeTest {
                 .isNotInstanceOf(SocketTimeoutException.class);
 
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(reported).containsExactly(Outcome.SUCCESS, Outcome.CANCELLED);
+        assertThat(outcomes).containsExactly(Outcome.SUCCESS, Outcome.CANCELLED);
     }
 
     @Test
-    void aPostWhoseResponseDoesNotComeInTimeIsNotSentElsewhere() {
+    void doesNotRetryPostAfterReadTimeout() {
         serve(exchange -> hang());
-        OkHttpClient impatient = clients.builtInClient()
+        OkHttpClient shortTimeoutClient = clients.builtInClient()
                 .newBuilder()
                 .readTimeout(Duration.ofMillis(300))
                 .build();
 
-        assertThatThrownBy(() -> impatient.newCall(TestedService.post("order")).execute())
+        assertThatThrownBy(() ->
+                        shortTimeoutClient.newCall(TestedService.post("order")).execute())
                 .isInstanceOf(SocketTimeoutException.class);
 
-        assertThat(reported).containsExactly(Outcome.TIMEOUT);
-        await().atMost(SOON).until(() -> instance.requests().size() == 1);
+        assertThat(outcomes).containsExactly(Outcome.TIMEOUT);
+        await().atMost(AWAIT_TIMEOUT).until(() -> instance.requests().size() == 1);
     }
 
     @Test
@@ -122,16 +124,16 @@ class OutcomeTest {
         balancer.update(List.of(instance.instance().build()));
 
         for (int i = 0; i < 20; i++) {
-            call().enqueue(new Ignoring());
+            call().enqueue(new NoOpCallback());
         }
 
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(reported).hasSize(20).containsOnly(Outcome.SUCCESS));
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(outcomes).hasSize(20).containsOnly(Outcome.SUCCESS));
     }
 
     private void hang() throws IOException {
         try {
-            never.await();
+            hangLatch.await();
         } catch (InterruptedException e) {
             throw new IOException("The test is over.", e);
         }
@@ -151,14 +153,14 @@ class OutcomeTest {
         return new Request.Builder().url("http://users/").build();
     }
 
-    private final class Recording implements LoadBalancerListener {
+    private final class EventRecorder implements LoadBalancerListener {
         @Override
-        public void onFinished(ServiceInstance served, Outcome outcome) {
-            reported.add(outcome);
+        public void onFinished(ServiceInstance target, Outcome outcome) {
+            outcomes.add(outcome);
         }
     }
 
-    private static final class Ignoring implements Callback {
+    private static final class NoOpCallback implements Callback {
         @Override
         public void onFailure(Call call, IOException e) {}
 

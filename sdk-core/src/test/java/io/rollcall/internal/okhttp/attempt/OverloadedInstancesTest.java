@@ -23,7 +23,7 @@ class OverloadedInstancesTest {
     private final TestedService users = TestedService.on(CallRuntime.virtual(new VirtualScheduler()), policy -> policy);
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
@@ -36,11 +36,12 @@ class OverloadedInstancesTest {
         "503, X-Rollcall-Refused, true, POST"
     })
     @Tag("F82")
-    void refusedRequestIsSentElsewhere(int status, String header, String value, String method) throws IOException {
+    void retriesRejectedRequestOnOtherInstance(int status, String header, String value, String method)
+            throws IOException {
         users.start(status, header, value);
         users.start();
 
-        assertThat(users.text(request(method))).isEqualTo("u-2");
+        assertThat(users.fetchBody(request(method))).isEqualTo("u-2");
         assertThat(users.outcomes).containsExactly(Outcome.OVERLOADED, Outcome.SUCCESS);
         assertThat(users.inFlight()).isZero();
     }
@@ -50,7 +51,7 @@ class OverloadedInstancesTest {
         users.start(503, "Retry-After", "60");
         users.start();
 
-        assertThat(users.text(request("POST"))).isEqualTo("status 503");
+        assertThat(users.fetchBody(request("POST"))).isEqualTo("status 503");
     }
 
     @Test
@@ -58,7 +59,7 @@ class OverloadedInstancesTest {
         users.start(429);
         HttpInstance second = users.start();
 
-        assertThat(users.text(request("POST"))).isEqualTo("status 429");
+        assertThat(users.fetchBody(request("POST"))).isEqualTo("status 429");
         assertThat(second.requests()).isEmpty();
         assertThat(users.outcomes).containsExactly(Outcome.OVERLOADED);
     }
@@ -66,13 +67,13 @@ class OverloadedInstancesTest {
     @ParameterizedTest
     @CsvSource({"429, u-2", "503, status 503"})
     void policyMayAllowRetryOfPostAfterPlain429(int status, String result) throws IOException {
-        try (TestedService trusted = TestedService.on(
+        try (TestedService service = TestedService.on(
                 CallRuntime.virtual(new VirtualScheduler()),
                 policy -> policy.retry(retry -> retry.nonIdempotentOnTooManyRequests(true)))) {
-            trusted.start(status, "Retry-After", "1");
-            trusted.start();
+            service.start(status, "Retry-After", "1");
+            service.start();
 
-            assertThat(trusted.text(request("POST"))).isEqualTo(result);
+            assertThat(service.fetchBody(request("POST"))).isEqualTo(result);
         }
     }
 
@@ -91,8 +92,8 @@ class OverloadedInstancesTest {
         users.start(429, RollcallHeaders.REFUSED, "true");
         HttpInstance second = users.start();
 
-        assertThat(users.text(TestedService.request()
-                        .post(new TestedService.OneShot())
+        assertThat(users.fetchBody(TestedService.request()
+                        .post(new TestedService.OneShotBody())
                         .build()))
                 .isEqualTo("status 429");
         assertThat(second.requests()).isEmpty();
@@ -100,7 +101,7 @@ class OverloadedInstancesTest {
 
     @Test
     @Tag("F82")
-    void quotaIsAnsweredByTheFirstInstance() throws IOException {
+    void returnsFirstResponseIfQuotaIsExhausted() throws IOException {
         HttpInstance first = users.start(429, "Retry-After", "30");
         HttpInstance second = users.start(429, "Retry-After", "60");
 
@@ -119,36 +120,36 @@ class OverloadedInstancesTest {
     @ParameterizedTest
     @CsvSource({"/report, x-plan, free", "/users?as=pdf, x-plan, free", "/users, x-tenant, 7"})
     @Tag("F89")
-    void quotaOfSomeRequestsIsNotThatOfOthers(String url, String header, String value) throws IOException {
-        HttpInstance full = users.start(429);
+    void suppressesRetriesOnlyForRequestsOverQuota(String url, String header, String value) throws IOException {
+        HttpInstance first = users.start(429);
         HttpInstance second = users.start(exchange -> {
-            boolean refused = exchange.getRequestURI().toString().equals(url)
+            boolean overQuota = exchange.getRequestURI().toString().equals(url)
                     && value.equals(exchange.getRequestHeaders().getFirst(header));
-            HttpInstance.answer(exchange, refused ? 429 : 200, "u-2");
+            HttpInstance.sendResponse(exchange, overQuota ? 429 : 200, "u-2");
         });
-        Request refused = new Request.Builder()
+        Request overQuotaRequest = new Request.Builder()
                 .url("http://users" + url)
                 .header(header, value)
                 .build();
 
         for (int i = 0; i < 40; i++) {
-            assertThat(users.text(new Request.Builder()
+            assertThat(users.fetchBody(new Request.Builder()
                             .url("http://users/users?as=json")
                             .build()))
                     .isEqualTo("u-2");
-            users.call(refused).close();
+            users.call(overQuotaRequest).close();
         }
 
-        assertThat(full.requests()).hasSize(80);
+        assertThat(first.requests()).hasSize(80);
         assertThat(second.requests()).hasSize(40 + 16);
     }
 
     @Test
     void doesNotRetrySoleInstanceWithExhaustedQuota() throws IOException {
-        HttpInstance only = users.start(429, "Retry-After", "1");
+        HttpInstance onlyInstance = users.start(429, "Retry-After", "1");
 
-        assertThat(users.text(request("GET"))).isEqualTo("status 429");
-        assertThat(only.requests()).hasSize(1);
+        assertThat(users.fetchBody(request("GET"))).isEqualTo("status 429");
+        assertThat(onlyInstance.requests()).hasSize(1);
     }
 
     private static Request request(String method) {

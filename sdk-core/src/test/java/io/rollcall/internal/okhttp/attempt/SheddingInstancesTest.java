@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.attempt;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpHandler;
@@ -7,7 +8,6 @@ import io.rollcall.internal.okhttp.TestedService;
 import io.rollcall.server.LoadShedder;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -21,24 +21,23 @@ import org.junit.jupiter.api.Test;
 
 /** Tests calls to instances that shed load. */
 class SheddingInstancesTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int BURST = 60;
 
     private final TestedService users = TestedService.onRealTime();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     @Test
     @Tag("F85")
-    void whatAFullInstanceRefusesIsServedByOneWithRoom() {
-        CountDownLatch allAtOnce = new CountDownLatch(4);
-        HttpInstance first = users.start(shedding(2, allAtOnce));
-        HttpInstance second = users.start(shedding(2, allAtOnce));
+    void retriesShedRequestsOnInstanceWithCapacity() {
+        CountDownLatch allArrived = new CountDownLatch(4);
+        HttpInstance first = users.start(sheddingHandler(2, allArrived));
+        HttpInstance second = users.start(sheddingHandler(2, allArrived));
 
-        assertThat(posts(4)).containsOnly(200);
+        assertThat(postConcurrently(4)).containsOnly(200);
 
         assertThat(first.requests()).hasSize(4);
         assertThat(second.requests()).hasSize(2);
@@ -47,19 +46,19 @@ class SheddingInstancesTest {
 
     @Test
     void burstFindsTheInstanceWithRoom() {
-        CountDownLatch allAtOnce = new CountDownLatch(BURST);
-        users.start(shedding(1, allAtOnce));
-        users.start(shedding(BURST - 1, allAtOnce));
+        CountDownLatch allArrived = new CountDownLatch(BURST);
+        users.start(sheddingHandler(1, allArrived));
+        users.start(sheddingHandler(BURST - 1, allArrived));
 
-        assertThat(posts(BURST)).containsOnly(200);
+        assertThat(postConcurrently(BURST)).containsOnly(200);
     }
 
     /** Sends {@code count} concurrent requests, and returns their statuses. */
-    private List<Integer> posts(int count) {
+    private List<Integer> postConcurrently(int count) {
         List<CompletableFuture<Integer>> statuses =
                 Stream.generate(this::post).limit(count).toList();
         return statuses.stream()
-                .map(status -> status.completeOnTimeout(0, SOON.toSeconds(), TimeUnit.SECONDS)
+                .map(status -> status.completeOnTimeout(0, AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .join())
                 .toList();
     }
@@ -73,33 +72,34 @@ class SheddingInstancesTest {
                         throw new IllegalStateException(e);
                     }
                 },
-                TestedService.OWN_THREAD);
+                TestedService.NEW_THREAD);
     }
 
     /**
-     * Returns a handler that accepts {@code places} concurrent requests and holds them until all requests have arrived.
+     * Returns a handler that accepts {@code maxConcurrency} concurrent requests and holds them until all requests have
+     * arrived.
      */
-    private static HttpHandler shedding(int places, CountDownLatch allAtOnce) {
-        Semaphore free = new Semaphore(places);
+    private static HttpHandler sheddingHandler(int maxConcurrency, CountDownLatch allArrived) {
+        Semaphore permits = new Semaphore(maxConcurrency);
         return exchange -> {
-            if (!free.tryAcquire()) {
+            if (!permits.tryAcquire()) {
                 LoadShedder.setRejectionHeaders(exchange.getResponseHeaders()::set);
-                HttpInstance.answer(exchange, 503, "full");
+                HttpInstance.sendResponse(exchange, 503, "full");
                 return;
             }
             try {
-                allAtOnce.countDown();
-                await(allAtOnce);
-                HttpInstance.answer(exchange, 200, "done");
+                allArrived.countDown();
+                await(allArrived);
+                HttpInstance.sendResponse(exchange, 200, "done");
             } finally {
-                free.release();
+                permits.release();
             }
         };
     }
 
     private static void await(CountDownLatch latch) throws IOException {
         try {
-            if (!latch.await(SOON.toSeconds(), TimeUnit.SECONDS)) {
+            if (!latch.await(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IOException("The other instance got no request.");
             }
         } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.attempt;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,38 +30,37 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests retries after a retryable status. */
 class StatusRetryTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final VirtualScheduler time = new VirtualScheduler();
     private TestedService users = TestedService.onRealTime();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {502, 503, 504})
     @Tag("F32")
-    void gatewayErrorIsTriedElsewhere(int status) throws IOException {
+    void retriesGatewayErrorOnOtherInstance(int status) throws IOException {
         users.start(status);
         users.start();
 
-        assertThat(users.text(TestedService.request().build())).isEqualTo("u-2");
+        assertThat(users.fetchBody(TestedService.request().build())).isEqualTo("u-2");
         assertThat(users.outcomes).containsExactly(Outcome.GATEWAY_ERROR, Outcome.SUCCESS);
         assertThat(users.inFlight()).isZero();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void madeUpStatusIsNotRetried(boolean hedged) throws IOException {
+    void doesNotRetryLocallyGeneratedStatus(boolean hedged) throws IOException {
         users.close();
         users = TestedService.on(CallRuntime.real(), p -> hedged ? p.hedging(Hedging.after(Duration.ofHours(1))) : p);
         users.start();
         users.start();
-        Request cached =
+        Request cacheOnlyRequest =
                 TestedService.request().cacheControl(CacheControl.FORCE_CACHE).build();
-        OkHttpClient refusing = users.client()
+        OkHttpClient rejectingClient = users.client()
                 .newBuilder()
                 .addInterceptor(chain -> new Response.Builder()
                         .request(chain.request())
@@ -70,23 +70,23 @@ class StatusRetryTest {
                         .build())
                 .build();
 
-        try (Response missed = users.call(cached);
-                Response refused =
-                        refusing.newCall(TestedService.request().build()).execute()) {
-            assertThat(missed.code()).isEqualTo(504);
-            assertThat(refused.code()).isEqualTo(503);
+        try (Response cacheMiss = users.call(cacheOnlyRequest);
+                Response rejection =
+                        rejectingClient.newCall(TestedService.request().build()).execute()) {
+            assertThat(cacheMiss.code()).isEqualTo(504);
+            assertThat(rejection.code()).isEqualTo(503);
         }
 
-        assertThat(users.kinds()).containsExactly("u-1 FIRST CANCELLED", "u-1 FIRST CANCELLED");
-        assertThat(users.running).allMatch(instance -> instance.requests().isEmpty());
+        assertThat(users.attemptSummaries()).containsExactly("u-1 FIRST CANCELLED", "u-1 FIRST CANCELLED");
+        assertThat(users.servers).allMatch(instance -> instance.requests().isEmpty());
     }
 
     @Test
-    void discardedResponseGivesItsConnectionBack() throws IOException {
+    void releasesConnectionOfDiscardedResponse() throws IOException {
         users.start(503);
         users.start();
 
-        users.text(TestedService.request().build());
+        users.fetchBody(TestedService.request().build());
 
         ConnectionPool pool = users.pool();
         assertThat(pool.idleConnectionCount()).isEqualTo(pool.connectionCount()).isEqualTo(2);
@@ -114,7 +114,7 @@ class StatusRetryTest {
         users.start(503);
         users.start();
 
-        assertThat(users.text(TestedService.request().build())).isEqualTo("status 503");
+        assertThat(users.fetchBody(TestedService.request().build())).isEqualTo("status 503");
         assertThat(users.inFlight()).isZero();
     }
 
@@ -126,12 +126,12 @@ class StatusRetryTest {
         users.start(503);
         users.start();
 
-        List<String> answers = new ArrayList<>();
+        List<String> responses = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            answers.add(users.text(TestedService.request().build()));
+            responses.add(users.fetchBody(TestedService.request().build()));
         }
 
-        assertThat(answers).contains("u-2", "status 503");
+        assertThat(responses).contains("u-2", "status 503");
     }
 
     @ParameterizedTest
@@ -143,8 +143,9 @@ class StatusRetryTest {
                 .method(method, RequestBody.create("order", null))
                 .build();
 
-        assertThat(users.text(order)).isEqualTo("status 503");
-        assertThat(users.text(order.newBuilder().header("Idempotency-Key", "7").build()))
+        assertThat(users.fetchBody(order)).isEqualTo("status 503");
+        assertThat(users.fetchBody(
+                        order.newBuilder().header("Idempotency-Key", "7").build()))
                 .isEqualTo("u-2");
     }
 
@@ -152,9 +153,10 @@ class StatusRetryTest {
     void doesNotReplayOneShotBody() throws IOException {
         users.start(503);
         HttpInstance second = users.start();
-        RequestBody once = new TestedService.OneShot();
+        RequestBody oneShotBody = new TestedService.OneShotBody();
 
-        assertThat(users.text(TestedService.request().put(once).build())).isEqualTo("status 503");
+        assertThat(users.fetchBody(TestedService.request().put(oneShotBody).build()))
+                .isEqualTo("status 503");
         assertThat(second.requests()).isEmpty();
     }
 
@@ -163,26 +165,26 @@ class StatusRetryTest {
         users.start(500);
         users.start();
 
-        assertThat(users.text(TestedService.request().build())).isEqualTo("status 500");
+        assertThat(users.fetchBody(TestedService.request().build())).isEqualTo("status 500");
     }
 
     @Test
-    void serverThatAsksForItAtOnceGetsNoPostTwice() throws IOException {
-        HttpInstance only = users.start(503, "Retry-After", "0");
+    void doesNotRetryPostAfterRetryAfterZero() throws IOException {
+        HttpInstance onlyInstance = users.start(503, "Retry-After", "0");
 
         try (Response response = users.call(TestedService.post("order"))) {
             assertThat(response.header("Retry-After")).isEqualTo("0");
         }
-        assertThat(only.requests()).hasSize(1);
+        assertThat(onlyInstance.requests()).hasSize(1);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"99999999999", "000000000000", "+0", "-1", "soon", "sp\u00e4ter"})
-    void retryAfterThatNobodyCanRead(String retryAfter) throws IOException {
+    void ignoresInvalidRetryAfter(String retryAfter) throws IOException {
         users.start(503, "Retry-After", retryAfter);
         HttpInstance second = users.start();
 
-        assertThat(users.text(TestedService.request().build())).isEqualTo("u-2");
+        assertThat(users.fetchBody(TestedService.request().build())).isEqualTo("u-2");
         try (Response response = users.call(TestedService.post("order"))) {
             assertThat(response.header("Retry-After", "")).hasSameSizeAs(retryAfter);
         }
@@ -191,63 +193,63 @@ class StatusRetryTest {
 
     @Test
     void backsOffBeforeRetry() {
-        onVirtualTime();
+        useVirtualTime();
         users.start(503);
         HttpInstance second = users.start();
 
-        CompletableFuture<String> answer = users.getMeanwhile();
-        await().atMost(SOON).until(() -> time.pending() == 1);
+        CompletableFuture<String> result = users.getAsync();
+        await().atMost(AWAIT_TIMEOUT).until(() -> time.pending() == 1);
         time.advance(Duration.ofMillis(12));
         assertThat(time.pending()).isEqualTo(1);
         assertThat(second.requests()).isEmpty();
 
         time.advance(Duration.ofMillis(13));
-        assertThat(answer).succeedsWithin(SOON).isEqualTo("200 u-2");
+        assertThat(result).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("200 u-2");
     }
 
     @Test
     @Tag("F32")
     void retryAfterOfAnotherInstanceDelaysNoRetry() {
-        onVirtualTime();
+        useVirtualTime();
         users.start(503, "Retry-After", "1");
         users.start();
 
-        CompletableFuture<String> answer = users.getMeanwhile();
+        CompletableFuture<String> result = users.getAsync();
 
-        assertThat(answer).succeedsWithin(SOON).isEqualTo("200 u-2");
+        assertThat(result).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("200 u-2");
     }
 
     @Test
     void retriesSoleInstanceAfterRetryAfter() {
-        onVirtualTime();
-        int[] asked = {0};
+        useVirtualTime();
+        int[] requestCount = {0};
         users.start(exchange -> {
             exchange.getResponseHeaders().set("Retry-After", "1");
-            HttpInstance.answer(exchange, ++asked[0] == 1 ? 503 : 200, "asked " + asked[0]);
+            HttpInstance.sendResponse(exchange, ++requestCount[0] == 1 ? 503 : 200, "asked " + requestCount[0]);
         });
 
-        CompletableFuture<String> answer = users.getMeanwhile();
-        await().atMost(SOON).until(() -> time.pending() == 1);
+        CompletableFuture<String> result = users.getAsync();
+        await().atMost(AWAIT_TIMEOUT).until(() -> time.pending() == 1);
         time.advance(Duration.ofMillis(999));
         assertThat(time.pending()).isEqualTo(1);
 
         time.advance(Duration.ofMillis(1));
-        assertThat(answer).succeedsWithin(SOON).isEqualTo("200 asked 2");
+        assertThat(result).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("200 asked 2");
         assertThat(users.inFlight()).isZero();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "2", "soon", "Sun, 06 Nov 2999 08:49:37 GMT"})
     void doesNotRetrySoleInstanceWithoutShortRetryAfter(String retryAfter) throws IOException {
-        HttpInstance only = users.start(503, "Retry-After", retryAfter);
+        HttpInstance onlyInstance = users.start(503, "Retry-After", retryAfter);
 
-        assertThat(users.text(TestedService.request().build())).isEqualTo("status 503");
-        assertThat(only.requests()).hasSize(1);
+        assertThat(users.fetchBody(TestedService.request().build())).isEqualTo("status 503");
+        assertThat(onlyInstance.requests()).hasSize(1);
     }
 
     @Test
-    void aCancelledCallStopsWaiting() throws IOException {
-        onVirtualTime();
+    void cancellationEndsBackoff() throws IOException {
+        useVirtualTime();
         users.start(503);
         users.start();
         var call = users.client().newCall(TestedService.request().build());
@@ -259,17 +261,19 @@ class StatusRetryTest {
                         return e;
                     }
                 },
-                TestedService.OWN_THREAD);
-        await().atMost(SOON).until(() -> time.pending() == 1);
+                TestedService.NEW_THREAD);
+        await().atMost(AWAIT_TIMEOUT).until(() -> time.pending() == 1);
 
         call.cancel();
 
-        assertThat(failure).succeedsWithin(SOON).satisfies(e -> assertThat(e).hasMessage("Canceled"));
+        assertThat(failure)
+                .succeedsWithin(AWAIT_TIMEOUT)
+                .satisfies(e -> assertThat(e).hasMessage("Canceled"));
         assertThat(users.inFlight()).isZero();
         assertThat(time.pending()).isZero();
     }
 
-    private void onVirtualTime() {
+    private void useVirtualTime() {
         users.close();
         users = TestedService.on(CallRuntime.virtual(time), policy -> policy);
     }

@@ -28,17 +28,17 @@ class UnclosedResponseTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     @Test
     @Tag("F87")
-    void itsRestIsNobodyElsesResponse() throws IOException {
+    void leakedBodyDoesNotReachOtherCalls() throws IOException {
         users.start();
 
         for (int collections = 0; collections < 25; collections++) {
-            for (int dropped = 0; dropped < 10; dropped++) {
+            for (int leaks = 0; leaks < 10; leaks++) {
                 Response ignored = users.call(REQUEST);
             }
             System.gc();

@@ -71,16 +71,16 @@ class UploadedBytesTest {
     @SuppressWarnings("NullAway.Init")
     static Path folder;
 
-    private final List<ByteString> stored = new CopyOnWriteArrayList<>();
+    private final List<ByteString> storedBodies = new CopyOnWriteArrayList<>();
     private final TestedService users = TestedService.onRealTime();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     /** The reason why a request is retried. */
-    enum Again {
+    enum ReplayCause {
         RETRY(503),
         REDIRECT(307),
         LOGIN(401),
@@ -88,7 +88,7 @@ class UploadedBytesTest {
 
         private final int status;
 
-        Again(int status) {
+        ReplayCause(int status) {
             this.status = status;
         }
     }
@@ -115,15 +115,15 @@ class UploadedBytesTest {
         WRAPPED_BYTES(true) {
             @Override
             RequestBody body() {
-                return written(-1, sink -> RequestBody.create(CONTENT).writeTo(sink));
+                return customBody(-1, sink -> RequestBody.create(CONTENT).writeTo(sink));
             }
         },
         /** The file is opened for each write. */
-        OWN_FILE(true) {
+        REOPENED_FILE(true) {
             @Override
             RequestBody body() throws IOException {
                 File file = file();
-                return written(file.length(), sink -> {
+                return customBody(file.length(), sink -> {
                     try (InputStream in = Files.newInputStream(file.toPath())) {
                         sink.writeAll(Okio.source(in));
                     }
@@ -133,7 +133,7 @@ class UploadedBytesTest {
         COMPRESSED_BYTES(true) {
             @Override
             RequestBody body() {
-                return compressed(RequestBody.create(CONTENT));
+                return gzip(RequestBody.create(CONTENT));
             }
         },
         STREAM(false) {
@@ -149,11 +149,11 @@ class UploadedBytesTest {
             }
         },
         /** The body's length is the remaining length of the stream. */
-        STREAM_OF_WHAT_IS_LEFT(false) {
+        STREAM_WITH_REMAINING_LENGTH(false) {
             @Override
             RequestBody body() {
                 InputStream in = new ByteArrayInputStream(CONTENT);
-                return new Written(sink -> sink.writeAll(Okio.source(in))) {
+                return new CustomBody(sink -> sink.writeAll(Okio.source(in))) {
                     @Override
                     public long contentLength() throws IOException {
                         return in.available();
@@ -164,10 +164,10 @@ class UploadedBytesTest {
         CLOSED_STREAM(false) {
             @Override
             RequestBody body() {
-                BufferedSource once = Okio.buffer(Okio.source(new ByteArrayInputStream(CONTENT)));
-                return written(-1, sink -> {
-                    try (once) {
-                        sink.writeAll(once);
+                BufferedSource source = Okio.buffer(Okio.source(new ByteArrayInputStream(CONTENT)));
+                return customBody(-1, sink -> {
+                    try (source) {
+                        sink.writeAll(source);
                     }
                 });
             }
@@ -175,7 +175,7 @@ class UploadedBytesTest {
         COMPRESSED_STREAM(false) {
             @Override
             RequestBody body() {
-                return compressed(stream(-1));
+                return gzip(stream(-1));
             }
         },
         STREAM_IN_MULTIPART(false) {
@@ -191,25 +191,25 @@ class UploadedBytesTest {
         PIECE_OF_A_STREAM(false) {
             @Override
             RequestBody body() {
-                Buffer whole = new Buffer().write(CONTENT);
-                return written(CONTENT.length / 4, sink -> sink.write(whole, CONTENT.length / 4));
+                Buffer source = new Buffer().write(CONTENT);
+                return customBody(CONTENT.length / 4, sink -> sink.write(source, CONTENT.length / 4));
             }
         },
         GROWING_FILE(false) {
             @Override
             RequestBody body() throws IOException {
                 File file = file();
-                return written(-1, sink -> {
+                return customBody(-1, sink -> {
                     sink.writeAll(Okio.source(file));
                     Files.write(file.toPath(), CONTENT, StandardOpenOption.APPEND);
                 });
             }
         };
 
-        private final boolean repeatable;
+        private final boolean replayable;
 
-        Kind(boolean repeatable) {
-            this.repeatable = repeatable;
+        Kind(boolean replayable) {
+            this.replayable = replayable;
         }
 
         abstract RequestBody body() throws IOException;
@@ -223,44 +223,45 @@ class UploadedBytesTest {
 
     @ParameterizedTest(name = "{0}, {1}, {2}")
     @MethodSource("cases")
-    void whatWasSentArrives(Kind kind, Again again, Protocol protocol) throws IOException {
-        start(protocol, again);
+    void replaysIdenticalBytesOrReturnsFirstResponse(Kind kind, ReplayCause cause, Protocol protocol)
+            throws IOException {
+        start(protocol, cause);
         OkHttpClient client = client(protocol);
         ByteString content = kind.content();
 
         try (Response response =
                 client.newCall(TestedService.request().put(kind.body()).build()).execute()) {
-            assertThat(response.code()).isEqualTo(kind.repeatable ? 200 : again.status);
+            assertThat(response.code()).isEqualTo(kind.replayable ? 200 : cause.status);
         }
 
-        assertThat(stored).isEqualTo(kind.repeatable ? List.of(content) : List.of());
+        assertThat(storedBodies).isEqualTo(kind.replayable ? List.of(content) : List.of());
         assertThat(users.inFlight()).isZero();
     }
 
     static Stream<Arguments> cases() {
         return Stream.of(Kind.values())
-                .flatMap(kind -> Stream.of(Again.RETRY, Again.REDIRECT, Again.LOGIN)
-                        .flatMap(again -> Stream.of(Protocol.HTTP_1_1, Protocol.H2_PRIOR_KNOWLEDGE)
-                                .map(protocol -> Arguments.of(kind, again, protocol))));
+                .flatMap(kind -> Stream.of(ReplayCause.RETRY, ReplayCause.REDIRECT, ReplayCause.LOGIN)
+                        .flatMap(cause -> Stream.of(Protocol.HTTP_1_1, Protocol.H2_PRIOR_KNOWLEDGE)
+                                .map(protocol -> Arguments.of(kind, cause, protocol))));
     }
 
     @ParameterizedTest(name = "known length: {0}, a stream: {1}")
     @CsvSource({"true, false, true", "false, false, false", "true, true, false", "false, true, false"})
-    void bodyThatBrokeOff(boolean known, boolean stream, boolean arrives) throws IOException {
+    void replaysInterruptedBodyOnlyIfSafe(boolean hasLength, boolean stream, boolean arrives) throws IOException {
         byte[] zeros = new byte[100_000];
-        InputStream once = new ByteArrayInputStream(zeros);
-        CountDownLatch broken = new CountDownLatch(1);
-        try (ServerSocket breaking = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            TestedService.OWN_THREAD.execute(() -> breakOff(breaking, broken));
-            users.offer(ServiceInstance.named("users")
+        InputStream source = new ByteArrayInputStream(zeros);
+        CountDownLatch connectionReset = new CountDownLatch(1);
+        try (ServerSocket resettingServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            TestedService.NEW_THREAD.execute(() -> resetConnection(resettingServer, connectionReset));
+            users.addInstance(ServiceInstance.named("users")
                     .host("127.0.0.1")
-                    .port(breaking.getLocalPort())
+                    .port(resettingServer.getLocalPort())
                     .build());
-            start(Protocol.HTTP_1_1, Again.NEVER);
-            RequestBody body = written(known ? zeros.length : -1, sink -> {
-                InputStream in = stream ? once : new ByteArrayInputStream(zeros);
+            start(Protocol.HTTP_1_1, ReplayCause.NEVER);
+            RequestBody body = customBody(hasLength ? zeros.length : -1, sink -> {
+                InputStream in = stream ? source : new ByteArrayInputStream(zeros);
                 sink.write(in.readNBytes(zeros.length / 2)).flush();
-                await(broken);
+                await(connectionReset);
                 sink.write(in.readAllBytes()).flush();
             });
             Request upload = TestedService.request().put(body).build();
@@ -271,43 +272,43 @@ class UploadedBytesTest {
                 assertThatThrownBy(() -> users.call(upload)).isInstanceOf(IOException.class);
             }
         }
-        assertThat(stored).isEqualTo(arrives ? List.of(ByteString.of(zeros)) : List.of());
+        assertThat(storedBodies).isEqualTo(arrives ? List.of(ByteString.of(zeros)) : List.of());
     }
 
     @Test
-    void restOfAStreamIsNotReadInVain() throws IOException {
+    void stopsReadingStreamThatCannotBeReplayed() throws IOException {
         long length = 1L << 30;
         Random content = new Random(7);
-        AtomicLong read = new AtomicLong();
-        RequestBody stream = written(length, sink -> {
-            for (byte[] piece = new byte[8_192]; read.get() < length; read.addAndGet(piece.length)) {
+        AtomicLong readCount = new AtomicLong();
+        RequestBody stream = customBody(length, sink -> {
+            for (byte[] piece = new byte[8_192]; readCount.get() < length; readCount.addAndGet(piece.length)) {
                 content.nextBytes(piece);
                 sink.write(piece);
             }
         });
-        try (ServerSocket breaking = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            TestedService.OWN_THREAD.execute(() -> breakOff(breaking, new CountDownLatch(1)));
-            users.offer(ServiceInstance.named("users")
+        try (ServerSocket resettingServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            TestedService.NEW_THREAD.execute(() -> resetConnection(resettingServer, new CountDownLatch(1)));
+            users.addInstance(ServiceInstance.named("users")
                     .host("127.0.0.1")
-                    .port(breaking.getLocalPort())
+                    .port(resettingServer.getLocalPort())
                     .build());
-            start(Protocol.HTTP_1_1, Again.NEVER);
+            start(Protocol.HTTP_1_1, ReplayCause.NEVER);
 
             assertThatThrownBy(
                             () -> users.call(TestedService.request().put(stream).build()))
                     .isInstanceOf(IOException.class);
         }
-        assertThat(read.get()).isLessThan(length / 2);
+        assertThat(readCount.get()).isLessThan(length / 2);
     }
 
     @Test
-    void bodyOfACancelledCallIsNotReadOn() throws IOException {
-        AtomicInteger read = new AtomicInteger();
+    void stopsReadingBodyAfterCancellation() throws IOException {
+        AtomicInteger readCount = new AtomicInteger();
         AtomicReference<Call> call = new AtomicReference<>();
-        start(Protocol.HTTP_1_1, Again.RETRY);
-        RequestBody body = written(-1, sink -> {
+        start(Protocol.HTTP_1_1, ReplayCause.RETRY);
+        RequestBody body = customBody(-1, sink -> {
             for (int piece = 0; piece < 100; piece++) {
-                if (read.getAndIncrement() == 100) {
+                if (readCount.getAndIncrement() == 100) {
                     requireNonNull(call.get()).cancel();
                 }
                 sink.write(CONTENT);
@@ -316,18 +317,18 @@ class UploadedBytesTest {
         call.set(users.client().newCall(TestedService.request().put(body).build()));
 
         assertThatThrownBy(() -> requireNonNull(call.get()).execute()).isInstanceOf(IOException.class);
-        assertThat(read.get()).isLessThan(110);
+        assertThat(readCount.get()).isLessThan(110);
     }
 
     /** Closes the first connection after part of the request has arrived. */
-    private static void breakOff(ServerSocket server, CountDownLatch broken) {
+    private static void resetConnection(ServerSocket server, CountDownLatch connectionReset) {
         try (Socket socket = server.accept()) {
             socket.getInputStream().readNBytes(1_000);
             socket.setSoLinger(true, 0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
-            broken.countDown();
+            connectionReset.countDown();
         }
     }
 
@@ -341,7 +342,7 @@ class UploadedBytesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"WRAPPED_BYTES", "STREAM"})
-    void requestTimeout(Kind kind) throws IOException {
+    void retries408OnlyIfBodyIsReplayable(Kind kind) throws IOException {
         MockWebServer server = users.start(new MockWebServer());
         server.enqueue(new MockResponse.Builder().build());
         server.enqueue(new MockResponse.Builder()
@@ -349,30 +350,30 @@ class UploadedBytesTest {
                 .addHeader("Connection", "close")
                 .build());
         server.enqueue(new MockResponse.Builder().build());
-        users.text(TestedService.request().build());
+        users.fetchBody(TestedService.request().build());
 
         try (Response response =
                 users.call(TestedService.request().put(kind.body()).build())) {
-            assertThat(response.code()).isEqualTo(kind.repeatable ? 200 : 408);
+            assertThat(response.code()).isEqualTo(kind.replayable ? 200 : 408);
         }
-        assertThat(server.getRequestCount()).isEqualTo(kind.repeatable ? 3 : 2);
+        assertThat(server.getRequestCount()).isEqualTo(kind.replayable ? 3 : 2);
     }
 
-    private void start(Protocol protocol, Again again) throws IOException {
-        AtomicInteger asked = new AtomicInteger();
+    private void start(Protocol protocol, ReplayCause cause) throws IOException {
+        AtomicInteger requestCount = new AtomicInteger();
         for (int i = 0; i < 2; i++) {
             MockWebServer server = new MockWebServer();
             server.setProtocols(List.of(protocol));
             server.setDispatcher(new Dispatcher() {
                 @Override
                 public MockResponse dispatch(RecordedRequest request) {
-                    if (asked.getAndIncrement() == 0 && again != Again.NEVER) {
+                    if (requestCount.getAndIncrement() == 0 && cause != ReplayCause.NEVER) {
                         return new MockResponse.Builder()
-                                .code(again.status)
+                                .code(cause.status)
                                 .addHeader("Location", "/elsewhere")
                                 .build();
                     }
-                    stored.add(request.getBody() == null ? ByteString.EMPTY : request.getBody());
+                    storedBodies.add(request.getBody() == null ? ByteString.EMPTY : request.getBody());
                     return new MockResponse.Builder().build();
                 }
             });
@@ -381,7 +382,7 @@ class UploadedBytesTest {
     }
 
     private OkHttpClient client(Protocol protocol) {
-        return users.clients.like(new OkHttpClient.Builder()
+        return users.clients.newBalancedClient(new OkHttpClient.Builder()
                 .protocols(List.of(protocol))
                 .authenticator((route, response) -> response.request()
                         .newBuilder()
@@ -395,10 +396,10 @@ class UploadedBytesTest {
     }
 
     /** A typical custom request body. */
-    private static class Written extends RequestBody {
+    private static class CustomBody extends RequestBody {
         private final Writer writer;
 
-        Written(Writer writer) {
+        CustomBody(Writer writer) {
             this.writer = writer;
         }
 
@@ -413,8 +414,8 @@ class UploadedBytesTest {
         }
     }
 
-    private static RequestBody written(long length, Writer writer) {
-        return new Written(writer) {
+    private static RequestBody customBody(long length, Writer writer) {
+        return new CustomBody(writer) {
             @Override
             public long contentLength() {
                 return length;
@@ -424,14 +425,14 @@ class UploadedBytesTest {
 
     private static RequestBody stream(long length) {
         InputStream in = new ByteArrayInputStream(CONTENT);
-        return written(length, sink -> sink.writeAll(Okio.source(in)));
+        return customBody(length, sink -> sink.writeAll(Okio.source(in)));
     }
 
     /** Compresses the body as in OkHttp's gzip recipe, which closes the sink at the end. */
-    private static RequestBody compressed(RequestBody body) {
-        return written(-1, sink -> {
-            try (BufferedSink compressing = Okio.buffer(new GzipSink(sink))) {
-                body.writeTo(compressing);
+    private static RequestBody gzip(RequestBody body) {
+        return customBody(-1, sink -> {
+            try (BufferedSink gzipSink = Okio.buffer(new GzipSink(sink))) {
+                body.writeTo(gzipSink);
             }
         });
     }

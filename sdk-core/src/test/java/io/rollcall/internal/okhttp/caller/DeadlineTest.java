@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.caller;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -32,47 +33,46 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the timeouts of attempts and of whole calls. */
 class DeadlineTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Duration TICK = Duration.ofMillis(300);
+    private static final Duration TIMEOUT = Duration.ofMillis(300);
 
     private final VirtualScheduler time = new VirtualScheduler();
     private TestedService users = TestedService.onRealTime();
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     @Test
     @Tag("F32")
-    void attemptThatTakesTooLongIsMadeElsewhere() {
-        onVirtualTime(policy -> policy.attemptTimeout(TICK));
-        HttpInstance hanging = users.startHanging();
+    void retriesOnOtherInstanceAfterAttemptTimeout() {
+        useVirtualTime(policy -> policy.attemptTimeout(TIMEOUT));
+        HttpInstance hangingInstance = users.startHanging();
         users.start();
 
-        CompletableFuture<String> answer = users.getMeanwhile();
-        await().atMost(SOON).until(() -> hanging.requests().size() == 1);
-        time.advance(TICK);
+        CompletableFuture<String> result = users.getAsync();
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        time.advance(TIMEOUT);
 
-        assertThat(answer).succeedsWithin(SOON).isEqualTo("200 u-2");
-        assertThat(users.kinds()).containsExactly("u-1 FIRST TIMEOUT", "u-2 RETRY SUCCESS");
+        assertThat(result).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("200 u-2");
+        assertThat(users.attemptSummaries()).containsExactly("u-1 FIRST TIMEOUT", "u-2 RETRY SUCCESS");
         assertThat(users.inFlight()).isZero();
         assertThat(time.pending()).isZero();
     }
 
     @Test
     @Tag("F49")
-    void lateResponsesAreNoFailedConnections() {
-        onVirtualTime(policy -> policy.attemptTimeout(TICK).retry(retry -> retry.attempts(1)));
-        HttpInstance late = users.startHanging();
+    void doesNotCountTimeoutAsConnectionFailure() {
+        useVirtualTime(policy -> policy.attemptTimeout(TIMEOUT).retry(retry -> retry.attempts(1)));
+        HttpInstance hangingInstance = users.startHanging();
         users.start();
 
         for (int i = 1; i <= 2; i++) {
             int calls = i;
-            CompletableFuture<String> response = users.getMeanwhile();
-            await().atMost(SOON).until(() -> late.requests().size() == calls);
-            time.advance(TICK);
-            assertThat(response).succeedsWithin(SOON);
+            CompletableFuture<String> response = users.getAsync();
+            await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == calls);
+            time.advance(TIMEOUT);
+            assertThat(response).succeedsWithin(AWAIT_TIMEOUT);
         }
 
         assertThat(users.outcomes).containsExactly(Outcome.TIMEOUT, Outcome.TIMEOUT);
@@ -80,15 +80,15 @@ class DeadlineTest {
     }
 
     @Test
-    void noAttemptBeginsWhenTheTimeOfTheCallIsOver() {
-        onVirtualTime(policy -> policy.retry(retry -> retry.attempts(3)));
+    void startsNoAttemptAfterCallTimeout() {
+        useVirtualTime(policy -> policy.retry(retry -> retry.attempts(3)));
         users.start(exchange -> {
-            time.advance(SOON);
-            HttpInstance.breakOff(exchange);
+            time.advance(AWAIT_TIMEOUT);
+            HttpInstance.dropConnection(exchange);
         });
         users.start();
         Call call = users.client().newCall(TestedService.request().build());
-        call.timeout().timeout(SOON.toSeconds(), TimeUnit.SECONDS);
+        call.timeout().timeout(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
         assertThatThrownBy(call::execute)
                 .isInstanceOf(InterruptedIOException.class)
@@ -100,16 +100,16 @@ class DeadlineTest {
 
     @Test
     void doesNotRetryPostAfterTimeout() {
-        onVirtualTime(policy -> policy.attemptTimeout(TICK));
-        HttpInstance hanging = users.startHanging();
+        useVirtualTime(policy -> policy.attemptTimeout(TIMEOUT));
+        HttpInstance hangingInstance = users.startHanging();
         HttpInstance other = users.start();
 
         CompletableFuture<Throwable> failure = failureOf(TestedService.post("order"));
-        await().atMost(SOON).until(() -> hanging.requests().size() == 1);
-        time.advance(TICK);
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        time.advance(TIMEOUT);
 
         assertThat(failure)
-                .succeedsWithin(SOON)
+                .succeedsWithin(AWAIT_TIMEOUT)
                 .satisfies(e -> assertThat(e)
                         .isInstanceOf(SocketTimeoutException.class)
                         .hasMessageStartingWith("POST http://users/")
@@ -119,14 +119,14 @@ class DeadlineTest {
     }
 
     @Test
-    void theBodyMayTakeLongerThanTheAttempt() throws IOException {
-        onVirtualTime(policy -> policy.attemptTimeout(TICK).timeout(TICK.multipliedBy(2)));
-        CountDownLatch rest = new CountDownLatch(1);
-        users.start(exchange -> inTwoParts(exchange, rest));
+    void doesNotApplyPolicyTimeoutsToBody() throws IOException {
+        useVirtualTime(policy -> policy.attemptTimeout(TIMEOUT).timeout(TIMEOUT.multipliedBy(2)));
+        CountDownLatch release = new CountDownLatch(1);
+        users.start(exchange -> respondInTwoParts(exchange, release));
 
         try (Response response = users.call(TestedService.request().build())) {
-            time.advance(TICK.multipliedBy(10));
-            rest.countDown();
+            time.advance(TIMEOUT.multipliedBy(10));
+            release.countDown();
             assertThat(response.body().string()).isEqualTo("begun and ended");
         }
         assertThat(users.outcomes).containsExactly(Outcome.SUCCESS);
@@ -134,19 +134,19 @@ class DeadlineTest {
 
     @Test
     void timeoutCoversAllAttempts() {
-        onVirtualTime(policy -> policy.attemptTimeout(TICK).timeout(Duration.ofMillis(500)));
+        useVirtualTime(policy -> policy.attemptTimeout(TIMEOUT).timeout(Duration.ofMillis(500)));
         HttpInstance first = users.startHanging();
         HttpInstance second = users.startHanging();
 
         CompletableFuture<Throwable> failure = failureOf(TestedService.request().build());
-        await().atMost(SOON).until(() -> first.requests().size() == 1);
-        time.advance(TICK);
-        await().atMost(SOON).until(() -> second.requests().size() == 1);
+        await().atMost(AWAIT_TIMEOUT).until(() -> first.requests().size() == 1);
+        time.advance(TIMEOUT);
+        await().atMost(AWAIT_TIMEOUT).until(() -> second.requests().size() == 1);
         assertThat(failure).isNotDone();
         time.advance(Duration.ofMillis(200));
 
         assertThat(failure)
-                .succeedsWithin(SOON)
+                .succeedsWithin(AWAIT_TIMEOUT)
                 .satisfies(
                         e -> assertThat(e)
                                 .isInstanceOf(SocketTimeoutException.class)
@@ -159,16 +159,16 @@ class DeadlineTest {
 
     @Test
     void timeoutAppliesWithoutAttemptTimeout() {
-        onVirtualTime(policy -> policy.timeout(TICK));
-        HttpInstance hanging = users.startHanging();
+        useVirtualTime(policy -> policy.timeout(TIMEOUT));
+        HttpInstance hangingInstance = users.startHanging();
         users.start();
 
         CompletableFuture<Throwable> failure = failureOf(TestedService.request().build());
-        await().atMost(SOON).until(() -> hanging.requests().size() == 1);
-        time.advance(TICK);
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        time.advance(TIMEOUT);
 
         assertThat(failure)
-                .succeedsWithin(SOON)
+                .succeedsWithin(AWAIT_TIMEOUT)
                 .satisfies(e -> assertThat(e)
                         .isInstanceOf(SocketTimeoutException.class)
                         .hasCauseInstanceOf(ServiceCallException.class));
@@ -177,27 +177,27 @@ class DeadlineTest {
 
     @Test
     void skipsRetryWhoseDelayExceedsTimeout() {
-        onVirtualTime(policy -> policy.timeout(Duration.ofMillis(10)));
+        useVirtualTime(policy -> policy.timeout(Duration.ofMillis(10)));
         users.start(503);
         users.start();
 
-        assertThat(users.getMeanwhile()).succeedsWithin(SOON).isEqualTo("503 status 503");
+        assertThat(users.getAsync()).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("503 status 503");
         assertThat(users.inFlight()).isZero();
     }
 
     @Test
     void discardsResponseThatArrivesAtTimeout() {
-        onVirtualTime(policy -> policy.timeout(TICK));
+        useVirtualTime(policy -> policy.timeout(TIMEOUT));
         users.start();
-        OkHttpClient late = users.clients.like(new OkHttpClient.Builder()
+        OkHttpClient client = users.clients.newBalancedClient(new OkHttpClient.Builder()
                 .addNetworkInterceptor(chain -> {
                     Response response = chain.proceed(chain.request());
-                    time.advance(TICK);
+                    time.advance(TIMEOUT);
                     return response;
                 })
                 .build());
 
-        assertThatThrownBy(() -> late.newCall(TestedService.request().build()).execute())
+        assertThatThrownBy(() -> client.newCall(TestedService.request().build()).execute())
                 .isInstanceOf(SocketTimeoutException.class)
                 .hasCauseInstanceOf(ServiceCallException.class)
                 .hasMessageContaining("the timeout of 300ms");
@@ -206,14 +206,14 @@ class DeadlineTest {
 
     @Test
     @Tag("F32")
-    void readTimeoutIsTriedElsewhere() throws IOException {
+    void retriesOnOtherInstanceAfterReadTimeout() throws IOException {
         users.startHanging();
         users.start();
-        var impatient =
+        var shortTimeoutClient =
                 users.client().newBuilder().readTimeout(Duration.ofSeconds(5)).build();
 
         try (Response response =
-                impatient.newCall(TestedService.request().build()).execute()) {
+                shortTimeoutClient.newCall(TestedService.request().build()).execute()) {
             assertThat(response.body().string()).isEqualTo("u-2");
         }
     }
@@ -224,36 +224,39 @@ class DeadlineTest {
         users = TestedService.on(CallRuntime.real(), p -> p.retry(r -> r.onTimeout(false)));
         users.startHanging();
         users.start();
-        var impatient = users.client().newBuilder().readTimeout(TICK).build();
+        var shortTimeoutClient =
+                users.client().newBuilder().readTimeout(TIMEOUT).build();
 
-        assertThatThrownBy(
-                        () -> impatient.newCall(TestedService.request().build()).execute())
+        assertThatThrownBy(() -> shortTimeoutClient
+                        .newCall(TestedService.request().build())
+                        .execute())
                 .isInstanceOf(SocketTimeoutException.class);
     }
 
     @Test
     void okHttpCallTimeoutCoversBodyOfRetry() throws IOException {
         users.start(503);
-        users.start(exchange -> inTwoParts(exchange, new CountDownLatch(1)));
-        var impatient =
+        users.start(exchange -> respondInTwoParts(exchange, new CountDownLatch(1)));
+        var shortTimeoutClient =
                 users.client().newBuilder().callTimeout(Duration.ofSeconds(5)).build();
 
         try (Response response =
-                impatient.newCall(TestedService.request().build()).execute()) {
+                shortTimeoutClient.newCall(TestedService.request().build()).execute()) {
             assertThatThrownBy(() -> response.body().string()).isInstanceOf(InterruptedIOException.class);
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void okHttpsBoundOfTheCallCountsAgainstTheInstance(boolean callsOfTheirOwn) {
-        onVirtualTime(policy -> policy.attemptTimeout(callsOfTheirOwn ? Duration.ofDays(1) : null));
+    void countsOkHttpCallTimeoutAgainstInstance(boolean separateAttempts) {
+        useVirtualTime(policy -> policy.attemptTimeout(separateAttempts ? Duration.ofDays(1) : null));
         users.startHanging();
-        var impatient =
+        var shortTimeoutClient =
                 users.client().newBuilder().callTimeout(Duration.ofSeconds(2)).build();
 
-        assertThatThrownBy(
-                        () -> impatient.newCall(TestedService.request().build()).execute())
+        assertThatThrownBy(() -> shortTimeoutClient
+                        .newCall(TestedService.request().build())
+                        .execute())
                 .isInstanceOf(InterruptedIOException.class)
                 .hasMessage("timeout");
         assertThat(users.outcomes).containsExactly(Outcome.TIMEOUT);
@@ -262,31 +265,31 @@ class DeadlineTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aCallThatItsCallerCancelsLateDoesNotCountAgainstTheInstance(boolean callsOfTheirOwn) {
-        onVirtualTime(policy -> policy.attemptTimeout(callsOfTheirOwn ? Duration.ofDays(1) : null));
-        HttpInstance hanging = users.startHanging();
+    void doesNotCountLateCancellationAgainstInstance(boolean separateAttempts) {
+        useVirtualTime(policy -> policy.attemptTimeout(separateAttempts ? Duration.ofDays(1) : null));
+        HttpInstance hangingInstance = users.startHanging();
         Call call = users.client()
                 .newBuilder()
                 .callTimeout(Duration.ofHours(1))
                 .build()
                 .newCall(TestedService.request().build());
         CompletableFuture<Throwable> failure = failureOf(call);
-        await().atMost(SOON).until(() -> hanging.requests().size() == 1);
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
 
         time.advance(Duration.ofHours(2));
         call.cancel();
 
-        assertThat(failure).succeedsWithin(SOON).isInstanceOf(IOException.class);
+        assertThat(failure).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(IOException.class);
         assertThat(users.outcomes).containsExactly(Outcome.CANCELLED);
         assertThat(users.inFlight()).isZero();
     }
 
-    private static void inTwoParts(HttpExchange exchange, CountDownLatch rest) throws IOException {
+    private static void respondInTwoParts(HttpExchange exchange, CountDownLatch release) throws IOException {
         exchange.sendResponseHeaders(200, 0);
         exchange.getResponseBody().write("begun".getBytes(java.nio.charset.StandardCharsets.UTF_8));
         exchange.getResponseBody().flush();
         try {
-            rest.await();
+            release.await();
         } catch (InterruptedException e) {
             throw new IOException("The test is over.", e);
         }
@@ -306,10 +309,10 @@ class DeadlineTest {
                         return e;
                     }
                 },
-                TestedService.OWN_THREAD);
+                TestedService.NEW_THREAD);
     }
 
-    private void onVirtualTime(UnaryOperator<ServicePolicy.Builder> policy) {
+    private void useVirtualTime(UnaryOperator<ServicePolicy.Builder> policy) {
         users.close();
         users = TestedService.on(CallRuntime.virtual(time), policy);
     }

@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.caller;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -36,18 +37,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests calls to a service whose only bulkhead permit is held by a hanging call. */
 class QueuedCallTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Bulkhead ONE = Bulkhead.builder().maxConcurrentCalls(1).build();
+    private static final Bulkhead SINGLE_PERMIT =
+            Bulkhead.builder().maxConcurrentCalls(1).build();
 
     private final VirtualScheduler time = new VirtualScheduler();
-    private final TestedService users = TestedService.on(CallRuntime.virtual(time), policy -> policy.bulkhead(ONE));
-    private final HttpInstance hanging = users.startHanging();
+    private final TestedService users =
+            TestedService.on(CallRuntime.virtual(time), policy -> policy.bulkhead(SINGLE_PERMIT));
+    private final HttpInstance hangingInstance = users.startHanging();
     private final OkHttpClient client = users.client();
-    private final Call holder = newCall();
+    private final Call permitHolder = newCall();
 
     QueuedCallTest() {
-        enqueue(holder);
-        await().atMost(SOON).until(() -> hanging.requests().size() == 1);
+        enqueue(permitHolder);
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
     }
 
     @AfterEach
@@ -58,75 +60,79 @@ class QueuedCallTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void queuedCallFailsAtItsTimeout(boolean blocking) {
-        change(policy -> policy.timeout(Duration.ofSeconds(1)));
-        CompletableFuture<Throwable> queued = start(blocking);
+        updatePolicy(policy -> policy.timeout(Duration.ofSeconds(1)));
+        CompletableFuture<Throwable> queuedCall = start(blocking);
         awaitQueued();
 
         time.advance(Duration.ofSeconds(1));
 
-        assertThat(queued).succeedsWithin(SOON).isInstanceOf(SocketTimeoutException.class);
-        ServiceCallException failure = ServiceCallException.find(queued.join()).orElseThrow();
+        assertThat(queuedCall).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(SocketTimeoutException.class);
+        ServiceCallException failure =
+                ServiceCallException.find(queuedCall.join()).orElseThrow();
         assertThat(failure.reason()).isEqualTo(Reason.TIMEOUT);
         assertThat(failure.mayHaveBeenProcessed()).isFalse();
-        assertThat(hanging.requests()).hasSize(1);
+        assertThat(hangingInstance.requests()).hasSize(1);
     }
 
     @Test
     void explainsCallTimeoutThatExpiresBeforeRejectionIsDelivered() {
-        change(policy -> policy.bulkhead(limits -> limits.maxConcurrentCalls(1).maxQueuedCalls(0)));
-        OkHttpClient.Builder late = client.newBuilder().callTimeout(Duration.ofMillis(1));
-        late.interceptors().add(0, chain -> {
-            await().atMost(SOON).until(chain.call()::isCanceled);
+        updatePolicy(
+                policy -> policy.bulkhead(limits -> limits.maxConcurrentCalls(1).maxQueuedCalls(0)));
+        OkHttpClient.Builder builder = client.newBuilder().callTimeout(Duration.ofMillis(1));
+        builder.interceptors().add(0, chain -> {
+            await().atMost(AWAIT_TIMEOUT).until(chain.call()::isCanceled);
             return chain.proceed(chain.request());
         });
 
-        assertThat(reason(enqueue(late.build().newCall(TestedService.request().build()))))
+        assertThat(reason(
+                        enqueue(builder.build().newCall(TestedService.request().build()))))
                 .isEqualTo(Reason.TIMEOUT);
     }
 
     @Test
     void timeInQueueCountsTowardTimeout() {
-        change(policy -> policy.timeout(Duration.ofSeconds(1)));
+        updatePolicy(policy -> policy.timeout(Duration.ofSeconds(1)));
         enqueue(newCall());
         time.advance(Duration.ofMillis(700));
 
-        holder.cancel();
+        permitHolder.cancel();
 
-        await().atMost(SOON).until(() -> hanging.requests().size() == 2);
-        assertThat(hanging.requests().get(1).getRequestHeaders().getFirst(Deadline.HEADER))
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 2);
+        assertThat(hangingInstance.requests().get(1).getRequestHeaders().getFirst(Deadline.HEADER))
                 .isEqualTo("300");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void timeoutAfterLongWaitInQueueDoesNotCountAgainstInstance(boolean blocking) {
-        change(policy -> policy.timeout(Duration.ofSeconds(1)));
-        CompletableFuture<Throwable> queued = start(blocking);
+        updatePolicy(policy -> policy.timeout(Duration.ofSeconds(1)));
+        CompletableFuture<Throwable> queuedCall = start(blocking);
         awaitQueued();
         time.advance(Duration.ofMillis(700));
-        holder.cancel();
-        await().atMost(SOON).until(() -> hanging.requests().size() == 2);
+        permitHolder.cancel();
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 2);
 
         time.advance(Duration.ofMillis(300));
 
-        assertThat(reason(queued)).isEqualTo(Reason.TIMEOUT);
+        assertThat(reason(queuedCall)).isEqualTo(Reason.TIMEOUT);
         assertThat(users.outcomes).containsOnly(Outcome.CANCELLED);
     }
 
     @Test
-    void pollOfOneInstanceNeedsNoPlace() {
-        OnlyInstance polled = new OnlyInstance(hanging.instance().build());
+    void pollOfOneInstanceNeedsNoPermit() {
+        OnlyInstance target = new OnlyInstance(hangingInstance.instance().build());
 
         enqueue(client.newCall(
-                TestedService.request().tag(OnlyInstance.class, polled).build()));
+                TestedService.request().tag(OnlyInstance.class, target).build()));
 
-        assertThat(users.clients.calls().bulkheads().queuedCalls("users")).isZero();
-        await().atMost(SOON).until(() -> hanging.requests().size() == 2);
+        assertThat(users.clients.environment().bulkheads().queuedCalls("users")).isZero();
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 2);
     }
 
     @Test
     void rejectedCallFailsImmediately() {
-        change(policy -> policy.bulkhead(ONE.toBuilder().maxQueuedCalls(0).build()));
+        updatePolicy(policy ->
+                policy.bulkhead(SINGLE_PERMIT.toBuilder().maxQueuedCalls(0).build()));
 
         assertThat(reason(enqueue(newCall()))).isEqualTo(Reason.BULKHEAD_FULL);
         assertThatThrownBy(newCall()::execute)
@@ -137,12 +143,14 @@ class QueuedCallTest {
     @ParameterizedTest
     @ValueSource(strings = {"http://localhost/", "http://placeholder/"})
     void limitAppliesIfInterceptorChoosesService(String placeholder) {
-        change(policy -> policy.bulkhead(ONE.toBuilder().maxQueuedCalls(0).build()));
-        OkHttpClient rewriting = users.clients.like(new OkHttpClient.Builder()
+        updatePolicy(policy ->
+                policy.bulkhead(SINGLE_PERMIT.toBuilder().maxQueuedCalls(0).build()));
+        OkHttpClient rewritingClient = users.clients.newBalancedClient(new OkHttpClient.Builder()
                 .addInterceptor(chain -> chain.proceed(TestedService.request().build()))
                 .build());
 
-        Call call = rewriting.newCall(TestedService.request().url(placeholder).build());
+        Call call =
+                rewritingClient.newCall(TestedService.request().url(placeholder).build());
 
         assertThat(reason(enqueue(call))).isEqualTo(Reason.BULKHEAD_FULL);
     }
@@ -150,14 +158,14 @@ class QueuedCallTest {
     @Test
     void callsToManyOrdinaryHostsShareOneLimit() {
         AtomicInteger threads = new AtomicInteger();
-        ExecutorService counting = new ScheduledThreadPoolExecutor(0) {
+        ExecutorService executor = new ScheduledThreadPoolExecutor(0) {
             @Override
             public void execute(Runnable call) {
                 threads.incrementAndGet();
             }
         };
-        OkHttpClient crawler = users.clients.like(
-                new OkHttpClient.Builder().dispatcher(new Dispatcher(counting)).build());
+        OkHttpClient crawler = users.clients.newBalancedClient(
+                new OkHttpClient.Builder().dispatcher(new Dispatcher(executor)).build());
 
         for (int host = 0; host < 5_000; host++) {
             enqueue(crawler.newCall(
@@ -170,23 +178,23 @@ class QueuedCallTest {
     @Test
     void cancelledCallLeavesQueue() {
         Call call = newCall();
-        CompletableFuture<Throwable> queued = enqueue(call);
+        CompletableFuture<Throwable> queuedCall = enqueue(call);
 
         call.cancel();
 
-        assertThat(queued)
-                .succeedsWithin(SOON)
+        assertThat(queuedCall)
+                .succeedsWithin(AWAIT_TIMEOUT)
                 .satisfies(e -> assertThat(ServiceCallException.find(e)).isEmpty());
-        assertThat(users.clients.calls().bulkheads().queuedCalls("users")).isZero();
+        assertThat(users.clients.environment().bulkheads().queuedCalls("users")).isZero();
     }
 
     @Test
     void closingFailsQueuedAndLaterCalls() {
-        CompletableFuture<Throwable> queued = enqueue(newCall());
+        CompletableFuture<Throwable> queuedCall = enqueue(newCall());
 
         users.clients.close();
 
-        assertThat(reason(queued)).isEqualTo(Reason.CLOSED);
+        assertThat(reason(queuedCall)).isEqualTo(Reason.CLOSED);
         assertThat(reason(enqueue(newCall()))).isEqualTo(Reason.CLOSED);
     }
 
@@ -194,23 +202,24 @@ class QueuedCallTest {
     void callsContinueAfterLibraryShutsDownExecutor() {
         client.dispatcher().executorService().shutdown();
 
-        holder.cancel();
+        permitHolder.cancel();
         enqueue(newCall());
 
-        await().atMost(SOON).until(() -> hanging.requests().size() == 2);
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 2);
     }
 
     private CompletableFuture<Throwable> start(boolean blocking) {
         return blocking
-                ? CompletableFuture.supplyAsync(() -> catchThrowable(newCall()::execute), TestedService.OWN_THREAD)
+                ? CompletableFuture.supplyAsync(() -> catchThrowable(newCall()::execute), TestedService.NEW_THREAD)
                 : enqueue(newCall());
     }
 
     private void awaitQueued() {
-        await().atMost(SOON).until(() -> users.clients.calls().bulkheads().queuedCalls("users") == 1);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> users.clients.environment().bulkheads().queuedCalls("users") == 1);
     }
 
-    private void change(UnaryOperator<ServicePolicy.Builder> change) {
+    private void updatePolicy(UnaryOperator<ServicePolicy.Builder> change) {
         users.balancer.setPolicy(
                 change.apply(users.balancer.policy().toBuilder()).build());
     }
@@ -220,7 +229,7 @@ class QueuedCallTest {
     }
 
     private static Reason reason(CompletableFuture<Throwable> failure) {
-        assertThat(failure).succeedsWithin(SOON);
+        assertThat(failure).succeedsWithin(AWAIT_TIMEOUT);
         return ServiceCallException.find(failure.join()).orElseThrow().reason();
     }
 
@@ -228,12 +237,12 @@ class QueuedCallTest {
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
         call.enqueue(new Callback() {
             @Override
-            public void onFailure(Call failed, IOException e) {
+            public void onFailure(Call failedCall, IOException e) {
                 failure.complete(e);
             }
 
             @Override
-            public void onResponse(Call done, Response response) {
+            public void onResponse(Call completedCall, Response response) {
                 response.close();
                 failure.completeExceptionally(new AssertionError("There was a response."));
             }

@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.request;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Named.named;
@@ -27,8 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests hedges with interceptors that read thread-local state of the caller. */
 class HedgedRequestTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Duration DELAY = Duration.ofMillis(100);
+    private static final Duration HEDGE_DELAY = Duration.ofMillis(100);
     private static final ThreadLocal<String> USER = ThreadLocal.withInitial(() -> "anonymous");
     private static final Interceptor SENDS_USER = chain -> chain.proceed(
             chain.request().newBuilder().addHeader("X-User", USER.get()).build());
@@ -36,12 +36,12 @@ class HedgedRequestTest {
     private final VirtualScheduler time = new VirtualScheduler();
     private final TestedService users = TestedService.on(
             CallRuntime.virtual(time),
-            policy -> policy.hedging(Hedging.after(DELAY)).timeout(SOON));
+            policy -> policy.hedging(Hedging.after(HEDGE_DELAY)).timeout(AWAIT_TIMEOUT));
     private final CountDownLatch mayRespond = new CountDownLatch(1);
     private volatile int status = 200;
-    private final HttpInstance slow = users.start(exchange -> {
-        await().atMost(SOON).until(() -> mayRespond.getCount() == 0);
-        HttpInstance.answer(exchange, this.status, "slow");
+    private final HttpInstance slowInstance = users.start(exchange -> {
+        await().atMost(AWAIT_TIMEOUT).until(() -> mayRespond.getCount() == 0);
+        HttpInstance.sendResponse(exchange, this.status, "slow");
     });
 
     @AfterEach
@@ -52,31 +52,33 @@ class HedgedRequestTest {
 
     @Test
     void hedgeSendsHeadersOfBaseClientsInterceptorWithItsOwnDeadline() {
-        HttpInstance fast = users.start();
+        HttpInstance fastInstance = users.start();
         OkHttpClient base =
                 new OkHttpClient.Builder().addInterceptor(SENDS_USER).build();
 
-        CompletableFuture<String> response = hedged(users.clients.like(base).newBuilder());
+        CompletableFuture<String> response =
+                startHedgedCall(users.clients.newBalancedClient(base).newBuilder());
 
-        assertThat(response).succeedsWithin(SOON).isEqualTo("u-2");
-        assertThat(fast.requests().get(0).getRequestHeaders().get("X-User")).containsExactly("alice");
-        assertThat(fast.requests().get(0).getRequestHeaders().get(Deadline.HEADER))
+        assertThat(response).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("u-2");
+        assertThat(fastInstance.requests().get(0).getRequestHeaders().get("X-User"))
+                .containsExactly("alice");
+        assertThat(fastInstance.requests().get(0).getRequestHeaders().get(Deadline.HEADER))
                 .containsExactly("59900");
     }
 
     @Test
     void hedgeSendsItsOwnTracingHeaders() {
-        HttpInstance fast = users.start();
+        HttpInstance fastInstance = users.start();
 
-        CompletableFuture<String> response = hedged(users.client()
+        CompletableFuture<String> response = startHedgedCall(users.client()
                 .newBuilder()
                 .addInterceptor(chain -> chain.proceed(chain.request()
                         .newBuilder()
                         .header("traceparent", USER.get())
                         .build())));
 
-        assertThat(response).succeedsWithin(SOON).isEqualTo("u-2");
-        assertThat(fast.requests().get(0).getRequestHeaders().get("traceparent"))
+        assertThat(response).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("u-2");
+        assertThat(fastInstance.requests().get(0).getRequestHeaders().get("traceparent"))
                 .containsExactly("anonymous");
     }
 
@@ -119,43 +121,45 @@ class HedgedRequestTest {
                 .retry(retry -> retry.attempts(2).budget(1).minPerSecond(0))
                 .build());
 
-        CompletableFuture<String> response = hedged(users.client().newBuilder().addInterceptor(interceptor));
-        await().atMost(SOON).until(() -> users.attempts.size() == 1);
+        CompletableFuture<String> response =
+                startHedgedCall(users.client().newBuilder().addInterceptor(interceptor));
+        await().atMost(AWAIT_TIMEOUT).until(() -> users.attempts.size() == 1);
         assertThat(other.requests()).isEmpty();
         mayRespond.countDown();
 
-        assertThat(response).succeedsWithin(SOON).isEqualTo("u-2");
+        assertThat(response).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("u-2");
         assertThat(other.requests()).hasSize(1);
-        assertThat(users.kinds()).endsWith("u-2 RETRY SUCCESS");
+        assertThat(users.attemptSummaries()).endsWith("u-2 RETRY SUCCESS");
     }
 
     @Test
     void noHedgeIsSentWhenNetworkInterceptorChangesHeaders() {
-        HttpInstance fast = users.start();
+        HttpInstance fastInstance = users.start();
 
-        CompletableFuture<String> response = hedged(users.client().newBuilder().addNetworkInterceptor(SENDS_USER));
+        CompletableFuture<String> response =
+                startHedgedCall(users.client().newBuilder().addNetworkInterceptor(SENDS_USER));
         mayRespond.countDown();
 
-        assertThat(response).succeedsWithin(SOON).isEqualTo("slow");
-        assertThat(fast.requests()).isEmpty();
-        assertThat(users.kinds()).containsExactly("u-1 FIRST SUCCESS");
+        assertThat(response).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("slow");
+        assertThat(fastInstance.requests()).isEmpty();
+        assertThat(users.attemptSummaries()).containsExactly("u-1 FIRST SUCCESS");
     }
 
     @Test
     void unauthorizedHedgeDoesNotBeatFirstAttempt() {
         users.start(401);
 
-        CompletableFuture<String> response = hedged(users.client().newBuilder());
-        await().atMost(SOON).until(() -> users.inFlight() == 2 && users.attempts.size() == 1);
+        CompletableFuture<String> response = startHedgedCall(users.client().newBuilder());
+        await().atMost(AWAIT_TIMEOUT).until(() -> users.inFlight() == 2 && users.attempts.size() == 1);
         mayRespond.countDown();
 
-        assertThat(response).succeedsWithin(SOON).isEqualTo("slow");
+        assertThat(response).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("slow");
     }
 
     /** Starts a call as Alice, and lets the hedging delay pass. */
-    private CompletableFuture<String> hedged(OkHttpClient.Builder client) {
+    private CompletableFuture<String> startHedgedCall(OkHttpClient.Builder client) {
         CompletableFuture<String> body = new CompletableFuture<>();
-        TestedService.OWN_THREAD.execute(() -> {
+        TestedService.NEW_THREAD.execute(() -> {
             USER.set("alice");
             try (Response response =
                     client.build().newCall(TestedService.request().build()).execute()) {
@@ -164,8 +168,8 @@ class HedgedRequestTest {
                 body.completeExceptionally(e);
             }
         });
-        await().atMost(SOON).until(() -> slow.requests().size() == 1);
-        time.advance(DELAY);
+        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
+        time.advance(HEDGE_DELAY);
         return body;
     }
 }

@@ -20,7 +20,7 @@ class HostHeaderInterceptorTest {
         "http://llama/v1, llama.example.org, llama.example.org",
         "https://llama/v1, llama, llama",
     })
-    void replacesServiceNameOnlyWithoutTls(String url, String host, String sent) throws IOException {
+    void replacesServiceNameOnlyWithoutTls(String url, String host, String expectedHost) throws IOException {
         ServiceInstance instance =
                 ServiceInstance.named("llama").host("10.0.0.1").port(8000).build();
         Request request = new Request.Builder()
@@ -39,7 +39,7 @@ class HostHeaderInterceptorTest {
                 .build();
 
         try (Response response = client.newCall(request).execute()) {
-            assertThat(response.request().header("Host")).isEqualTo(sent);
+            assertThat(response.request().header("Host")).isEqualTo(expectedHost);
         }
     }
 }

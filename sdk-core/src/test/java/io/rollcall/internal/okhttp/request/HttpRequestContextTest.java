@@ -23,7 +23,7 @@ class HttpRequestContextTest {
 
     @Test
     void headersMethodPathAndQueryAreAttributes() {
-        RequestContext context = of(REQUEST);
+        RequestContext context = contextOf(REQUEST);
 
         assertThat(context.attribute("x-canary")).isEqualTo("true");
         assertThat(context.attribute(RequestContext.METHOD)).isEqualTo("GET");
@@ -35,12 +35,12 @@ class HttpRequestContextTest {
     }
 
     @Test
-    void aTagComesBeforeTheRequestAndGivesTheKey() {
+    void prefersAttributesAndKeyOfTag() {
         RequestContext tag =
                 RequestContext.of("x-canary", "tagged").and("tenant", "t1").key("user-7");
 
         RequestContext context =
-                of(REQUEST.newBuilder().tag(RequestContext.class, tag).build());
+                contextOf(REQUEST.newBuilder().tag(RequestContext.class, tag).build());
 
         assertThat(context.attribute("x-canary")).isEqualTo("tagged");
         assertThat(context.attribute("tenant")).isEqualTo("t1");
@@ -49,15 +49,15 @@ class HttpRequestContextTest {
     }
 
     @Test
-    void aLoggedContextHoldsNoQuery() {
-        assertThat(of(REQUEST)).hasToString("GET http://users/...");
+    void omitsQueryFromToString() {
+        assertThat(contextOf(REQUEST)).hasToString("GET http://users/...");
     }
 
     @Test
     @Tag("F50")
     void queryParameterWithoutAValueIsEmpty() {
-        RequestContext context =
-                of(new Request.Builder().url("http://users/?debug&a=&b=1").build());
+        RequestContext context = contextOf(
+                new Request.Builder().url("http://users/?debug&a=&b=1").build());
 
         assertThat(context.attribute("?debug")).isEmpty();
         assertThat(context.attribute("?a")).isEmpty();
@@ -68,7 +68,7 @@ class HttpRequestContextTest {
     @Test
     @Tag("F50")
     void headerThatIsSentTwiceIsJoined() {
-        RequestContext context = of(REQUEST.newBuilder()
+        RequestContext context = contextOf(REQUEST.newBuilder()
                 .addHeader("X-Group", "a")
                 .addHeader("x-group", "b")
                 .build());
@@ -85,14 +85,14 @@ class HttpRequestContextTest {
         HttpUrl url = HttpUrl.get("http://users/");
         CookieJar jar = new CookieJar() {
             @Override
-            public List<Cookie> loadForRequest(HttpUrl to) {
+            public List<Cookie> loadForRequest(HttpUrl requestUrl) {
                 return List.of(
                         Objects.requireNonNull(Cookie.parse(url, "session=7")),
                         Objects.requireNonNull(Cookie.parse(url, "group=beta")));
             }
 
             @Override
-            public void saveFromResponse(HttpUrl from, List<Cookie> cookies) {}
+            public void saveFromResponse(HttpUrl responseUrl, List<Cookie> cookies) {}
         };
         Request request = new Request.Builder()
                 .url(url)
@@ -110,7 +110,7 @@ class HttpRequestContextTest {
         assertThat(context.attribute("user-agent")).startsWith("okhttp/5");
     }
 
-    private static RequestContext of(Request request) {
+    private static RequestContext contextOf(Request request) {
         return HttpRequestContext.of(request, CookieJar.NO_COOKIES);
     }
 }

@@ -40,16 +40,16 @@ class NamesInUrlsTest {
 
     private final VirtualScheduler time = new VirtualScheduler();
     private final Map<String, LoadBalancer> balancers = new ConcurrentHashMap<>();
-    private final Set<String> followed = new ConcurrentSkipListSet<>();
-    private final List<HttpInstance> running = new ArrayList<>();
+    private final Set<String> watchedServices = new ConcurrentSkipListSet<>();
+    private final List<HttpInstance> servers = new ArrayList<>();
     private final AtomicInteger lookups = new AtomicInteger();
-    private Collection<String> registered = List.of();
+    private Collection<String> registeredServices = List.of();
     private BalancedClients clients = clients(PortInUrl.DIRECT);
 
     @AfterEach
-    void end() {
+    void tearDown() {
         clients.close();
-        running.forEach(HttpInstance::close);
+        servers.forEach(HttpInstance::close);
     }
 
     @ParameterizedTest
@@ -64,9 +64,9 @@ class NamesInUrlsTest {
 
     @Test
     @Tag("F51")
-    void followedServiceIsFound() throws IOException {
+    void watchedServiceIsFound() throws IOException {
         start("org.acme.Orders");
-        followed.add("org.acme.Orders");
+        watchedServices.add("org.acme.Orders");
 
         assertThat(get("http://org.acme.orders/")).isEqualTo("org.acme.Orders");
         assertThat(lookups).hasValue(0);
@@ -77,7 +77,7 @@ class NamesInUrlsTest {
     @Tag("F51")
     void registeredServiceIsFound(String name) throws IOException {
         start(name);
-        registered = List.of("others", name);
+        registeredServices = List.of("others", name);
 
         for (int i = 0; i < 3; i++) {
             assertThat(get("http://" + name + "/")).isEqualTo(name);
@@ -86,7 +86,7 @@ class NamesInUrlsTest {
     }
 
     @Test
-    void unknownNamesFailAsBeforeAndAskTheRegistryEveryFiveSeconds() {
+    void listsServicesAtMostEveryFiveSecondsForUnknownNames() {
         for (int i = 0; i < 3; i++) {
             assertThatThrownBy(() -> get("http://nothing/")).isInstanceOf(ServiceCallException.class);
             assertThatThrownBy(() -> get("http://no.where/"))
@@ -102,7 +102,7 @@ class NamesInUrlsTest {
 
     @Test
     @Tag("F51")
-    void portIsANamedMistake() throws IOException {
+    void explainsFailureIfUrlHasPort() throws IOException {
         start("user-service");
 
         assertThatThrownBy(() -> get("http://user-service:8080/x"))
@@ -130,12 +130,12 @@ class NamesInUrlsTest {
     private BalancedClients clients(PortInUrl port) {
         return new BalancedClients(
                 name -> balancers.computeIfAbsent(name, LoadBalancer::of),
-                new ServiceNames(List.of("UserService", "com.acme.Users"), List.of(), () -> followed, () -> {
+                new ServiceNames(List.of("UserService", "com.acme.Users"), List.of(), () -> watchedServices, () -> {
                     lookups.incrementAndGet();
-                    if (registered.isEmpty()) {
+                    if (registeredServices.isEmpty()) {
                         throw new RegistryException(RegistryException.Kind.UNAVAILABLE, "down");
                     }
-                    return registered;
+                    return registeredServices;
                 }),
                 CallRuntime.virtual(time),
                 CallRuntime.config().withPortInUrl(port));
@@ -143,7 +143,7 @@ class NamesInUrlsTest {
 
     private HttpInstance start(String service) {
         HttpInstance instance = HttpInstance.start(service, service);
-        running.add(instance);
+        servers.add(instance);
         balancers
                 .computeIfAbsent(service, LoadBalancer::of)
                 .update(List.of(instance.instance().build()));

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests redirects that an instance sends. */
 class RedirectTest {
-    private final List<HttpInstance> running = new ArrayList<>();
+    private final List<HttpInstance> servers = new ArrayList<>();
     private final List<String> attempts = new CopyOnWriteArrayList<>();
     private final LoadBalancer users = LoadBalancer.of("users");
     private final LoadBalancer orders = LoadBalancer.of("orders");
@@ -53,22 +53,23 @@ class RedirectTest {
             ServiceNames.declared(Set.of()),
             CallRuntime.real(),
             CallRuntime.config()
-                    .withAttempts(a -> attempts.add(a.instance().id() + " " + a.kind() + " " + a.outcome())));
+                    .withAttemptListener(a -> attempts.add(a.instance().id() + " " + a.kind() + " " + a.outcome())));
 
     @AfterEach
-    void end() {
+    void tearDown() {
         clients.close();
-        running.forEach(HttpInstance::close);
+        servers.forEach(HttpInstance::close);
     }
 
     @Test
     @Tag("F47")
     void redirectToAServiceIsBalanced() throws IOException {
-        offer(users, redirecting(302, "http://orders/7?full"));
-        HttpInstance gone = start("orders", "o-0", exchange -> {});
-        gone.close();
-        HttpInstance up = start("orders", "o-1", exchange -> HttpInstance.answer(exchange, 200, "order 7"));
-        offer(orders, gone, up);
+        setInstances(users, startRedirector(302, "http://orders/7?full"));
+        HttpInstance stoppedInstance = start("orders", "o-0", exchange -> {});
+        stoppedInstance.close();
+        HttpInstance liveInstance =
+                start("orders", "o-1", exchange -> HttpInstance.sendResponse(exchange, 200, "order 7"));
+        setInstances(orders, stoppedInstance, liveInstance);
 
         for (int i = 0; i < 4; i++) {
             try (Response response = call(get("http://users/orders/7"))) {
@@ -88,10 +89,13 @@ class RedirectTest {
 
     @Test
     @Tag("F47")
-    void redirectElsewhereIsAPlainCall() {
-        HttpInstance closed = start("closed", "c-1", exchange -> {});
-        closed.close();
-        offer(users, redirecting(302, "http://" + authority(closed) + "/"), redirecting(302, "http://127.0.0.1:1/"));
+    void doesNotBlameInstanceIfRedirectTargetIsDown() {
+        HttpInstance stoppedHost = start("closed", "c-1", exchange -> {});
+        stoppedHost.close();
+        setInstances(
+                users,
+                startRedirector(302, "http://" + authority(stoppedHost) + "/"),
+                startRedirector(302, "http://127.0.0.1:1/"));
 
         for (int i = 0; i < 6; i++) {
             assertThatThrownBy(() -> call(get("http://users/"))).hasCauseInstanceOf(ConnectException.class);
@@ -101,11 +105,11 @@ class RedirectTest {
     }
 
     @Test
-    void redirectToALocationBeyondAscii() throws IOException {
-        offer(users, start("users", "u-1", exchange -> {
+    void followsNonAsciiLocation() throws IOException {
+        setInstances(users, start("users", "u-1", exchange -> {
             boolean first = exchange.getRequestURI().getPath().equals("/");
             exchange.getResponseHeaders().set("Location", "/caf\u00e9");
-            HttpInstance.answer(exchange, first ? 302 : 200, "coffee");
+            HttpInstance.sendResponse(exchange, first ? 302 : 200, "coffee");
         }));
 
         try (Response response = call(get("http://users/"))) {
@@ -114,27 +118,28 @@ class RedirectTest {
     }
 
     @Test
-    void redirectElsewhereIsFollowed() throws IOException {
-        HttpInstance outside = start("outside", "outside", exchange -> HttpInstance.answer(exchange, 200, "outside"));
-        offer(users, redirecting(301, "http://" + authority(outside) + "/"));
+    void followsRedirectToOtherHost() throws IOException {
+        HttpInstance otherHost =
+                start("outside", "outside", exchange -> HttpInstance.sendResponse(exchange, 200, "outside"));
+        setInstances(users, startRedirector(301, "http://" + authority(otherHost) + "/"));
 
-        assertThat(text(get("http://users/"))).isEqualTo("outside");
+        assertThat(fetchBody(get("http://users/"))).isEqualTo("outside");
     }
 
     @Test
     @Tag("F47")
-    void redirectFromElsewhereToAService() throws IOException {
-        HttpInstance outside = redirecting(302, "http://orders/7");
-        offer(orders, start("orders", "o-1", exchange -> HttpInstance.answer(exchange, 200, "order 7")));
+    void balancesRedirectFromOtherHost() throws IOException {
+        HttpInstance otherHost = startRedirector(302, "http://orders/7");
+        setInstances(orders, start("orders", "o-1", exchange -> HttpInstance.sendResponse(exchange, 200, "order 7")));
 
-        assertThat(text(get("http://" + authority(outside) + "/"))).isEqualTo("order 7");
+        assertThat(fetchBody(get("http://" + authority(otherHost) + "/"))).isEqualTo("order 7");
         assertThat(attempts).containsExactly("o-1 FIRST SUCCESS");
     }
 
     @Test
     @Tag("F47")
-    void loopEnds() {
-        offer(users, redirecting(302, "/again"));
+    void failsOnRedirectLoop() {
+        setInstances(users, startRedirector(302, "/again"));
 
         assertThatThrownBy(() -> call(get("http://users/")))
                 .cause()
@@ -147,25 +152,26 @@ class RedirectTest {
 
     @Test
     @Tag("F47")
-    void redirectToHttpsOfItself() throws Exception {
+    void followsHttpsRedirectOnlyToSecureInstance() throws Exception {
         Certificate certificate = Certificate.of("users");
-        HttpInstance plain = redirecting(302, "https://users/");
-        offer(users, plain);
+        HttpInstance plainInstance = startRedirector(302, "https://users/");
+        setInstances(users, plainInstance);
 
         assertThatThrownBy(() -> call(get("http://users/")))
                 .isInstanceOf(ServiceCallException.class)
                 .hasMessageContaining("no eligible instance is registered as secure");
         assertThat(attempts).containsExactly("u-1 FIRST SUCCESS");
 
-        HttpInstance secure = HttpInstance.secure("users", "u-2", certificate);
-        running.add(secure);
-        users.update(
-                List.of(plain.instance().build(), secure.instance().secure(true).build()));
-        OkHttpClient trusting = clients.like(new OkHttpClient.Builder()
+        HttpInstance secureInstance = HttpInstance.secure("users", "u-2", certificate);
+        servers.add(secureInstance);
+        users.update(List.of(
+                plainInstance.instance().build(),
+                secureInstance.instance().secure(true).build()));
+        OkHttpClient tlsClient = clients.newBalancedClient(new OkHttpClient.Builder()
                 .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust())
                 .build());
         for (int i = 0; i < 4; i++) {
-            try (Response response = trusting.newCall(get("http://users/")).execute()) {
+            try (Response response = tlsClient.newCall(get("http://users/")).execute()) {
                 assertThat(response.body().string()).isEqualTo("u-2");
             }
         }
@@ -174,27 +180,27 @@ class RedirectTest {
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource({"307, POST order", "308, POST order", "302, 'GET '", "303, 'GET '"})
     @Tag("F47")
-    void methodAndBody(int status, String seen) throws IOException {
-        offer(users, redirecting(status, "http://orders/"));
-        offer(orders, start("orders", "o-1", RedirectTest::echo));
+    void keepsMethodAndBodyOnlyFor307And308(int status, String expected) throws IOException {
+        setInstances(users, startRedirector(status, "http://orders/"));
+        setInstances(orders, start("orders", "o-1", RedirectTest::echo));
 
-        assertThat(text(get("http://users/")
+        assertThat(fetchBody(get("http://users/")
                         .newBuilder()
                         .post(TestedService.post("order").body())
                         .build()))
-                .isEqualTo(seen);
+                .isEqualTo(expected);
     }
 
     @Test
     @Tag("F47")
     void oneShotBodyIsNotRedirected() throws IOException {
-        offer(users, redirecting(307, "http://orders/"));
+        setInstances(users, startRedirector(307, "http://orders/"));
         HttpInstance order = start("orders", "o-1", RedirectTest::echo);
-        offer(orders, order);
+        setInstances(orders, order);
 
         try (Response response = call(get("http://users/")
                 .newBuilder()
-                .post(new TestedService.OneShot())
+                .post(new TestedService.OneShotBody())
                 .build())) {
             assertThat(response.code()).isEqualTo(307);
             assertThat(response.header("Location")).isEqualTo("http://orders/");
@@ -204,22 +210,25 @@ class RedirectTest {
 
     @Test
     void credentialsDoNotGoToAnotherService() throws IOException {
-        offer(users, redirecting(302, "http://orders/"));
+        setInstances(users, startRedirector(302, "http://orders/"));
         HttpInstance order = start("orders", "o-1", RedirectTest::echo);
-        offer(orders, order);
+        setInstances(orders, order);
 
-        text(get("http://users/").newBuilder().header("Authorization", "secret").build());
+        fetchBody(get("http://users/")
+                .newBuilder()
+                .header("Authorization", "secret")
+                .build());
 
         assertThat(order.requests().get(0).getRequestHeaders()).doesNotContainKey("Authorization");
     }
 
     @Test
-    void redirectIsReturnedWhereTheClientFollowsNone() throws IOException {
-        offer(users, redirecting(302, "http://orders/"));
-        OkHttpClient still =
+    void returnsRedirectIfFollowingIsDisabled() throws IOException {
+        setInstances(users, startRedirector(302, "http://orders/"));
+        OkHttpClient client =
                 clients.builtInClient().newBuilder().followRedirects(false).build();
 
-        try (Response response = still.newCall(get("http://users/")).execute()) {
+        try (Response response = client.newCall(get("http://users/")).execute()) {
             assertThat(response.code()).isEqualTo(302);
             assertThat(response.header("Location")).isEqualTo("http://orders/");
         }
@@ -227,11 +236,11 @@ class RedirectTest {
 
     @Test
     @Tag("F47")
-    void jdksClientIsRedirectedAlike() throws Exception {
-        offer(users, redirecting(302, "http://orders/7"));
-        offer(orders, start("orders", "o-1", exchange -> HttpInstance.answer(exchange, 200, "order 7")));
+    void jdkClientFollowsRedirectToService() throws Exception {
+        setInstances(users, startRedirector(302, "http://orders/7"));
+        setInstances(orders, start("orders", "o-1", exchange -> HttpInstance.sendResponse(exchange, 200, "order 7")));
 
-        HttpResponse<String> response = BalancedHttpClient.over(clients.builtInClient())
+        HttpResponse<String> response = BalancedHttpClient.wrap(clients.builtInClient())
                 .send(HttpRequest.newBuilder(URI.create("http://users/")).build(), BodyHandlers.ofString());
 
         assertThat(response.body()).isEqualTo("order 7");
@@ -242,7 +251,7 @@ class RedirectTest {
     @ParameterizedTest
     @CsvSource({"POST, 307", "POST, 308", "PUT, 302"})
     void jdksClientThrowsIfRedirectNeedsConsumedBody(String method, int status) {
-        offer(users, redirectingUpload(status));
+        setInstances(users, startUploadRedirector(status));
 
         assertThatThrownBy(() -> upload(clients.builtInClient(), method))
                 .isInstanceOfSatisfying(
@@ -254,7 +263,7 @@ class RedirectTest {
 
     @Test
     void jdksClientThatFollowsNoRedirectsReturnsRedirectOfUpload() throws Exception {
-        offer(users, redirectingUpload(307));
+        setInstances(users, startUploadRedirector(307));
 
         assertThat(upload(
                         clients.builtInClient()
@@ -267,50 +276,50 @@ class RedirectTest {
 
     @Test
     void jdksClientFollowsRedirectThatNeedsNoBody() throws Exception {
-        offer(users, redirectingUpload(303));
-        offer(orders, start("orders", "o-1", RedirectTest::echo));
+        setInstances(users, startUploadRedirector(303));
+        setInstances(orders, start("orders", "o-1", RedirectTest::echo));
 
         assertThat(upload(clients.builtInClient(), "POST")).isEqualTo(200);
     }
 
-    private HttpInstance redirectingUpload(int status) {
+    private HttpInstance startUploadRedirector(int status) {
         return start("users", "u-1", exchange -> {
             exchange.getRequestBody().readAllBytes();
             exchange.getResponseHeaders().set("Location", "http://me:secret@orders/files?token=secret");
-            HttpInstance.answer(exchange, status, "");
+            HttpInstance.sendResponse(exchange, status, "");
         });
     }
 
     /** Sends a stream that is too large to be recorded, and returns the status. */
     private static int upload(OkHttpClient client, String method) throws Exception {
-        InputStream once = new ByteArrayInputStream(new byte[2 << 20]);
+        InputStream stream = new ByteArrayInputStream(new byte[2 << 20]);
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://users/"))
-                .method(method, BodyPublishers.ofInputStream(() -> once))
+                .method(method, BodyPublishers.ofInputStream(() -> stream))
                 .build();
-        return BalancedHttpClient.over(client)
+        return BalancedHttpClient.wrap(client)
                 .send(request, BodyHandlers.discarding())
                 .statusCode();
     }
 
     private static void echo(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-        HttpInstance.answer(exchange, 200, exchange.getRequestMethod() + " " + body);
+        HttpInstance.sendResponse(exchange, 200, exchange.getRequestMethod() + " " + body);
     }
 
-    private HttpInstance redirecting(int status, String location) {
-        return start("users", "u-" + (running.size() + 1), exchange -> {
+    private HttpInstance startRedirector(int status, String location) {
+        return start("users", "u-" + (servers.size() + 1), exchange -> {
             exchange.getResponseHeaders().set("Location", location);
-            HttpInstance.answer(exchange, status, "");
+            HttpInstance.sendResponse(exchange, status, "");
         });
     }
 
     private HttpInstance start(String service, String id, HttpHandler handler) {
         HttpInstance instance = HttpInstance.start(service, id, handler);
-        running.add(instance);
+        servers.add(instance);
         return instance;
     }
 
-    private static void offer(LoadBalancer balancer, HttpInstance... instances) {
+    private static void setInstances(LoadBalancer balancer, HttpInstance... instances) {
         balancer.update(
                 List.of(instances).stream().map(i -> i.instance().build()).toList());
     }
@@ -333,7 +342,7 @@ class RedirectTest {
         return clients.builtInClient().newCall(request).execute();
     }
 
-    private String text(Request request) throws IOException {
+    private String fetchBody(Request request) throws IOException {
         try (Response response = call(request)) {
             return response.body().string();
         }

@@ -24,8 +24,8 @@ class RequestHeadersTest {
 
     @Test
     void hostIsInstancesAddressOnlyForNameWithUnderscore() throws IOException {
-        users.text(new Request.Builder().url("http://order_service/").build());
-        users.text(new Request.Builder().url("http://order-service/").build());
+        users.fetchBody(new Request.Builder().url("http://order_service/").build());
+        users.fetchBody(new Request.Builder().url("http://order-service/").build());
 
         assertThat(instance.requests())
                 .map(request -> request.getRequestHeaders().getFirst("Host"))
@@ -38,7 +38,7 @@ class RequestHeadersTest {
                 .header("X-Name", "Ren\u00e9e")
                 .build();
 
-        BalancedHttpClient.over(users.client()).send(request, BodyHandlers.discarding());
+        BalancedHttpClient.wrap(users.client()).send(request, BodyHandlers.discarding());
 
         assertThat(instance.requests().get(0).getRequestHeaders().getFirst("X-Name"))
                 .isEqualTo("Ren?e");

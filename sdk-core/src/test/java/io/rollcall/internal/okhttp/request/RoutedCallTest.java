@@ -46,16 +46,16 @@ class RoutedCallTest {
                             .to(Subset.version("2.x"))));
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     private void start() {
         HttpInstance stable = HttpInstance.start("users", "stable");
         HttpInstance beta = HttpInstance.start("users", "beta");
-        users.running.addAll(List.of(stable, beta));
-        users.offer(stable.instance().version("1.0.0").build());
-        users.offer(beta.instance().version("2.0.0").build());
+        users.servers.addAll(List.of(stable, beta));
+        users.addInstance(stable.instance().version("1.0.0").build());
+        users.addInstance(beta.instance().version("2.0.0").build());
     }
 
     @ParameterizedTest
@@ -65,26 +65,30 @@ class RoutedCallTest {
         start();
         boolean jdk = client.equals("java.net.http");
 
-        assertThat(jdk ? jdk("/", "x-group", "c") : okHttp("/", "x-group", "c")).isEqualTo("stable");
-        assertThat(jdk ? jdk("/?debug") : okHttp("/?debug")).isEqualTo("beta");
-        assertThat(jdk ? jdk("/", "x-group", "a", "X-Group", "b") : okHttp("/", "x-group", "a", "X-Group", "b"))
+        assertThat(jdk ? callWithJdk("/", "x-group", "c") : callWithOkHttp("/", "x-group", "c"))
+                .isEqualTo("stable");
+        assertThat(jdk ? callWithJdk("/?debug") : callWithOkHttp("/?debug")).isEqualTo("beta");
+        assertThat(
+                        jdk
+                                ? callWithJdk("/", "x-group", "a", "X-Group", "b")
+                                : callWithOkHttp("/", "x-group", "a", "X-Group", "b"))
                 .isEqualTo("beta");
-        assertThat(jdk ? jdk("/", "Content-Type", "text/csv") : okHttp("/", "of the body", "text/csv"))
+        assertThat(jdk ? callWithJdk("/", "Content-Type", "text/csv") : callWithOkHttp("/", "of the body", "text/csv"))
                 .isEqualTo("beta");
     }
 
     @Test
-    void aRequestTaggedWithAnInstanceGoesThereUntilThatHasLeft() throws IOException {
+    void usesTaggedInstanceUntilItIsRemoved() throws IOException {
         start();
         ServiceInstance stable = users.balancer.choose();
         ServiceInstance beta = users.balancer.choose(RequestContext.of("x-group", "a,b"));
         Request request =
                 TestedService.request().tag(ServiceInstance.class, beta).build();
 
-        assertThat(users.text(request)).isEqualTo("beta");
+        assertThat(users.fetchBody(request)).isEqualTo("beta");
 
         users.balancer.update(List.of(stable));
-        assertThat(users.text(request)).isEqualTo("stable");
+        assertThat(users.fetchBody(request)).isEqualTo("stable");
     }
 
     @Test
@@ -92,26 +96,25 @@ class RoutedCallTest {
     void routesSeeTheJarsCookies() throws IOException {
         start();
         HttpUrl url = HttpUrl.get("http://users/");
-        OkHttpClient withCookies = users.client()
+        OkHttpClient client = users.client()
                 .newBuilder()
                 .cookieJar(new CookieJar() {
                     @Override
-                    public List<Cookie> loadForRequest(HttpUrl to) {
+                    public List<Cookie> loadForRequest(HttpUrl requestUrl) {
                         return List.of(Objects.requireNonNull(Cookie.parse(url, "group=beta")));
                     }
 
                     @Override
-                    public void saveFromResponse(HttpUrl from, List<Cookie> cookies) {}
+                    public void saveFromResponse(HttpUrl responseUrl, List<Cookie> cookies) {}
                 })
                 .build();
 
-        try (Response response =
-                withCookies.newCall(TestedService.request().build()).execute()) {
+        try (Response response = client.newCall(TestedService.request().build()).execute()) {
             assertThat(response.body().string()).isEqualTo("beta");
         }
     }
 
-    private String okHttp(String path, String... headers) throws IOException {
+    private String callWithOkHttp(String path, String... headers) throws IOException {
         Request.Builder request = new Request.Builder().url("http://users" + path);
         for (int i = 0; i < headers.length; i += 2) {
             if (headers[i].equals("of the body")) {
@@ -120,15 +123,15 @@ class RoutedCallTest {
                 request.addHeader(headers[i], headers[i + 1]);
             }
         }
-        return users.text(request.build());
+        return users.fetchBody(request.build());
     }
 
-    private String jdk(String path, String... headers) throws Exception {
+    private String callWithJdk(String path, String... headers) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://users" + path));
         if (headers.length > 0) {
             request.headers(headers).POST(BodyPublishers.ofString("a;b"));
         }
-        return BalancedHttpClient.over(users.client())
+        return BalancedHttpClient.wrap(users.client())
                 .send(request.build(), BodyHandlers.ofString())
                 .body();
     }

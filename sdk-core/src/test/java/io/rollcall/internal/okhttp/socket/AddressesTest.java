@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.socket;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,7 +11,6 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.SecondLoopback;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.List;
 import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests an instance whose host has two addresses, the first of which refuses connections. */
 class AddressesTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final String deadAddress = SecondLoopback.address();
     private final TestedService users = TestedService.onRealTime();
@@ -38,7 +37,7 @@ class AddressesTest {
     };
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
         server.close();
     }
@@ -47,7 +46,7 @@ class AddressesTest {
     @ValueSource(booleans = {true, false})
     @Tag("F49")
     void allAddressesAreTried(boolean fastFallback) throws IOException {
-        offer(ok(), ok());
+        startInstance(ok(), ok());
         OkHttpClient client = client(fastFallback);
 
         assertThat(status(client, TestedService.request().build())).isEqualTo(200);
@@ -60,7 +59,7 @@ class AddressesTest {
     @Test
     @Tag("F49")
     void probeTriesAllAddresses() throws IOException {
-        offer(
+        startInstance(
                 ok(),
                 new MockResponse.Builder()
                         .onResponseStart(new SocketEffect.CloseSocket())
@@ -70,14 +69,14 @@ class AddressesTest {
 
         assertThatThrownBy(() -> status(client, TestedService.post("order"))).isInstanceOf(IOException.class);
 
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS, Outcome.CANCELLED));
     }
 
-    private void offer(MockResponse... responses) throws IOException {
+    private void startInstance(MockResponse... responses) throws IOException {
         List.of(responses).forEach(server::enqueue);
         server.start(InetAddress.getByName("127.0.0.1"), 0);
-        users.offer(ServiceInstance.named("users")
+        users.addInstance(ServiceInstance.named("users")
                 .id("u-1")
                 .host("node.example")
                 .port(server.getPort())
@@ -85,7 +84,7 @@ class AddressesTest {
     }
 
     private OkHttpClient client(boolean fastFallback) {
-        return users.clients.like(
+        return users.clients.newBalancedClient(
                 new OkHttpClient.Builder().dns(dns).fastFallback(fastFallback).build());
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.socket;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,7 +16,6 @@ import io.rollcall.testing.SecondLoopback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import mockwebserver3.MockResponse;
@@ -30,10 +30,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests an instance whose host resolves to another loopback address while only 127.0.0.1 is allowed. */
 class AllowedNetworksCallTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final String otherAddress = SecondLoopback.address();
-    private final MockWebServer forbidden = new MockWebServer();
+    private final MockWebServer forbiddenServer = new MockWebServer();
     private final TestedService users = TestedService.on(
             CallRuntime.real(),
             CallRuntime.config().withNetworks(AllowedNetworks.DEFAULT.and("127.0.0.1/32")),
@@ -41,114 +40,114 @@ class AllowedNetworksCallTest {
     private volatile List<String> addresses = List.of(otherAddress);
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
-        forbidden.close();
+        forbiddenServer.close();
     }
 
     @Test
     @Tag("F43")
-    void anotherInstanceServes() throws IOException {
-        offerForbidden(0);
+    void retriesOnOtherInstanceIfAddressIsForbidden() throws IOException {
+        addForbiddenInstance(0);
         users.start();
 
-        assertThat(text(TestedService.post("order"))).isEqualTo("u-1");
+        assertThat(fetchBody(TestedService.post("order"))).isEqualTo("u-1");
 
         assertThat(users.outcomes).containsExactly(Outcome.CONNECTION_ERROR, Outcome.SUCCESS);
-        assertThat(forbidden.getRequestCount()).isZero();
+        assertThat(forbiddenServer.getRequestCount()).isZero();
     }
 
     @Test
     @Tag("F43")
-    void theMessageSaysWhy() throws IOException {
-        offerForbidden(0);
+    void explainsForbiddenAddress() throws IOException {
+        addForbiddenInstance(0);
 
-        assertThatThrownBy(() -> text(TestedService.request().build()))
+        assertThatThrownBy(() -> fetchBody(TestedService.request().build()))
                 .isInstanceOf(ServiceCallException.class)
                 .hasMessageContaining(
                         "host: \"node.example\", which is at " + otherAddress + " (expected: an address in"
                                 + " allowedNetworks [127.0.0.1/32]). Next: correct the name's address, or add that"
                                 + " network to allowedNetworks.");
-        assertThat(forbidden.getRequestCount()).isZero();
+        assertThat(forbiddenServer.getRequestCount()).isZero();
     }
 
     @Test
     @Tag("F43")
     void literalAddressIsChecked() throws IOException {
-        forbidden.start(InetAddress.getByName(otherAddress), 0);
-        users.offer(instance(otherAddress, forbidden.getPort()));
+        forbiddenServer.start(InetAddress.getByName(otherAddress), 0);
+        users.addInstance(instance(otherAddress, forbiddenServer.getPort()));
 
-        assertThatThrownBy(() -> text(TestedService.request().build())).hasMessageContaining(otherAddress);
-        assertThat(forbidden.getRequestCount()).isZero();
+        assertThatThrownBy(() -> fetchBody(TestedService.request().build())).hasMessageContaining(otherAddress);
+        assertThat(forbiddenServer.getRequestCount()).isZero();
     }
 
     @Test
     @Tag("F43")
-    void theAllowedAddressIsCalled() throws IOException {
+    void callsOnlyAllowedAddressOfHost() throws IOException {
         addresses = List.of(otherAddress, "127.0.0.1");
-        try (MockWebServer allowed = new MockWebServer()) {
-            allowed.enqueue(new MockResponse.Builder().body("allowed").build());
-            allowed.start(InetAddress.getByName("127.0.0.1"), 0);
-            offerForbidden(allowed.getPort());
+        try (MockWebServer allowedServer = new MockWebServer()) {
+            allowedServer.enqueue(new MockResponse.Builder().body("allowed").build());
+            allowedServer.start(InetAddress.getByName("127.0.0.1"), 0);
+            addForbiddenInstance(allowedServer.getPort());
 
-            assertThat(text(TestedService.request().build())).isEqualTo("allowed");
+            assertThat(fetchBody(TestedService.request().build())).isEqualTo("allowed");
         }
-        assertThat(forbidden.getRequestCount()).isZero();
+        assertThat(forbiddenServer.getRequestCount()).isZero();
     }
 
     @Test
     @Tag("F43")
     void attemptsOfHedgedCallsAreChecked() throws IOException {
-        TestedService hedging = TestedService.on(
+        TestedService service = TestedService.on(
                 CallRuntime.real(),
                 CallRuntime.config().withNetworks(AllowedNetworks.DEFAULT.and("127.0.0.1/32")),
-                policy -> policy.hedging(Hedging.after(SOON)));
-        try (hedging) {
-            forbidden.start(InetAddress.getByName(otherAddress), 0);
-            hedging.offer(instance("node.example", forbidden.getPort()));
-            hedging.start();
+                policy -> policy.hedging(Hedging.after(AWAIT_TIMEOUT)));
+        try (service) {
+            forbiddenServer.start(InetAddress.getByName(otherAddress), 0);
+            service.addInstance(instance("node.example", forbiddenServer.getPort()));
+            service.start();
 
             assertThat(status(
-                            hedging.clients.like(base()),
+                            service.clients.newBalancedClient(base()),
                             TestedService.request().build()))
                     .isEqualTo(200);
-            assertThat(hedging.outcomes).containsExactly(Outcome.CONNECTION_ERROR, Outcome.SUCCESS);
+            assertThat(service.outcomes).containsExactly(Outcome.CONNECTION_ERROR, Outcome.SUCCESS);
         }
-        assertThat(forbidden.getRequestCount()).isZero();
+        assertThat(forbiddenServer.getRequestCount()).isZero();
     }
 
     @Test
     @Tag("F43")
     void probeIsChecked() throws IOException {
         addresses = List.of("127.0.0.1");
-        try (MockWebServer allowed = new MockWebServer()) {
-            allowed.enqueue(new MockResponse.Builder().build());
-            allowed.enqueue(new MockResponse.Builder()
+        try (MockWebServer allowedServer = new MockWebServer()) {
+            allowedServer.enqueue(new MockResponse.Builder().build());
+            allowedServer.enqueue(new MockResponse.Builder()
                     .onResponseStart(new SocketEffect.CloseSocket())
                     .build());
-            allowed.start(InetAddress.getByName("127.0.0.1"), 0);
-            offerForbidden(allowed.getPort());
-            OkHttpClient client = users.clients.like(base());
+            allowedServer.start(InetAddress.getByName("127.0.0.1"), 0);
+            addForbiddenInstance(allowedServer.getPort());
+            OkHttpClient client = users.clients.newBalancedClient(base());
             status(client, TestedService.request().build());
             addresses = List.of(otherAddress);
 
             assertThatThrownBy(() -> status(client, TestedService.post("order")))
                     .isInstanceOf(IOException.class);
 
-            await().atMost(SOON)
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS, Outcome.UNREACHABLE));
         }
     }
 
     /**
-     * Offers an instance on the forbidden address.
+     * Adds an instance on the forbidden address.
      *
      * @param port the port to listen on, or 0 for any free port
      */
-    private void offerForbidden(int port) throws IOException {
-        forbidden.start(InetAddress.getByName(otherAddress), port);
-        users.offer(instance("node.example", forbidden.getPort()));
+    private void addForbiddenInstance(int port) throws IOException {
+        forbiddenServer.start(InetAddress.getByName(otherAddress), port);
+        users.addInstance(instance("node.example", forbiddenServer.getPort()));
     }
 
     private static ServiceInstance instance(String host, int port) {
@@ -161,15 +160,16 @@ class AllowedNetworksCallTest {
 
     private List<InetAddress> resolve(String host) throws UnknownHostException {
         assertThat(host).isEqualTo("node.example");
-        List<InetAddress> resolved = new ArrayList<>();
+        List<InetAddress> result = new ArrayList<>();
         for (String address : addresses) {
-            resolved.add(InetAddress.getByName(address));
+            result.add(InetAddress.getByName(address));
         }
-        return resolved;
+        return result;
     }
 
-    private String text(Request request) throws IOException {
-        try (Response response = users.clients.like(base()).newCall(request).execute()) {
+    private String fetchBody(Request request) throws IOException {
+        try (Response response =
+                users.clients.newBalancedClient(base()).newCall(request).execute()) {
             return response.body().string();
         }
     }

@@ -61,11 +61,11 @@ class LazyTlsTest {
 
     @Test
     void sendsHedgeWhileFirstAttemptIsConnecting() throws IOException {
-        CompletableFuture<Boolean> arrived = new CompletableFuture<>();
-        try (HttpInstance one = startInstance("u-1", arrived);
-                HttpInstance two = startInstance("u-2", arrived);
+        CompletableFuture<Boolean> requestArrived = new CompletableFuture<>();
+        try (HttpInstance first = startInstance("u-1", requestArrived);
+                HttpInstance second = startInstance("u-2", requestArrived);
                 Rollcall rollcall = Rollcall.builder()
-                        .registry("static:users=" + addressOf(one) + "," + addressOf(two))
+                        .registry("static:users=" + addressOf(first) + "," + addressOf(second))
                         .lookupTimeout(Duration.ofMinutes(1))
                         .defaultPolicy(policy -> policy.hedging(Hedging.after(Duration.ofMillis(10))))
                         .build()) {
@@ -73,24 +73,26 @@ class LazyTlsTest {
             Call call = rollcall.httpClient().newCall(REQUEST);
             call.addEventListener(new EventListener() {
                 @Override
-                public void connectStart(Call connecting, InetSocketAddress address, Proxy proxy) {
+                public void connectStart(Call connectingCall, InetSocketAddress address, Proxy proxy) {
                     if (Thread.currentThread() == caller) { // The first attempt runs on this thread.
-                        arrived.completeOnTimeout(false, 1, TimeUnit.MINUTES).join();
+                        requestArrived
+                                .completeOnTimeout(false, 1, TimeUnit.MINUTES)
+                                .join();
                     }
                 }
             });
 
             try (Response response = call.execute()) {
                 assertThat(response.code()).isEqualTo(200);
-                assertThat(arrived).isCompletedWithValue(true);
+                assertThat(requestArrived).isCompletedWithValue(true);
             }
         }
     }
 
-    private static HttpInstance startInstance(String id, CompletableFuture<Boolean> arrived) {
+    private static HttpInstance startInstance(String id, CompletableFuture<Boolean> requestArrived) {
         return HttpInstance.start("users", id, exchange -> {
-            arrived.complete(true);
-            HttpInstance.answer(exchange, 200, id);
+            requestArrived.complete(true);
+            HttpInstance.sendResponse(exchange, 200, id);
         });
     }
 

@@ -21,17 +21,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SocketTimeoutsTest {
-    private static final int MINUTE = 60_000;
+    private static final int MINUTE_MILLIS = 60_000;
 
     private final TestedService users = TestedService.onRealTime();
     private final List<Integer> connectReadWrite = new CopyOnWriteArrayList<>();
-    private final Interceptor recording = chain -> {
+    private final Interceptor timeoutRecorder = chain -> {
         connectReadWrite.addAll(
                 List.of(chain.connectTimeoutMillis(), chain.readTimeoutMillis(), chain.writeTimeoutMillis()));
         return chain.proceed(chain.request());
     };
-    private final OkHttpClient.Builder derived =
-            users.clients.builtInClient().newBuilder().addNetworkInterceptor(recording);
+    private final OkHttpClient.Builder builder =
+            users.clients.builtInClient().newBuilder().addNetworkInterceptor(timeoutRecorder);
 
     SocketTimeoutsTest() {
         users.start();
@@ -44,8 +44,8 @@ class SocketTimeoutsTest {
 
     @Test
     void keepsDefaultsWithoutLongerTimeout() throws IOException {
-        set(policy -> policy.timeout(Duration.ofSeconds(9)));
-        call(derived.build());
+        setPolicy(policy -> policy.timeout(Duration.ofSeconds(9)));
+        call(builder.build());
 
         assertThat(connectReadWrite).map(millis -> millis / 1000).containsExactly(2, 10, 10);
     }
@@ -53,22 +53,24 @@ class SocketTimeoutsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void longerTimeoutRaisesReadAndWriteTimeouts(boolean perAttempt) throws IOException {
-        Duration minute = Duration.ofMillis(MINUTE);
-        set(policy -> perAttempt ? policy.attemptTimeout(minute) : policy.timeout(minute));
+        Duration minute = Duration.ofMillis(MINUTE_MILLIS);
+        setPolicy(policy -> perAttempt ? policy.attemptTimeout(minute) : policy.timeout(minute));
 
-        call(derived.build());
-        call(users.clients.like(
-                new OkHttpClient.Builder().addNetworkInterceptor(recording).build()));
+        call(builder.build());
+        call(users.clients.newBalancedClient(new OkHttpClient.Builder()
+                .addNetworkInterceptor(timeoutRecorder)
+                .build()));
 
-        assertThat(connectReadWrite).containsExactly(2_000, MINUTE, MINUTE, 10_000, MINUTE, MINUTE);
+        assertThat(connectReadWrite)
+                .containsExactly(2_000, MINUTE_MILLIS, MINUTE_MILLIS, 10_000, MINUTE_MILLIS, MINUTE_MILLIS);
     }
 
     @Test
     void keepsTimeoutThatUserSet() throws IOException {
-        set(policy -> policy.timeout(Duration.ofMillis(MINUTE)));
-        call(derived.readTimeout(Duration.ofSeconds(10)).build());
+        setPolicy(policy -> policy.timeout(Duration.ofMillis(MINUTE_MILLIS)));
+        call(builder.readTimeout(Duration.ofSeconds(10)).build());
 
-        assertThat(connectReadWrite).containsExactly(2_000, 10_000, MINUTE);
+        assertThat(connectReadWrite).containsExactly(2_000, 10_000, MINUTE_MILLIS);
     }
 
     @Test
@@ -76,14 +78,14 @@ class SocketTimeoutsTest {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create("http://users/")).build();
 
-        BalancedHttpClient.over(derived.build()).send(request, BodyHandlers.discarding());
-        BalancedHttpClient.over(derived.readTimeout(Duration.ofSeconds(10)).build())
+        BalancedHttpClient.wrap(builder.build()).send(request, BodyHandlers.discarding());
+        BalancedHttpClient.wrap(builder.readTimeout(Duration.ofSeconds(10)).build())
                 .send(request, BodyHandlers.discarding());
 
         assertThat(connectReadWrite).containsExactly(2_000, 0, 0, 2_000, 10_000, 0);
     }
 
-    private void set(UnaryOperator<ServicePolicy.Builder> change) {
+    private void setPolicy(UnaryOperator<ServicePolicy.Builder> change) {
         users.balancer.setPolicy(change.apply(ServicePolicy.builder()).build());
     }
 

@@ -27,9 +27,9 @@ class LastWritesTest {
     }
 
     private static void failAt(ScriptedRegistry endpoint, Runnable request) {
-        endpoint.fails(Kind.TIMEOUT);
+        endpoint.failWith(Kind.TIMEOUT);
         assertThatThrownBy(request::run).isInstanceOf(RegistryException.class);
-        endpoint.heals();
+        endpoint.heal();
     }
 
     @Test
@@ -52,38 +52,38 @@ class LastWritesTest {
 
     @Test
     void correctsFailedChangeThatIsAppliedAfterALaterChange() {
-        ServiceInstance late = ORDERS.toBuilder().weight(0).build();
-        ServiceInstance last = ORDERS.toBuilder().weight(5).build();
-        failAt(a, () -> writes.register(a, late));
-        writes.register(a, last);
-        a.register(late);
+        ServiceInstance delayedWrite = ORDERS.toBuilder().weight(0).build();
+        ServiceInstance lastWrite = ORDERS.toBuilder().weight(5).build();
+        failAt(a, () -> writes.register(a, delayedWrite));
+        writes.register(a, lastWrite);
+        a.register(delayedWrite);
 
-        writes.renew(a, last);
+        writes.renew(a, lastWrite);
 
-        assertThat(a.registered()).containsExactly(last);
+        assertThat(a.registered()).containsExactly(lastWrite);
         assertThat(a.requestKinds()).endsWith(REGISTER);
     }
 
     @Test
     void correctsFirstRegistrationThatIsAppliedAfterAChange() {
         ServiceInstance first = ORDERS.toBuilder().id("o-2").build();
-        ServiceInstance last = first.toBuilder().weight(0).build();
+        ServiceInstance lastWrite = first.toBuilder().weight(0).build();
         failAt(b, () -> writes.register(b, first));
-        writes.register(b, last);
+        writes.register(b, lastWrite);
 
-        writes.renew(b, last);
+        writes.renew(b, lastWrite);
 
         assertThat(b.requestKinds()).containsExactly(REGISTER, REGISTER, REGISTER);
     }
 
     @Test
     void removesOnlyTheGivenGeneration() {
-        ServiceInstance newer = ORDERS.toBuilder().generation(2).build();
-        writes.register(b, newer);
+        ServiceInstance newerInstance = ORDERS.toBuilder().generation(2).build();
+        writes.register(b, newerInstance);
 
         writes.remove(ORDERS);
         writes.renew(a, ORDERS);
-        writes.renew(b, newer);
+        writes.renew(b, newerInstance);
 
         assertThat(a.requestKinds()).containsExactly(REGISTER, REGISTER);
         assertThat(b.requestKinds()).containsExactly(REGISTER, RENEW);

@@ -29,13 +29,13 @@ class NodeComparisonTest {
     private final RecordingListener watch = new RecordingListener();
 
     private GuardedRegistry connect(Node... nodes) {
-        Randomness inGivenOrder = () -> -1L;
+        Randomness noShuffle = () -> -1L;
         GuardedRegistry registry = new GuardedRegistry(
                 List.of(nodes),
                 time,
-                inGivenOrder,
+                noShuffle,
                 time::advance,
-                new ReadRetry(null, null, inGivenOrder),
+                new ReadRetry(null, null, noShuffle),
                 new Listeners(List.of()));
         registry.enableNodeComparison(time, time);
         first.listsUp = false;
@@ -143,7 +143,7 @@ class NodeComparisonTest {
         }
 
         @Override
-        public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
+        public Optional<ServiceView> fetch(String service, @Nullable ServiceView cachedView) {
             ServiceInstance instance =
                     ServiceInstance.named(service).host("10.0.0.1").port(80).build();
             return Optional.of(ServiceView.builder(service)

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EventReaderTest {
     private final List<String> events = new ArrayList<>();
-    private int signs;
+    private int keepAlives;
 
     @ParameterizedTest
     @CsvSource({
@@ -68,10 +68,10 @@ class EventReaderTest {
 
     @Test
     void treatsAnyInputAsKeepAlive() throws IOException {
-        read(oneByOne(new Buffer().writeUtf8(": beat\n\ndata: x\r\n\r\n")));
+        read(byteByByte(new Buffer().writeUtf8(": beat\n\ndata: x\r\n\r\n")));
 
         assertThat(events).containsExactly("message=x");
-        assertThat(signs).isEqualTo(": beat\n\ndata: x\r\n\r\n".length());
+        assertThat(keepAlives).isEqualTo(": beat\n\ndata: x\r\n\r\n".length());
     }
 
     @Test
@@ -117,10 +117,10 @@ class EventReaderTest {
     }
 
     private void read(Source stream) throws IOException {
-        new EventReader(Okio.buffer(stream), new Recording()).readAll();
+        new EventReader(Okio.buffer(stream), new EventRecorder()).readAll();
     }
 
-    private static Source oneByOne(Source source) {
+    private static Source byteByByte(Source source) {
         return new ForwardingSource(source) {
             @Override
             public long read(Buffer sink, long byteCount) throws IOException {
@@ -129,14 +129,14 @@ class EventReaderTest {
         };
     }
 
-    private final class Recording implements EventReader.Events {
+    private final class EventRecorder implements EventReader.Listener {
         @Override
-        public void dataReceived() {
-            signs++;
+        public void onDataReceived() {
+            keepAlives++;
         }
 
         @Override
-        public void event(String type, byte[] data, boolean isCut) {
+        public void onEvent(String type, byte[] data, boolean isCut) {
             events.add(
                     isCut ? type + ", cut" : type + "=" + new String(data, StandardCharsets.UTF_8).replace('\n', ' '));
         }

@@ -19,33 +19,40 @@ import org.junit.jupiter.api.Test;
 
 /** A registry that speaks HTTP/2, where one connection could carry everything. */
 class Http2RegistryTest {
-    private static final HeldCertificate OWN =
+    private static final HeldCertificate CERTIFICATE =
             new HeldCertificate.Builder().addSubjectAlternativeName("localhost").build();
 
     @Test
     void watchesAndCallsShareNoConnection() throws Exception {
         RecordingListener listener = new RecordingListener();
-        try (MockWebServer server = serving(stream(), services(), services(), stream());
+        try (MockWebServer server = startServer(stream(), services(), services(), stream());
                 RegistryBackend backend = connect(server);
                 Watch first = backend.watch(Set.of("orders"), listener)) {
             listener.awaitKeepAlives(1);
             backend.services();
             backend.services();
-            RecordingListener later = new RecordingListener();
-            Watch second = backend.watch(Set.of("orders"), later);
-            later.awaitKeepAlives(1);
+            RecordingListener secondListener = new RecordingListener();
+            Watch second = backend.watch(Set.of("orders"), secondListener);
+            secondListener.awaitKeepAlives(1);
 
-            assertThat(new int[] {connection(server), connection(server), connection(server), connection(server)})
+            assertThat(new int[] {
+                        nextConnectionIndex(server),
+                        nextConnectionIndex(server),
+                        nextConnectionIndex(server),
+                        nextConnectionIndex(server)
+                    })
                     .containsExactly(0, 1, 1, 2);
             first.close();
             second.close();
         }
     }
 
-    private static MockWebServer serving(MockResponse... responses) throws Exception {
+    private static MockWebServer startServer(MockResponse... responses) throws Exception {
         MockWebServer server = new MockWebServer();
-        server.useHttps(
-                new HandshakeCertificates.Builder().heldCertificate(OWN).build().sslSocketFactory());
+        server.useHttps(new HandshakeCertificates.Builder()
+                .heldCertificate(CERTIFICATE)
+                .build()
+                .sslSocketFactory());
         for (MockResponse response : responses) {
             server.enqueue(response);
         }
@@ -55,7 +62,7 @@ class Http2RegistryTest {
 
     private static RegistryBackend connect(MockWebServer server) {
         HandshakeCertificates trust = new HandshakeCertificates.Builder()
-                .addTrustedCertificate(OWN.certificate())
+                .addTrustedCertificate(CERTIFICATE.certificate())
                 .build();
         BackendContext context = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60))
                 .withTls(Tls.of(trust.sslContext(), trust.trustManager()));
@@ -78,7 +85,7 @@ class Http2RegistryTest {
                 .build();
     }
 
-    private static int connection(MockWebServer server) throws InterruptedException {
+    private static int nextConnectionIndex(MockWebServer server) throws InterruptedException {
         return server.takeRequest().getConnectionIndex();
     }
 }

@@ -25,26 +25,26 @@ class LargestListTest {
                         .ttl(Duration.ofHours(1))
                         .start();
                 RegistryBackend backend = new HttpRegistryProvider().create(registry.uri(), context)) {
-            int accepted = fill(registry);
+            int count = fill(registry);
 
             assertThat(backend.fetch("orders", null).orElseThrow().instances())
-                    .hasSize(accepted)
+                    .hasSize(count)
                     .hasSizeGreaterThan(10);
         }
     }
 
     /** Registers instances of the maximum size until the registry rejects one. */
     private static int fill(MockRegistry registry) {
-        for (int accepted = 0; true; accepted++) {
-            RegistrationRequest.Builder large =
-                    RegistrationRequest.of("orders", "10.0.0.1", 80).id("o-" + accepted);
+        for (int count = 0; true; count++) {
+            RegistrationRequest.Builder request =
+                    RegistrationRequest.of("orders", "10.0.0.1", 80).id("o-" + count);
             for (int entry = 0; entry < 60; entry++) {
-                large.metadata("key-" + entry, "\"€".repeat(180));
+                request.metadata("key-" + entry, "\"€".repeat(180));
             }
             try {
-                registry.register(large.build());
-            } catch (RejectedRequestException full) {
-                return accepted;
+                registry.register(request.build());
+            } catch (RejectedRequestException e) {
+                return count;
             }
         }
     }

@@ -29,13 +29,13 @@ class ListChangesTest {
                 "");
     }
 
-    private ServiceView change(long since, String changed, String removed) throws UnreadableException {
-        return Objects.requireNonNull(lists.change(changes(since, changed, removed)));
+    private ServiceView change(long baseRevision, String changed, String removed) throws UnreadableException {
+        return Objects.requireNonNull(lists.applyChanges(changes(baseRevision, changed, removed)));
     }
 
-    private static byte[] changes(long since, String changed, String removed) {
+    private static byte[] changes(long baseRevision, String changed, String removed) {
         return bytes("{'serviceName':'users','revision':%d,'since':%d,'changed':[%s],'removed':[%s]}"
-                .formatted(since + 1, since, changed, removed));
+                .formatted(baseRevision + 1, baseRevision, changed, removed));
     }
 
     private static byte[] bytes(String json) {
@@ -63,14 +63,14 @@ class ListChangesTest {
 
     @Test
     void appliesChangesOnlyToTheirBaseRevision() throws UnreadableException {
-        assertThat(lists.change(changes(5, "", ""))).isNull();
+        assertThat(lists.applyChanges(changes(5, "", ""))).isNull();
         list(5, instance("a", 1));
 
         change(5, instance("b", 2), "");
         assertThat(ids(change(6, instance("c", 3), ""))).containsExactly("a", "b", "c");
 
-        assertThat(lists.change(changes(6, "", ""))).isNull();
-        assertThat(lists.change(changes(8, "", ""))).isNull();
+        assertThat(lists.applyChanges(changes(6, "", ""))).isNull();
+        assertThat(lists.applyChanges(changes(8, "", ""))).isNull();
     }
 
     @Test
@@ -83,15 +83,16 @@ class ListChangesTest {
     @Test
     void clearsSuspectsAndRejectedEntriesWhenInstanceChanges() throws UnreadableException {
         list(5, instance("a", 1), instance("b", 0));
-        ServiceView suspect = change(5, "{'instanceId':'a','ip':'10.0.0.1','port':1,'status':'UP','suspect':true}", "");
-        assertThat(suspect.suspects()).containsExactly("a");
-        assertThat(suspect.invalidEntries()).extracting(InvalidEntry::id).containsExactly("b");
+        ServiceView suspectView =
+                change(5, "{'instanceId':'a','ip':'10.0.0.1','port':1,'status':'UP','suspect':true}", "");
+        assertThat(suspectView.suspects()).containsExactly("a");
+        assertThat(suspectView.invalidEntries()).extracting(InvalidEntry::id).containsExactly("b");
 
-        ServiceView healed = change(6, instance("a", 1) + "," + instance("b", 2), "");
+        ServiceView recoveredView = change(6, instance("a", 1) + "," + instance("b", 2), "");
 
-        assertThat(healed.suspects()).isEmpty();
-        assertThat(healed.invalidEntries()).isEmpty();
-        assertThat(ids(healed)).containsExactly("a", "b");
+        assertThat(recoveredView.suspects()).isEmpty();
+        assertThat(recoveredView.invalidEntries()).isEmpty();
+        assertThat(ids(recoveredView)).containsExactly("a", "b");
         assertThat(ids(change(7, instance("a", 0), ""))).containsExactly("b");
     }
 
@@ -99,7 +100,7 @@ class ListChangesTest {
     void changesWithoutTheirArraysAreUnreadable() throws UnreadableException {
         list(5, instance("a", 1));
 
-        assertThatThrownBy(() -> lists.change(bytes("{'serviceName':'users','revision':6,'since':5}")))
+        assertThatThrownBy(() -> lists.applyChanges(bytes("{'serviceName':'users','revision':6,'since':5}")))
                 .isInstanceOf(UnreadableException.class);
     }
 }

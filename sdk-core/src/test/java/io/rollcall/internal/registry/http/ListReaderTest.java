@@ -20,9 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that consecutive lists reuse the objects of unchanged instances, and of no others. */
 class ListReaderTest {
-    private final List<String> reported = new ArrayList<>();
-    private final ListReader reader =
-            new WireFormat("registry", (service, count) -> reported.add(service + " " + count)).lists();
+    private final List<String> invalidEntryReports = new ArrayList<>();
+    private final ListReader reader = new WireFormat(
+                    "registry", (service, count) -> invalidEntryReports.add(service + " " + count))
+            .newListReader();
 
     private static String entry(String id, int port) {
         return "{\"instanceId\":\"" + id + "\",\"serviceName\":\"orders\",\"ip\":\"10.0.0.1\",\"port\":" + port
@@ -63,15 +64,15 @@ class ListReaderTest {
 
     @Test
     void acceptsWhitespaceAndDifferentOrder() throws UnreadableException {
-        List<ServiceInstance> before = read(list(entry("a", 1), entry("b", 2)));
+        List<ServiceInstance> original = read(list(entry("a", 1), entry("b", 2)));
 
-        assertThat(read(list(entry("b", 2), entry("a", 1)))).containsExactly(before.get(1), before.get(0));
-        assertThat(read(list(" " + entry("a", 1) + "\n", " " + entry("b", 2)))).isEqualTo(before);
-        assertThat(read("\uFEFF" + list(entry("a", 1), entry("b", 2)))).isEqualTo(before);
+        assertThat(read(list(entry("b", 2), entry("a", 1)))).containsExactly(original.get(1), original.get(0));
+        assertThat(read(list(" " + entry("a", 1) + "\n", " " + entry("b", 2)))).isEqualTo(original);
+        assertThat(read("\uFEFF" + list(entry("a", 1), entry("b", 2)))).isEqualTo(original);
         assertThat(reader.read(list(entry("a", 1), entry("b", 2)).getBytes(UTF_16BE), null)
                         .instances())
-                .isEqualTo(before);
-        assertThat(read(list(entry("a", 1), entry("b", 2)))).isEqualTo(before);
+                .isEqualTo(original);
+        assertThat(read(list(entry("a", 1), entry("b", 2)))).isEqualTo(original);
     }
 
     @Test
@@ -81,7 +82,7 @@ class ListReaderTest {
         String other = list(entry("a", 1)).replaceFirst("orders", "users");
 
         assertThat(read(other)).isEmpty();
-        assertThat(reported).containsExactly("users 1");
+        assertThat(invalidEntryReports).containsExactly("users 1");
         assertThatThrownBy(() -> read(list(entry("a", 1)).replace("]}", "],\"serviceName\":\"users\"}")))
                 .isInstanceOf(UnreadableException.class);
     }
@@ -92,7 +93,7 @@ class ListReaderTest {
 
         assertThat(read(json)).hasSize(2);
         assertThat(read(json)).hasSize(2);
-        assertThat(reported).containsExactly("orders 2", "orders 2");
+        assertThat(invalidEntryReports).containsExactly("orders 2", "orders 2");
     }
 
     @Test
@@ -109,9 +110,10 @@ class ListReaderTest {
 
     @Test
     void acceptsFieldsBeforeAndAfterInstances() throws UnreadableException {
-        String departed = "],\"departures\":[{\"instanceId\":\"c\",\"reason\":\"drained\"}] , \"x\":{}}";
-        byte[] json =
-                list(entry("a", 1), entry("b\\\"]", 1)).replace("]}", departed).getBytes(UTF_8);
+        String departures = "],\"departures\":[{\"instanceId\":\"c\",\"reason\":\"drained\"}] , \"x\":{}}";
+        byte[] json = list(entry("a", 1), entry("b\\\"]", 1))
+                .replace("]}", departures)
+                .getBytes(UTF_8);
 
         for (int i = 0; i < 2; i++) {
             ServiceView view = reader.read(json, null);

@@ -1,5 +1,6 @@
 package io.rollcall.internal.registry.http;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThatCode;
 import static org.awaitility.Awaitility.await;
@@ -34,39 +35,38 @@ import org.junit.jupiter.api.Test;
 
 /** A watched registry whose name resolves to another address while the old one still responds. */
 class MovedRegistryTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final String BEFORE = "127.0.0.1";
-    private static final String AFTER = "127.0.0.2";
+    private static final String OLD_ADDRESS = "127.0.0.1";
+    private static final String NEW_ADDRESS = "127.0.0.2";
 
     private final VirtualScheduler time = new VirtualScheduler();
     private final RecordingListener listener = new RecordingListener();
     private final AtomicInteger lookups = new AtomicInteger();
-    private volatile List<String> resolved = List.of(BEFORE);
-    private MockRegistry before;
-    private MockRegistry after;
+    private volatile List<String> addresses = List.of(OLD_ADDRESS);
+    private MockRegistry oldRegistry;
+    private MockRegistry newRegistry;
     private RegistryBackend backend;
 
     @BeforeAll
     static void checkLoopback() {
-        assumeThatCode(() -> HttpServer.create(new InetSocketAddress(AFTER, 0), 0))
+        assumeThatCode(() -> HttpServer.create(new InetSocketAddress(NEW_ADDRESS, 0), 0))
                 .as("this machine's loopback has one address only")
                 .doesNotThrowAnyException();
     }
 
     @BeforeEach
     void start() {
-        Duration beat = Duration.ofMillis(50);
-        before = MockRegistry.builder()
+        Duration keepAlive = Duration.ofMillis(50);
+        oldRegistry = MockRegistry.builder()
                 .refreshCallers(false)
-                .streamKeepAlive(beat)
+                .streamKeepAlive(keepAlive)
                 .allowedHosts("moving.example")
                 .start();
-        after = MockRegistry.builder()
+        newRegistry = MockRegistry.builder()
                 .refreshCallers(false)
-                .streamKeepAlive(beat)
+                .streamKeepAlive(keepAlive)
                 .allowedHosts("moving.example")
-                .host(AFTER)
-                .port(before.port())
+                .host(NEW_ADDRESS)
+                .port(oldRegistry.port())
                 .start();
         backend = connect("moving.example");
     }
@@ -74,13 +74,13 @@ class MovedRegistryTest {
     @AfterEach
     void stop() {
         backend.close();
-        before.close();
-        after.close();
+        oldRegistry.close();
+        newRegistry.close();
     }
 
     private RegistryBackend connect(String host) {
         HttpRegistry endpoint = new HttpRegistry(
-                RegistryEndpoint.of(URI.create("http://" + host + ":" + before.port())),
+                RegistryEndpoint.of(URI.create("http://" + host + ":" + oldRegistry.port())),
                 BackendContext.of(time, Duration.ofSeconds(60)),
                 Duration.ofSeconds(15),
                 this::lookup);
@@ -88,17 +88,17 @@ class MovedRegistryTest {
                 List.of(endpoint),
                 time,
                 Randomness.seeded(1),
-                Pause.by(time),
+                Pause.timedBy(time),
                 new ReadRetry(null, null, Randomness.seeded(1)),
                 new Listeners(List.of()));
     }
 
     private List<InetAddress> lookup(String host) throws UnknownHostException {
         lookups.incrementAndGet();
-        if (resolved.isEmpty()) {
+        if (addresses.isEmpty()) {
             throw new UnknownHostException(host);
         }
-        return resolved.stream()
+        return addresses.stream()
                 .map(address -> new InetSocketAddress(address, 0).getAddress())
                 .toList();
     }
@@ -110,61 +110,62 @@ class MovedRegistryTest {
     }
 
     /** Waits until the next lookup starts, which means that the previous lookup has completed. */
-    private void awaitLookUp() {
-        int soFar = lookups.get();
-        time.advance(DnsWatch.INTERVAL);
-        await().atMost(SOON).until(() -> lookups.get() > soFar);
+    private void awaitLookup() {
+        int initialLookups = lookups.get();
+        time.advance(DnsWatch.LOOKUP_INTERVAL);
+        await().atMost(AWAIT_TIMEOUT).until(() -> lookups.get() > initialLookups);
     }
 
     @Test
-    void aRegistryThatMovesIsFollowed() {
-        Watch old = watch(listener);
-        resolved = List.of(AFTER);
-        awaitLookUp();
-        awaitLookUp();
-        await().atMost(SOON).until(() -> listener.moves() == 1);
+    void reportsAddressChangeIfRegistryMoves() {
+        Watch oldWatch = watch(listener);
+        addresses = List.of(NEW_ADDRESS);
+        awaitLookup();
+        awaitLookup();
+        await().atMost(AWAIT_TIMEOUT).until(() -> listener.moves() == 1);
         assertThat(listener.ends()).isZero();
 
-        RecordingListener later = new RecordingListener();
-        Watch next = watch(later);
-        old.close();
+        RecordingListener newListener = new RecordingListener();
+        Watch newWatch = watch(newListener);
+        oldWatch.close();
 
-        assertThat(later.views().get(0).incarnation()).isEqualTo(after.incarnation());
-        awaitLookUp();
-        awaitLookUp();
-        awaitLookUp();
-        assertThat(later.moves()).isZero();
-        next.close();
+        assertThat(newListener.views().get(0).incarnation()).isEqualTo(newRegistry.incarnation());
+        awaitLookup();
+        awaitLookup();
+        awaitLookup();
+        assertThat(newListener.moves()).isZero();
+        newWatch.close();
     }
 
     @Test
     void callsUseNewAddressOnceNewWatchConnects() {
-        Watch old = watch(listener);
-        assertThat(incarnationFetched()).isEqualTo(before.incarnation());
-        resolved = List.of(AFTER);
-        awaitLookUp();
-        awaitLookUp();
-        await().atMost(SOON).until(() -> listener.moves() == 1);
-        assertThat(incarnationFetched())
+        Watch oldWatch = watch(listener);
+        assertThat(fetchIncarnation()).isEqualTo(oldRegistry.incarnation());
+        addresses = List.of(NEW_ADDRESS);
+        awaitLookup();
+        awaitLookup();
+        await().atMost(AWAIT_TIMEOUT).until(() -> listener.moves() == 1);
+        assertThat(fetchIncarnation())
                 .as("the new address is not confirmed yet")
-                .isEqualTo(before.incarnation());
+                .isEqualTo(oldRegistry.incarnation());
 
-        Watch next = watch(new RecordingListener());
+        Watch newWatch = watch(new RecordingListener());
 
-        assertThat(incarnationFetched()).isEqualTo(after.incarnation());
-        old.close();
-        next.close();
+        assertThat(fetchIncarnation()).isEqualTo(newRegistry.incarnation());
+        oldWatch.close();
+        newWatch.close();
     }
 
     @Test
     void ignoresReorderedAndAdditionalAddresses() {
         Watch watch = watch(listener);
-        for (List<String> next : List.of(List.of(AFTER, BEFORE), List.of(BEFORE, AFTER), List.of(BEFORE))) {
-            resolved = next;
-            awaitLookUp();
-            awaitLookUp();
+        for (List<String> newAddresses :
+                List.of(List.of(NEW_ADDRESS, OLD_ADDRESS), List.of(OLD_ADDRESS, NEW_ADDRESS), List.of(OLD_ADDRESS))) {
+            addresses = newAddresses;
+            awaitLookup();
+            awaitLookup();
         }
-        awaitLookUp();
+        awaitLookup();
         assertThat(listener.moves()).isZero();
         watch.close();
     }
@@ -173,10 +174,10 @@ class MovedRegistryTest {
     void ignoresOccasionallyMissingAddress() {
         Watch watch = watch(listener);
         for (int i = 0; i < 3; i++) {
-            resolved = List.of(AFTER);
-            awaitLookUp();
-            resolved = List.of(BEFORE);
-            awaitLookUp();
+            addresses = List.of(NEW_ADDRESS);
+            awaitLookup();
+            addresses = List.of(OLD_ADDRESS);
+            awaitLookup();
         }
         assertThat(listener.moves()).isZero();
         watch.close();
@@ -186,11 +187,11 @@ class MovedRegistryTest {
     @Tag("F26")
     void ignoresDnsFailure() {
         Watch watch = watch(listener);
-        resolved = List.of();
+        addresses = List.of();
         for (int i = 0; i < 5; i++) {
-            awaitLookUp();
+            awaitLookup();
         }
-        before.register(RegistrationRequest.of("orders", "10.0.0.1", 80).build());
+        oldRegistry.register(RegistrationRequest.of("orders", "10.0.0.1", 80).build());
 
         listener.awaitView(view -> view.instances().size() == 1);
         assertThat(listener.moves()).isZero();
@@ -201,7 +202,7 @@ class MovedRegistryTest {
     @Test
     void doesNotResolveIpLiteral() {
         backend.close();
-        backend = connect(BEFORE);
+        backend = connect(OLD_ADDRESS);
         Watch watch = watch(listener);
         time.advance(Duration.ofHours(1));
         listener.awaitKeepAlives(listener.keepAlives() + 2);
@@ -210,7 +211,7 @@ class MovedRegistryTest {
         watch.close();
     }
 
-    private @Nullable String incarnationFetched() {
+    private @Nullable String fetchIncarnation() {
         return backend.fetch("orders", null).orElseThrow().incarnation();
     }
 }

@@ -29,21 +29,21 @@ import org.junit.jupiter.api.Test;
 
 /** A registry whose name resolves to another address, and one with an IP address instead of a name. */
 class RegistryAddressTest {
-    private static final String BEFORE = "127.0.0.1";
-    private static final String AFTER = "127.0.0.2";
+    private static final String OLD_ADDRESS = "127.0.0.1";
+    private static final String NEW_ADDRESS = "127.0.0.2";
 
     private final VirtualScheduler time = new VirtualScheduler();
     private final List<HttpServer> servers = new ArrayList<>();
-    private String address = BEFORE;
+    private String address = OLD_ADDRESS;
     private int port;
 
     @BeforeEach
     void start() throws IOException {
-        assumeThatCode(() -> HttpServer.create(new InetSocketAddress(AFTER, 0), 0))
+        assumeThatCode(() -> HttpServer.create(new InetSocketAddress(NEW_ADDRESS, 0), 0))
                 .as("this machine's loopback has one address only")
                 .doesNotThrowAnyException();
-        port = serve(BEFORE, 0);
-        serve(AFTER, port);
+        port = serve(OLD_ADDRESS, 0);
+        serve(NEW_ADDRESS, port);
     }
 
     @AfterEach
@@ -52,8 +52,8 @@ class RegistryAddressTest {
     }
 
     /** Starts a server that responds with the address on which it received the request. */
-    private int serve(String host, int wanted) throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress(host, wanted), 0);
+    private int serve(String host, int requestedPort) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(host, requestedPort), 0);
         server.createContext("/", exchange -> {
             byte[] body = "{\"services\":[{\"name\":\"%s\"}]}".formatted(host).getBytes(UTF_8);
             exchange.getResponseHeaders().add("Content-Type", "application/json");
@@ -78,27 +78,27 @@ class RegistryAddressTest {
     @Test
     void usesNewAddressWhenOldAddressIsGone() {
         try (HttpRegistry backend = connect()) {
-            assertThat(backend.services()).containsExactly(BEFORE);
+            assertThat(backend.services()).containsExactly(OLD_ADDRESS);
 
             servers.get(0).stop(0);
             assertThatThrownBy(backend::services).isInstanceOf(RegistryException.class);
-            address = AFTER;
+            address = NEW_ADDRESS;
 
-            assertThat(backend.services()).containsExactly(AFTER);
+            assertThat(backend.services()).containsExactly(NEW_ADDRESS);
         }
     }
 
     @Test
     void usesNewAddressWithinFiveMinutesIfOldAddressResponds() {
         try (HttpRegistry backend = connect()) {
-            assertThat(backend.services()).containsExactly(BEFORE);
-            address = AFTER;
+            assertThat(backend.services()).containsExactly(OLD_ADDRESS);
+            address = NEW_ADDRESS;
 
             time.advance(Duration.ofMinutes(4));
-            assertThat(backend.services()).as("a working connection is reused").containsExactly(BEFORE);
+            assertThat(backend.services()).as("a working connection is reused").containsExactly(OLD_ADDRESS);
             time.advance(Duration.ofMinutes(1));
 
-            assertThat(backend.services()).containsExactly(AFTER);
+            assertThat(backend.services()).containsExactly(NEW_ADDRESS);
         }
     }
 

@@ -37,7 +37,7 @@ final class RegistryStubs {
     private RegistryStubs() {}
 
     /** Stubs an empty registry, in which all instances are unknown and all services are empty. */
-    static void empty(WireMockServer server) {
+    static void stubEmptyRegistry(WireMockServer server) {
         server.stubFor(any(anyUrl()).atPriority(10).willReturn(problem(404)));
         server.stubFor(
                 get(urlPathEqualTo("/services/orders/instances")).atPriority(9).willReturn(list("orders", 0)));
@@ -46,17 +46,17 @@ final class RegistryStubs {
     }
 
     /** Stubs the lifecycle of {@code instance}: registered, draining, removed, each with the next revision. */
-    static void lifecycleOf(WireMockServer server, ServiceInstance instance) {
+    static void stubLifecycle(WireMockServer server, ServiceInstance instance) {
         String path = "/services/" + instance.service() + "/instances";
         ServiceInstance draining =
                 instance.toBuilder().status(InstanceStatus.DRAINING).build();
         server.stubFor(step(post("/services/register"), STARTED, REGISTERED).willReturn(json(201, LEASE)));
         server.stubFor(
-                step(put(urlPathMatching(".*/heartbeat")), REGISTERED, DRAINING).willReturn(nothing()));
-        server.stubFor(step(delete(urlPathMatching(".*")), REGISTERED, REMOVED).willReturn(nothing()));
-        listedIn(server, path, REGISTERED, list(instance.service(), 1, instance), "\"1\"");
-        listedIn(server, path, DRAINING, list(instance.service(), 2, draining), "\"2\"");
-        listedIn(server, path, REMOVED, list(instance.service(), 3), "\"3\"");
+                step(put(urlPathMatching(".*/heartbeat")), REGISTERED, DRAINING).willReturn(noContent()));
+        server.stubFor(step(delete(urlPathMatching(".*")), REGISTERED, REMOVED).willReturn(noContent()));
+        stubList(server, path, REGISTERED, list(instance.service(), 1, instance), "\"1\"");
+        stubList(server, path, DRAINING, list(instance.service(), 2, draining), "\"2\"");
+        stubList(server, path, REMOVED, list(instance.service(), 3), "\"3\"");
         server.stubFor(get("/services").willReturn(json(200, """
                 {"revision":1,"incarnation":"one","services":[{"name":"%s","instances":1,"revision":1}]}""".formatted(instance.service()))));
         server.stubFor(step(get("/services"), REMOVED, REMOVED).atPriority(2).willReturn(json(200, """
@@ -65,7 +65,7 @@ final class RegistryStubs {
                 .willReturn(events(body(instance.service(), 0), body(instance.service(), 1, instance))));
     }
 
-    private static void listedIn(
+    private static void stubList(
             WireMockServer server, String path, String state, ResponseDefinitionBuilder list, String etag) {
         server.stubFor(
                 step(get(urlPathEqualTo(path)), state, state).atPriority(2).willReturn(list));
@@ -129,7 +129,7 @@ final class RegistryStubs {
                 .withBody(body);
     }
 
-    static ResponseDefinitionBuilder nothing() {
+    static ResponseDefinitionBuilder noContent() {
         return aResponse().withStatus(204).withHeader("X-Rollcall-Incarnation", "one");
     }
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RegistryTlsTest {
     private static final HeldCertificate AUTHORITY =
             new HeldCertificate.Builder().certificateAuthority(0).build();
-    private static final HeldCertificate STRANGER =
+    private static final HeldCertificate UNKNOWN_AUTHORITY =
             new HeldCertificate.Builder().certificateAuthority(0).build();
 
     @TempDir
@@ -44,8 +44,9 @@ class RegistryTlsTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = serving(
-                issued("registry").addSubjectAlternativeName("localhost").build());
+        server = startServer(issueCertificate("registry")
+                .addSubjectAlternativeName("localhost")
+                .build());
     }
 
     @AfterEach
@@ -53,31 +54,31 @@ class RegistryTlsTest {
         server.stop(0);
     }
 
-    private static HeldCertificate.Builder issued(String name) {
+    private static HeldCertificate.Builder issueCertificate(String name) {
         return new HeldCertificate.Builder().commonName(name).signedBy(AUTHORITY);
     }
 
-    private static HttpsServer serving(HeldCertificate own) throws IOException {
+    private static HttpsServer startServer(HeldCertificate certificate) throws IOException {
         HandshakeCertificates handshake = new HandshakeCertificates.Builder()
-                .heldCertificate(own)
+                .heldCertificate(certificate)
                 .addTrustedCertificate(AUTHORITY.certificate())
                 .build();
         HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getByName("localhost"), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(handshake.sslContext()) {
             @Override
             public void configure(HttpsParameters parameters) {
-                SSLParameters wanted = getSSLContext().getDefaultSSLParameters();
-                wanted.setNeedClientAuth(true);
-                parameters.setSSLParameters(wanted);
+                SSLParameters sslParameters = getSSLContext().getDefaultSSLParameters();
+                sslParameters.setNeedClientAuth(true);
+                parameters.setSSLParameters(sslParameters);
             }
         });
         server.createContext("/", exchange -> {
-            String seen = ((HttpsExchange) exchange)
+            String clientName = ((HttpsExchange) exchange)
                     .getSSLSession()
                     .getPeerPrincipal()
                     .getName();
             byte[] body = "{\"services\":[{\"name\":\"%s\"}]}"
-                    .formatted(seen.substring(3))
+                    .formatted(clientName.substring(3))
                     .getBytes(UTF_8);
             exchange.getResponseHeaders().add("Content-Type", "application/json");
             exchange.getResponseHeaders().add("Connection", "close");
@@ -98,31 +99,36 @@ class RegistryTlsTest {
                                 .withTls(tls));
     }
 
-    private Path pem(String name, String content) throws IOException {
+    private Path writePem(String name, String content) throws IOException {
         return Files.writeString(directory.resolve(name), content);
     }
 
-    private Tls tls(HeldCertificate authority, HeldCertificate own) throws IOException {
+    private Tls tls(HeldCertificate authority, HeldCertificate certificate) throws IOException {
         return Tls.builder()
-                .trust(pem("ca.pem", "Our authority\n" + authority.certificatePem()))
-                .identity(pem("own.pem", own.certificatePem()), pem("key.pem", own.privateKeyPkcs8Pem()))
+                .trust(writePem("ca.pem", "Our authority\n" + authority.certificatePem()))
+                .identity(
+                        writePem("own.pem", certificate.certificatePem()),
+                        writePem("key.pem", certificate.privateKeyPkcs8Pem()))
                 .build();
     }
 
     @Test
     void bothSidesPresentTheirCertificates() throws IOException {
-        try (RegistryBackend backend = connect(tls(AUTHORITY, issued("orders").build()))) {
+        try (RegistryBackend backend =
+                connect(tls(AUTHORITY, issueCertificate("orders").build()))) {
             assertThat(backend.services()).containsExactly("orders");
         }
     }
 
     @Test
     void readsBothKeyTypesFromFileWithChain() throws IOException {
-        HeldCertificate own = issued("rsa-client").rsa2048().build();
-        Path all = pem("all.pem", own.privateKeyPkcs8Pem() + own.certificatePem() + AUTHORITY.certificatePem());
+        HeldCertificate certificate = issueCertificate("rsa-client").rsa2048().build();
+        Path bundle = writePem(
+                "all.pem",
+                certificate.privateKeyPkcs8Pem() + certificate.certificatePem() + AUTHORITY.certificatePem());
         Tls tls = Tls.builder()
-                .trust(pem("ca.pem", AUTHORITY.certificatePem()))
-                .identity(all, all)
+                .trust(writePem("ca.pem", AUTHORITY.certificatePem()))
+                .identity(bundle, bundle)
                 .build();
         try (RegistryBackend backend = connect(tls)) {
             assertThat(backend.services()).containsExactly("rsa-client");
@@ -130,9 +136,9 @@ class RegistryTlsTest {
     }
 
     @Test
-    void anSslContextCanBeUsedInstead() {
+    void acceptsSslContext() {
         HandshakeCertificates handshake = new HandshakeCertificates.Builder()
-                .heldCertificate(issued("context").build())
+                .heldCertificate(issueCertificate("context").build())
                 .addTrustedCertificate(AUTHORITY.certificate())
                 .build();
         try (RegistryBackend backend = connect(Tls.of(handshake.sslContext(), handshake.trustManager()))) {
@@ -141,8 +147,10 @@ class RegistryTlsTest {
     }
 
     @Test
-    void withoutACertificateTheRegistryRejectsTheConnection() throws IOException {
-        Tls tls = Tls.builder().trust(pem("ca.pem", AUTHORITY.certificatePem())).build();
+    void failsWithoutClientCertificate() throws IOException {
+        Tls tls = Tls.builder()
+                .trust(writePem("ca.pem", AUTHORITY.certificatePem()))
+                .build();
         try (RegistryBackend backend = connect(tls)) {
             assertThatThrownBy(backend::services).isInstanceOf(RegistryException.class);
         }
@@ -150,33 +158,38 @@ class RegistryTlsTest {
 
     @Test
     void rejectsUnknownCa() throws IOException {
-        HeldCertificate own = issued("orders").build();
-        try (RegistryBackend withOther = connect(tls(STRANGER, own));
-                RegistryBackend withTheJvms = connect(null)) {
-            assertThatThrownBy(withOther::services).hasMessageContaining("unable to find valid certification path");
-            assertThatThrownBy(withTheJvms::services).hasMessageContaining("unable to find valid certification path");
+        HeldCertificate certificate = issueCertificate("orders").build();
+        try (RegistryBackend otherCaBackend = connect(tls(UNKNOWN_AUTHORITY, certificate));
+                RegistryBackend defaultTrustBackend = connect(null)) {
+            assertThatThrownBy(otherCaBackend::services)
+                    .hasMessageContaining("unable to find valid certification path");
+            assertThatThrownBy(defaultTrustBackend::services)
+                    .hasMessageContaining("unable to find valid certification path");
         }
     }
 
     @Test
     void verifiesHostNameEvenIfCaIsTrusted() throws IOException {
         server.stop(0);
-        server = serving(
-                issued("x").addSubjectAlternativeName("elsewhere.example").build());
-        try (RegistryBackend backend = connect(tls(AUTHORITY, issued("orders").build()))) {
+        server = startServer(issueCertificate("x")
+                .addSubjectAlternativeName("elsewhere.example")
+                .build());
+        try (RegistryBackend backend =
+                connect(tls(AUTHORITY, issueCertificate("orders").build()))) {
             assertThatThrownBy(backend::services).hasMessageContaining("Hostname localhost not verified");
         }
     }
 
     @Test
-    void aRenewedCertificateIsPresentedWithoutARestart() throws IOException {
-        try (RegistryBackend backend = connect(tls(AUTHORITY, issued("before").build()))) {
+    void presentsRenewedCertificateWithoutRestart() throws IOException {
+        try (RegistryBackend backend =
+                connect(tls(AUTHORITY, issueCertificate("before").build()))) {
             assertThat(backend.services()).containsExactly("before");
-            HeldCertificate renewed = issued("renewed").build();
+            HeldCertificate newCertificate = issueCertificate("renewed").build();
 
-            pem("own.pem", renewed.certificatePem());
+            writePem("own.pem", newCertificate.certificatePem());
             assertThat(backend.services()).as("half of a renewal").containsExactly("before");
-            pem("key.pem", renewed.privateKeyPkcs8Pem());
+            writePem("key.pem", newCertificate.privateKeyPkcs8Pem());
 
             await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(backend.services()).containsExactly("renewed"));
@@ -185,11 +198,11 @@ class RegistryTlsTest {
 
     @Test
     void trustsRenewedCaWithoutRestart() throws IOException {
-        HeldCertificate own = issued("orders").build();
-        try (RegistryBackend backend = connect(tls(STRANGER, own))) {
+        HeldCertificate certificate = issueCertificate("orders").build();
+        try (RegistryBackend backend = connect(tls(UNKNOWN_AUTHORITY, certificate))) {
             assertThatThrownBy(backend::services).isInstanceOf(RegistryException.class);
 
-            pem("ca.pem", STRANGER.certificatePem() + AUTHORITY.certificatePem());
+            writePem("ca.pem", UNKNOWN_AUTHORITY.certificatePem() + AUTHORITY.certificatePem());
 
             assertThat(backend.services()).containsExactly("orders");
         }
@@ -197,10 +210,11 @@ class RegistryTlsTest {
 
     @Test
     void rejectsEncryptedKeyAndSuggestsConversionCommand() throws IOException {
-        HeldCertificate own = issued("orders").rsa2048().build();
-        Path chain = pem("own.pem", own.certificatePem());
-        String encrypted = own.privateKeyPkcs1Pem().replaceFirst("KEY-----\n", "KEY-----\nProc-Type: 4,ENCRYPTED\n\n");
-        Path key = pem("key.pem", encrypted);
+        HeldCertificate certificate = issueCertificate("orders").rsa2048().build();
+        Path chain = writePem("own.pem", certificate.certificatePem());
+        String encryptedKey =
+                certificate.privateKeyPkcs1Pem().replaceFirst("KEY-----\n", "KEY-----\nProc-Type: 4,ENCRYPTED\n\n");
+        Path key = writePem("key.pem", encryptedKey);
 
         assertThatThrownBy(() -> Tls.builder().identity(chain, key).build())
                 .isInstanceOf(IllegalArgumentException.class)
@@ -209,15 +223,15 @@ class RegistryTlsTest {
 
     @Test
     void reportsMismatchedFilesImmediately() throws IOException {
-        HeldCertificate one = issued("one").build();
-        HeldCertificate other = issued("other").build();
-        Path chain = pem("own.pem", one.certificatePem());
-        Path key = pem("key.pem", other.privateKeyPkcs8Pem());
-        Path nothing = directory.resolve("nothing.pem");
+        HeldCertificate first = issueCertificate("one").build();
+        HeldCertificate second = issueCertificate("other").build();
+        Path chain = writePem("own.pem", first.certificatePem());
+        Path key = writePem("key.pem", second.privateKeyPkcs8Pem());
+        Path missingFile = directory.resolve("nothing.pem");
 
         assertThatThrownBy(() -> Tls.builder().identity(chain, key).build())
                 .hasMessageContaining("does not match the first certificate");
-        assertThatThrownBy(() -> Tls.builder().trust(nothing).build())
+        assertThatThrownBy(() -> Tls.builder().trust(missingFile).build())
                 .hasMessageContainingAll("nothing.pem", "cannot be read");
         assertThatThrownBy(() -> Tls.builder().trust(key).build()).hasMessageContaining("no certificate");
     }

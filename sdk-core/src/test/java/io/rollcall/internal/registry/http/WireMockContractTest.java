@@ -23,24 +23,24 @@ class WireMockContractTest extends RegistryBackendContract {
     protected RegistryBackend connect(BackendContext context) {
         SERVER.start();
         SERVER.resetAll();
-        RegistryStubs.empty(SERVER);
+        RegistryStubs.stubEmptyRegistry(SERVER);
         return new HttpRegistryProvider().create(URI.create(SERVER.baseUrl()), context);
     }
 
     @Override
     protected void lifecycleOf(ServiceInstance instance) {
         SERVER.resetScenarios();
-        RegistryStubs.lifecycleOf(SERVER, instance);
+        RegistryStubs.stubLifecycle(SERVER, instance);
     }
 
     @Override
     protected void newerIsRegistered(ServiceInstance instance) {
-        ServiceInstance newer =
+        ServiceInstance newerInstance =
                 instance.toBuilder().generation(instance.generation() + 1).build();
         SERVER.stubFor(any(anyUrl()).atPriority(2).willReturn(RegistryStubs.problem(409)));
         SERVER.stubFor(get(urlPathEqualTo("/services/orders/instances"))
                 .atPriority(1)
-                .willReturn(RegistryStubs.list("orders", 1, newer)));
+                .willReturn(RegistryStubs.list("orders", 1, newerInstance)));
     }
 
     @AfterAll

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a services file that users or platforms modify while Rollcall reads it. */
 class ServicesFileTest {
-    private static final String TWO = """
+    private static final String TWO_INSTANCES = """
             services:
               user-service:
                 - 10.0.0.1:8080
@@ -66,7 +66,7 @@ class ServicesFileTest {
     }
 
     /** Reads the file, and reads it again unchanged a moment later. */
-    private ServiceView settled() {
+    private ServiceView readAfterSettling() {
         users();
         time.advance(ofSeconds(1));
         return users();
@@ -78,7 +78,7 @@ class ServicesFileTest {
 
     @Test
     void readsExtendedAddressesAndPreservesStrings() throws IOException {
-        write(TWO);
+        write(TWO_INSTANCES);
 
         ServiceView users = users();
 
@@ -92,20 +92,20 @@ class ServicesFileTest {
     @Test
     @Tag("F12")
     void keepsLastValidFile() throws IOException {
-        write(TWO);
-        ServiceView before = users();
+        write(TWO_INSTANCES);
+        ServiceView validView = users();
 
-        write(TWO.substring(0, TWO.indexOf("    - 10.0.0.2")));
-        assertThat(users()).isSameAs(before);
-        for (String bad : List.of("", "services:", "services: [", "\0", "services: &a {user-service: *a}")) {
-            write(bad);
-            assertThat(settled()).as(bad).isSameAs(before);
+        write(TWO_INSTANCES.substring(0, TWO_INSTANCES.indexOf("    - 10.0.0.2")));
+        assertThat(users()).isSameAs(validView);
+        for (String invalidContent : List.of("", "services:", "services: [", "\0", "services: &a {user-service: *a}")) {
+            write(invalidContent);
+            assertThat(readAfterSettling()).as(invalidContent).isSameAs(validView);
         }
         Files.delete(folder.resolve("services.yaml"));
-        assertThat(settled()).isSameAs(before);
+        assertThat(readAfterSettling()).isSameAs(validView);
 
         write("services: {user-service: 10.0.0.3:8080}");
-        assertThat(addresses(settled())).containsExactly("10.0.0.3:8080");
+        assertThat(addresses(readAfterSettling())).containsExactly("10.0.0.3:8080");
     }
 
     @Test
@@ -137,12 +137,12 @@ class ServicesFileTest {
 
     @Test
     void treatsDeletedEntryAsDeliberateRemoval() throws IOException {
-        write(TWO);
+        write(TWO_INSTANCES);
         ServiceView before = users();
 
         write("services: {}");
 
-        ServiceView after = settled();
+        ServiceView after = readAfterSettling();
         assertThat(after.instances()).isEmpty();
         assertThat(after.supersedes(before)).isTrue();
         assertThat(after.departures())
@@ -166,7 +166,7 @@ class ServicesFileTest {
         Files.createSymbolicLink(folder.resolve("..data_tmp"), Path.of("..2"));
         Files.move(folder.resolve("..data_tmp"), folder.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
 
-        assertThat(addresses(settled())).containsExactly("10.0.0.2:8080");
+        assertThat(addresses(readAfterSettling())).containsExactly("10.0.0.2:8080");
     }
 
     @Test
@@ -178,7 +178,7 @@ class ServicesFileTest {
                 .hasMessageContaining("services.yaml cannot be read as services")
                 .hasMessageContaining("Next: ");
 
-        write(TWO);
+        write(TWO_INSTANCES);
 
         assertThat(users().instances()).hasSize(2);
     }
@@ -189,7 +189,7 @@ class ServicesFileTest {
         for (int i = 1; i < 30; i++) {
             bomb.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
         }
-        write(bomb + TWO);
+        write(bomb + TWO_INSTANCES);
 
         assertThatThrownBy(this::users).hasMessageContaining("is not YAML");
     }
@@ -197,7 +197,7 @@ class ServicesFileTest {
     /** Simulates an application without rollcall-rules or the Spring starter. */
     @Test
     void namesMissingYamlLibrary() throws Exception {
-        write(TWO);
+        write(TWO_INSTANCES);
         Files.writeString(folder.resolve("services.json"), "{\"services\":{\"user-service\":[\"10.0.0.1:8080\"]}}");
         List<URL> jars = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {

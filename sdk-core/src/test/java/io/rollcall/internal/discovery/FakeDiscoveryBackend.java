@@ -24,10 +24,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A fake registry that returns scripted responses and records the time of each request. Not thread-safe. */
-final class WatchedRegistry implements RegistryBackend {
+final class FakeDiscoveryBackend implements RegistryBackend {
 
     /** A request for a service, and when it was received. */
-    record FetchRequest(String service, Duration at) {}
+    record FetchRequest(String service, Duration time) {}
 
     final class OpenWatch implements Watch {
         final Set<String> services;
@@ -42,16 +42,16 @@ final class WatchedRegistry implements RegistryBackend {
         @Override
         public void close() {
             closed = true;
-            open.remove(this);
+            openWatches.remove(this);
         }
     }
 
     private final TimeSource time;
-    private final long beginning;
+    private final long startNanos;
     private final Map<String, ServiceView> views = new HashMap<>();
     final List<FetchRequest> fetches = new ArrayList<>();
     final List<Duration> watchRequests = new ArrayList<>();
-    final List<OpenWatch> open = new ArrayList<>();
+    final List<OpenWatch> openWatches = new ArrayList<>();
     /** Thrown by every request. */
     @Nullable
     RuntimeException failure;
@@ -62,33 +62,33 @@ final class WatchedRegistry implements RegistryBackend {
     @Nullable
     RuntimeException batchFailure;
 
-    boolean pushes = true;
+    boolean pushEnabled = true;
     /** The capabilities that the registry reports before any service is watched. */
     Set<Capability> capabilities = EnumSet.allOf(Capability.class);
 
     /** Whether the registry has no information about any service yet. */
-    boolean knowsNothing;
+    boolean uninitialized;
 
-    boolean silent;
+    boolean unresponsive;
     /** Whether a keep-alive confirms that all services are up to date. */
-    boolean confirms;
+    boolean confirmsServices;
     /** Runs between the request and the response of a fetch. */
     Runnable onFetch = () -> {};
 
     Runnable onWatch = () -> {};
 
-    WatchedRegistry(TimeSource time) {
+    FakeDiscoveryBackend(TimeSource time) {
         this.time = time;
-        this.beginning = time.nanoTime();
+        this.startNanos = time.nanoTime();
     }
 
     /** Sets the state of a service without pushing it. */
-    ServiceView holds(String incarnation, long revision, ServiceInstance... instances) {
-        return holds("users", incarnation, revision, instances);
+    ServiceView setView(String incarnation, long revision, ServiceInstance... instances) {
+        return setView("users", incarnation, revision, instances);
     }
 
-    ServiceView holds(String service, String incarnation, long revision, ServiceInstance... instances) {
-        return holds(ServiceView.builder(service)
+    ServiceView setView(String service, String incarnation, long revision, ServiceInstance... instances) {
+        return setView(ServiceView.builder(service)
                 .incarnation(incarnation)
                 .revision(revision)
                 .instances(List.of(instances))
@@ -96,70 +96,70 @@ final class WatchedRegistry implements RegistryBackend {
                 .build());
     }
 
-    ServiceView holds(ServiceView view) {
+    ServiceView setView(ServiceView view) {
         views.put(view.service(), view);
         return view;
     }
 
     /** Sets the state of a service and pushes it to all watches. */
-    void pushes(String incarnation, long revision, ServiceInstance... instances) {
-        push(holds(incarnation, revision, instances));
+    void setAndPush(String incarnation, long revision, ServiceInstance... instances) {
+        push(setView(incarnation, revision, instances));
     }
 
     /** Pushes {@code view} to all watches, regardless of the stored state. */
     void push(ServiceView view) {
-        List.copyOf(open).forEach(watch -> watch.listener.onChange(view));
+        List.copyOf(openWatches).forEach(watch -> watch.listener.onChange(view));
     }
 
-    void isDown() {
+    void startOutage() {
         failure = new RegistryException(RegistryException.Kind.UNAVAILABLE, "The registry is down.");
         endWatches();
     }
 
-    void isUp() {
+    void endOutage() {
         failure = null;
     }
 
     void endWatches() {
-        for (OpenWatch watch : List.copyOf(open)) {
-            open.remove(watch);
+        for (OpenWatch watch : List.copyOf(openWatches)) {
+            openWatches.remove(watch);
             watch.listener.onEnd(null);
         }
     }
 
     @Override
-    public Optional<ServiceView> fetch(String service, @Nullable ServiceView known) {
-        fetches.add(new FetchRequest(service, Duration.ofNanos(time.nanoTime() - beginning)));
+    public Optional<ServiceView> fetch(String service, @Nullable ServiceView cachedView) {
+        fetches.add(new FetchRequest(service, Duration.ofNanos(time.nanoTime() - startNanos)));
         if (failure != null) {
             throw failure;
         }
-        if (knowsNothing) {
+        if (uninitialized) {
             return Optional.empty();
         }
-        ServiceView now = views.getOrDefault(
+        ServiceView currentView = views.getOrDefault(
                 service,
                 ServiceView.builder(service)
                         .incarnation("incarnation-1")
                         .validator("tag-0")
                         .build());
         onFetch.run();
-        boolean unchanged = known != null
-                && Objects.equals(known.validator(), now.validator())
-                && Objects.equals(known.incarnation(), now.incarnation());
-        return unchanged ? Optional.empty() : Optional.of(now);
+        boolean unchanged = cachedView != null
+                && Objects.equals(cachedView.validator(), currentView.validator())
+                && Objects.equals(cachedView.incarnation(), currentView.incarnation());
+        return unchanged ? Optional.empty() : Optional.of(currentView);
     }
 
     @Override
     public Watch watch(Set<String> services, WatchListener listener) {
-        watchRequests.add(Duration.ofNanos(time.nanoTime() - beginning));
+        watchRequests.add(Duration.ofNanos(time.nanoTime() - startNanos));
         assertThat(watchRequests).as("watches, which would spin").hasSizeLessThan(10_000);
         onWatch.run();
         if (failure != null) {
             throw failure;
         }
         OpenWatch watch = new OpenWatch(services, listener);
-        open.add(watch);
-        if (pushes) {
+        openWatches.add(watch);
+        if (pushEnabled) {
             listener.onKeepAlive();
             services.forEach(service -> {
                 ServiceView view = views.get(service);
@@ -168,7 +168,7 @@ final class WatchedRegistry implements RegistryBackend {
                 }
             });
         } else {
-            open.remove(watch);
+            openWatches.remove(watch);
             listener.onEnd(null);
         }
         return watch;
@@ -180,12 +180,12 @@ final class WatchedRegistry implements RegistryBackend {
     }
 
     @Override
-    public Set<String> unchanged(List<ServiceView> known) {
+    public Set<String> findUnchanged(List<ServiceView> cachedViews) {
         batchChecks++;
         if (batchFailure != null) {
             throw batchFailure;
         }
-        return known.stream()
+        return cachedViews.stream()
                 .filter(view -> view.equals(views.get(view.service())))
                 .map(ServiceView::service)
                 .collect(Collectors.toSet());
@@ -218,6 +218,6 @@ final class WatchedRegistry implements RegistryBackend {
 
     @Override
     public void close() {
-        List.copyOf(open).forEach(OpenWatch::close);
+        List.copyOf(openWatches).forEach(OpenWatch::close);
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.socket;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -43,138 +44,137 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests half-open HTTP/2 connections, on which requests get no response. */
-class SilentConnectionTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Duration TICK = Duration.ofMillis(300);
+class HalfOpenConnectionTest {
+    private static final Duration TIMEOUT = Duration.ofMillis(300);
 
     /** An HTTP/2 SETTINGS frame with the maximum window size. */
     private static final String SETTINGS = "000006040000000000" + "00047fffffff";
 
     private static final String WINDOW_UPDATE = "000004080000000000" + "7fff0000";
     /** The response to the client's second request. OkHttp's stream IDs start at 3. */
-    private static final String OK_TO_THE_SECOND = "000001010500000005" + "88";
+    private static final String SECOND_RESPONSE = "000001010500000005" + "88";
 
     private static final int DEFAULT_WINDOW = 65_535;
-    private static final int UPLOAD = 20_000_000;
+    private static final int UPLOAD_BYTES = 20_000_000;
 
     private final VirtualScheduler time = new VirtualScheduler();
     private final MockWebServer server = new MockWebServer();
-    private final CountDownLatch free = new CountDownLatch(1);
+    private final CountDownLatch release = new CountDownLatch(1);
     private TestedService users = TestedService.onRealTime();
     private OkHttpClient client = new OkHttpClient();
-    private TcpProxy way = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
+    private TcpProxy proxy = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
 
     @BeforeEach
     void start() {
-        server.setDispatcher(new ByPath());
+        server.setDispatcher(new PathDispatcher());
     }
 
     @AfterEach
-    void end() {
-        free.countDown();
+    void tearDown() {
+        release.countDown();
         users.close();
-        way.close();
+        proxy.close();
         server.close();
     }
 
     @ParameterizedTest(name = "secure: {0}")
     @ValueSource(booleans = {false, true})
     @Tag("F58")
-    void oneLateCallIsEnough(boolean secure) throws Exception {
-        offer(secure, policy -> policy.attemptTimeout(TICK));
+    void replacesConnectionAfterAttemptTimeout(boolean secure) throws Exception {
+        startInstance(secure, policy -> policy.attemptTimeout(TIMEOUT));
         assertThat(call("/").join()).isEqualTo("200");
 
-        way.stallOpenConnections();
-        assertThat(late("/")).contains("timeout of 300ms has expired");
+        proxy.stallOpenConnections();
+        assertThat(callUntilTimeout("/")).contains("timeout of 300ms has expired");
 
-        assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
-        assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
-        assertThat(way.connections()).isLessThanOrEqualTo(2);
+        assertThat(call("/")).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("200");
+        assertThat(call("/")).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("200");
+        assertThat(proxy.connections()).isLessThanOrEqualTo(2);
     }
 
     @Test
     @Tag("F58")
-    void boundOfTheCall() throws Exception {
-        offer(false, policy -> policy.timeout(TICK));
+    void replacesConnectionAfterCallTimeout() throws Exception {
+        startInstance(false, policy -> policy.timeout(TIMEOUT));
         assertThat(call("/").join()).isEqualTo("200");
 
-        way.stallOpenConnections();
-        assertThat(late("/")).contains("timeout of 300ms has expired");
+        proxy.stallOpenConnections();
+        assertThat(callUntilTimeout("/")).contains("timeout of 300ms has expired");
 
-        assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
+        assertThat(call("/")).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("200");
     }
 
     @Test
     @Tag("F58")
-    void hedgedCalls() throws Exception {
-        offer(false, policy -> policy.hedging(Hedging.after(TICK)));
-        users.offer(instance("direct", server.getPort()).build());
+    void replacesConnectionAfterHedgesWin() throws Exception {
+        startInstance(false, policy -> policy.hedging(Hedging.after(TIMEOUT)));
+        users.addInstance(instance("direct", server.getPort()).build());
         assertThat(call("/").join()).isEqualTo("200");
 
-        way.stallOpenConnections();
+        proxy.stallOpenConnections();
         for (int i = 0; i < 4; i++) {
-            time.advance(TICK);
-            assertThat(late("/")).isEqualTo("200");
+            time.advance(TIMEOUT);
+            assertThat(callUntilTimeout("/")).isEqualTo("200");
         }
 
-        assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
-        assertThat(users.kinds()).endsWith("proxied FIRST SUCCESS");
+        assertThat(call("/")).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("200");
+        assertThat(users.attemptSummaries()).endsWith("proxied FIRST SUCCESS");
     }
 
     @Test
     @Tag("F58")
-    void callsThatRunGoOn() throws Exception {
-        offer(false, policy -> policy.attemptTimeout(TICK));
-        try (Response running = client.newCall(request("/long")).execute()) {
-            assertThat(running.body().source().readUtf8Line()).isEqualTo("begun");
+    void keepsRunningCallsOnReplacedConnection() throws Exception {
+        startInstance(false, policy -> policy.attemptTimeout(TIMEOUT));
+        try (Response openResponse = client.newCall(request("/long")).execute()) {
+            assertThat(openResponse.body().source().readUtf8Line()).isEqualTo("begun");
 
-            assertThat(late("/never")).contains("timeout of 300ms has expired");
-            assertThat(call("/")).succeedsWithin(SOON).isEqualTo("200");
-            assertThat(way.connections()).isEqualTo(2);
+            assertThat(callUntilTimeout("/never")).contains("timeout of 300ms has expired");
+            assertThat(call("/")).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("200");
+            assertThat(proxy.connections()).isEqualTo(2);
 
-            free.countDown();
-            assertThat(running.body().string()).isEqualTo("ended");
+            release.countDown();
+            assertThat(openResponse.body().string()).isEqualTo("ended");
         }
     }
 
     @Test
     @Tag("F58")
-    void anAnswerToAnyCallIsASign() throws Exception {
-        offer(false, policy -> policy.attemptTimeout(TICK));
+    void keepsConnectionIfAnyCallGetsResponse() throws Exception {
+        startInstance(false, policy -> policy.attemptTimeout(TIMEOUT));
         assertThat(call("/").join()).isEqualTo("200");
 
-        time.advance(TICK);
-        CompletableFuture<String> never = call("/never");
-        await().atMost(SOON).until(() -> server.getRequestCount() == 2);
-        time.advance(TICK.dividedBy(2));
+        time.advance(TIMEOUT);
+        CompletableFuture<String> hangingCall = call("/never");
+        await().atMost(AWAIT_TIMEOUT).until(() -> server.getRequestCount() == 2);
+        time.advance(TIMEOUT.dividedBy(2));
         assertThat(call("/").join()).isEqualTo("200");
-        time.advance(TICK);
-        assertThat(never).succeedsWithin(SOON).asString().contains("timeout of 300ms has expired");
+        time.advance(TIMEOUT);
+        assertThat(hangingCall).succeedsWithin(AWAIT_TIMEOUT).asString().contains("timeout of 300ms has expired");
 
         assertThat(call("/").join()).isEqualTo("200");
-        assertThat(way.connections()).isEqualTo(1);
+        assertThat(proxy.connections()).isEqualTo(1);
     }
 
     /** The flow-control window allows the whole body, so only the full socket buffer blocks the client. */
     @Test
     @Tag("F58")
-    void uploadThatNobodyReads() throws Exception {
-        try (ServerSocket stopped = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            users = TestedService.on(CallRuntime.virtual(time), policy -> policy.timeout(TICK));
-            users.offer(instance("stopped", stopped.getLocalPort()).build());
-            client = users.clients.like(new OkHttpClient.Builder()
+    void timesOutUploadThatServerDoesNotRead() throws Exception {
+        try (ServerSocket stalledServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            users = TestedService.on(CallRuntime.virtual(time), policy -> policy.timeout(TIMEOUT));
+            users.addInstance(instance("stopped", stalledServer.getLocalPort()).build());
+            client = users.clients.newBalancedClient(new OkHttpClient.Builder()
                     .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
                     .build());
             CompletableFuture<String> upload = call(request("/")
                     .newBuilder()
-                    .post(RequestBody.create(new byte[UPLOAD]))
+                    .post(RequestBody.create(new byte[UPLOAD_BYTES]))
                     .build());
-            try (Socket connection = stopped.accept()) {
+            try (Socket connection = stalledServer.accept()) {
                 connection.getOutputStream().write(HexFormat.of().parseHex(SETTINGS + WINDOW_UPDATE));
-                awaitFull(connection);
+                awaitFullBuffer(connection);
 
-                await().atMost(SOON).until(() -> {
-                    time.advance(TICK);
+                await().atMost(AWAIT_TIMEOUT).until(() -> {
+                    time.advance(TIMEOUT);
                     return upload.isDone();
                 });
             }
@@ -184,45 +184,49 @@ class SilentConnectionTest {
 
     @Test
     @Tag("F58")
-    void uploadBesideACancelledCall() throws Exception {
-        try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    void keepsSlowUploadIfOtherCallIsCancelled() throws Exception {
+        try (ServerSocket slowServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             users = TestedService.on(CallRuntime.virtual(time), policy -> policy);
-            users.offer(instance("slow", slow.getLocalPort()).build());
-            client = users.clients.like(new OkHttpClient.Builder()
+            users.addInstance(instance("slow", slowServer.getLocalPort()).build());
+            client = users.clients.newBalancedClient(new OkHttpClient.Builder()
                     .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
                     .build());
-            CompletableFuture<String> cancelled = call("/never");
-            try (Socket connection = slow.accept()) {
+            CompletableFuture<String> cancelledCall = call("/never");
+            try (Socket connection = slowServer.accept()) {
                 connection.getOutputStream().write(HexFormat.of().parseHex(SETTINGS + WINDOW_UPDATE));
-                await().atMost(SOON).until(() -> connection.getInputStream().available() > 0);
+                await().atMost(AWAIT_TIMEOUT)
+                        .until(() -> connection.getInputStream().available() > 0);
                 CompletableFuture<String> upload = call(request("/")
                         .newBuilder()
-                        .post(RequestBody.create(new byte[UPLOAD]))
+                        .post(RequestBody.create(new byte[UPLOAD_BYTES]))
                         .build());
-                awaitFull(connection);
+                awaitFullBuffer(connection);
 
                 client.dispatcher().runningCalls().stream()
                         .filter(call -> call.request().method().equals("GET"))
                         .forEach(Call::cancel);
-                assertThat(cancelled).succeedsWithin(SOON).asString().contains("CANCEL");
-                time.advance(InstanceSocket.UNRESPONSIVE_TIMEOUT.plus(TICK));
+                assertThat(cancelledCall)
+                        .succeedsWithin(AWAIT_TIMEOUT)
+                        .asString()
+                        .contains("CANCEL");
+                time.advance(InstanceSocket.UNRESPONSIVE_TIMEOUT.plus(TIMEOUT));
 
-                connection.getInputStream().skipNBytes(UPLOAD);
-                connection.getOutputStream().write(HexFormat.of().parseHex(OK_TO_THE_SECOND));
-                assertThat(upload).succeedsWithin(SOON).isEqualTo("200");
+                connection.getInputStream().skipNBytes(UPLOAD_BYTES);
+                connection.getOutputStream().write(HexFormat.of().parseHex(SECOND_RESPONSE));
+                assertThat(upload).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("200");
             }
         }
     }
 
-    private static void awaitFull(Socket connection) {
-        AtomicInteger arrived = new AtomicInteger();
-        await().atMost(SOON).until(() -> {
-            int now = connection.getInputStream().available();
-            return arrived.getAndSet(now) == now && now > DEFAULT_WINDOW;
+    private static void awaitFullBuffer(Socket connection) {
+        AtomicInteger previousBytes = new AtomicInteger();
+        await().atMost(AWAIT_TIMEOUT).until(() -> {
+            int availableBytes = connection.getInputStream().available();
+            return previousBytes.getAndSet(availableBytes) == availableBytes && availableBytes > DEFAULT_WINDOW;
         });
     }
 
-    private void offer(boolean secure, UnaryOperator<ServicePolicy.Builder> policy) throws Exception {
+    private void startInstance(boolean secure, UnaryOperator<ServicePolicy.Builder> policy) throws Exception {
         OkHttpClient.Builder base = new OkHttpClient.Builder();
         if (secure) {
             Certificate certificate = Certificate.of("users");
@@ -233,11 +237,12 @@ class SilentConnectionTest {
             base.protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE));
         }
         server.start(InetAddress.getLoopbackAddress(), 0);
-        way.close();
-        way = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort()));
+        proxy.close();
+        proxy = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort()));
         users = TestedService.on(CallRuntime.virtual(time), policy);
-        users.offer(instance("proxied", way.address().getPort()).secure(secure).build());
-        client = users.clients.like(base.build());
+        users.addInstance(
+                instance("proxied", proxy.address().getPort()).secure(secure).build());
+        client = users.clients.newBalancedClient(base.build());
     }
 
     private static ServiceInstance.Builder instance(String id, int port) {
@@ -245,11 +250,11 @@ class SilentConnectionTest {
     }
 
     /** Returns the result of a call that ends by a timeout. */
-    private String late(String path) {
-        time.advance(TICK);
+    private String callUntilTimeout(String path) {
+        time.advance(TIMEOUT);
         CompletableFuture<String> result = call(path);
-        await().atMost(SOON).until(() -> {
-            time.advance(TICK);
+        await().atMost(AWAIT_TIMEOUT).until(() -> {
+            time.advance(TIMEOUT);
             return result.isDone();
         });
         return result.join();
@@ -270,27 +275,27 @@ class SilentConnectionTest {
                         return e.toString();
                     }
                 },
-                TestedService.OWN_THREAD);
+                TestedService.NEW_THREAD);
     }
 
     private static Request request(String path) {
         return new Request.Builder().url("http://users" + path).build();
     }
 
-    private final class ByPath extends Dispatcher {
+    private final class PathDispatcher extends Dispatcher {
         @Override
         public MockResponse dispatch(RecordedRequest request) throws InterruptedException {
             if (request.getTarget().equals("/never")) {
-                free.await();
+                release.await();
             }
             MockResponse.Builder response = new MockResponse.Builder();
             return request.getTarget().equals("/long")
-                    ? response.body(new InTwoParts()).build()
+                    ? response.body(new TwoPartBody()).build()
                     : response.build();
         }
     }
 
-    private final class InTwoParts implements MockResponseBody {
+    private final class TwoPartBody implements MockResponseBody {
         @Override
         public long getContentLength() {
             return -1;
@@ -300,7 +305,7 @@ class SilentConnectionTest {
         public void writeTo(BufferedSink sink) throws IOException {
             sink.writeUtf8("begun\n").flush();
             try {
-                free.await();
+                release.await();
             } catch (InterruptedException e) {
                 throw new IOException(e);
             }

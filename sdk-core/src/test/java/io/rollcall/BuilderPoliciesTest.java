@@ -8,26 +8,26 @@ import io.rollcall.loadbalancer.route.Subset;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the Rollcall builder combines a policy change with a previously set policy. */
-class PoliciesOfABuilderTest {
+class BuilderPoliciesTest {
     private final RollcallBuilder builder = Rollcall.builder().closeOnShutdown(false);
 
     @Test
-    void aChangeAddsToThePolicyThatWasSetBefore() {
+    void appliesChangeToPreviousPolicy() {
         builder.service("users", policy -> policy.require(Subset.env("prod")))
                 .service("users", policy -> policy.retry(retry -> retry.attempts(5)));
 
-        assertThat(users().required()).hasToString("[env prod]");
-        assertThat(users().retry().attempts()).isEqualTo(5);
+        assertThat(usersPolicy().required()).hasToString("[env prod]");
+        assertThat(usersPolicy().retry().attempts()).isEqualTo(5);
     }
 
     @Test
-    void theFirstChangeOfAServiceStartsFromTheDefaultPolicy() {
+    void appliesFirstChangeToDefaultPolicy() {
         builder.defaultPolicy(policy -> policy.retry(RetryPolicy.disabled()))
                 .defaultPolicy(policy -> policy.drainingAsLastResort(false))
                 .service("users", policy -> policy.require(Subset.env("prod")));
 
-        assertThat(users().retry()).isSameAs(RetryPolicy.disabled());
-        assertThat(users().drainingAsLastResort()).isFalse();
+        assertThat(usersPolicy().retry()).isSameAs(RetryPolicy.disabled());
+        assertThat(usersPolicy().drainingAsLastResort()).isFalse();
     }
 
     @Test
@@ -35,10 +35,10 @@ class PoliciesOfABuilderTest {
         builder.service("users", policy -> policy.require(Subset.env("prod")))
                 .service("users", ServicePolicy.defaults());
 
-        assertThat(users().required()).isEmpty();
+        assertThat(usersPolicy().required()).isEmpty();
     }
 
-    private ServicePolicy users() {
+    private ServicePolicy usersPolicy() {
         return builder.policies().forService("users");
     }
 }

@@ -15,11 +15,11 @@ import java.util.stream.Stream;
  * An HTTP server that responds to one request without a body, keeps the connection open, and reports when the client
  * closes it.
  */
-public final class KeptConnection implements AutoCloseable {
+public final class KeepAliveServer implements AutoCloseable {
     private final ServerSocket server;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    private KeptConnection(ServerSocket server) {
+    private KeepAliveServer(ServerSocket server) {
         this.server = server;
     }
 
@@ -28,13 +28,13 @@ public final class KeptConnection implements AutoCloseable {
      *
      * @param headers the response headers, one line each
      */
-    public static KeptConnection answering(String body, String... headers) throws IOException {
-        KeptConnection kept = new KeptConnection(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+    public static KeepAliveServer start(String body, String... headers) throws IOException {
+        KeepAliveServer result = new KeepAliveServer(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
         String head = "HTTP/1.1 200 OK\r\nContent-Length: " + body.getBytes(UTF_8).length + "\r\n";
         String response = head
                 + String.join("", Stream.of(headers).map(line -> line + "\r\n").toList()) + "\r\n" + body;
-        new Thread(() -> kept.serve(response)).start();
-        return kept;
+        new Thread(() -> result.serve(response)).start();
+        return result;
     }
 
     private void serve(String response) {

@@ -20,15 +20,15 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** A registrar and a scripted registry on virtual time. Registry calls run on the thread that advances time. */
-class OnVirtualTime {
+class RegistrarFixture {
     final VirtualScheduler time = new VirtualScheduler();
     final ScriptedRegistry registry = new ScriptedRegistry(time);
     final Registrar registrar;
     final List<String> events = new ArrayList<>();
-    final List<HeartbeatOverdueEvent> overdue = new ArrayList<>();
-    Executor blocking = Runnable::run;
+    final List<HeartbeatOverdueEvent> overdueEvents = new ArrayList<>();
+    Executor ioExecutor = Runnable::run;
     /** Runs whenever the registrar reads its clock. */
-    Runnable onClock = () -> {};
+    Runnable onClockRead = () -> {};
 
     /** Runs when a listener receives a state change. */
     Runnable onEvent = () -> {};
@@ -38,25 +38,26 @@ class OnVirtualTime {
 
     Health health = Health.UNCHECKED;
 
-    OnVirtualTime() {
+    RegistrarFixture() {
         this(RegistrationConfig.defaults());
     }
 
-    private OnVirtualTime(RegistrationConfig config) {
+    private RegistrarFixture(RegistrationConfig config) {
         registrar = new Registrar(
                 registry,
-                new SdkRuntime(new Clock(), Randomness.seeded(7), time, task -> blocking.execute(task), Runnable::run),
+                new SdkRuntime(
+                        new Clock(), Randomness.seeded(7), time, task -> ioExecutor.execute(task), Runnable::run),
                 config,
                 new CurrentAddress(),
-                new Listeners(List.of(new Recording())));
+                new Listeners(List.of(new EventRecorder())));
     }
 
-    static OnVirtualTime with(RegistrationConfig config) {
-        return new OnVirtualTime(config);
+    static RegistrarFixture fixtureWith(RegistrationConfig config) {
+        return new RegistrarFixture(config);
     }
 
     LeaseLoop register(ServiceInstance instance) {
-        return registrar.register(registrar.complete(instance), () -> health);
+        return registrar.register(registrar.fillDefaults(instance), () -> health);
     }
 
     static ServiceInstance orders() {
@@ -67,7 +68,7 @@ class OnVirtualTime {
                 .build();
     }
 
-    static void status(LeaseLoop lease, InstanceStatus status) {
+    static void setStatus(LeaseLoop lease, InstanceStatus status) {
         lease.update(instance -> instance.status(status));
     }
 
@@ -79,13 +80,13 @@ class OnVirtualTime {
         }
 
         @Override
-        public boolean isGone(String address) {
-            return ownAddress.isGone(address);
+        public boolean isLost(String address) {
+            return ownAddress.isLost(address);
         }
 
         @Override
-        public @Nullable String replacementFor(String gone) {
-            return ownAddress.replacementFor(gone);
+        public @Nullable String replacementFor(String lostAddress) {
+            return ownAddress.replacementFor(lostAddress);
         }
     }
 
@@ -93,7 +94,7 @@ class OnVirtualTime {
 
         @Override
         public long nanoTime() {
-            onClock.run();
+            onClockRead.run();
             return time.nanoTime();
         }
 
@@ -103,7 +104,7 @@ class OnVirtualTime {
         }
     }
 
-    private final class Recording implements InstrumentationListener {
+    private final class EventRecorder implements InstrumentationListener {
 
         @Override
         public void onRegistrationStateChanged(RegistrationStateChangedEvent event) {
@@ -118,7 +119,7 @@ class OnVirtualTime {
 
         @Override
         public void onHeartbeatOverdue(HeartbeatOverdueEvent event) {
-            overdue.add(event);
+            overdueEvents.add(event);
         }
     }
 }

@@ -33,7 +33,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A fixture with a service of three instances on virtual time. The test sends the attempts itself. */
-abstract class DelegatedCalls {
+abstract class DelegatedCallFixture {
     static final int UNUSED_PORT = 1;
     static final IOException REFUSED = new ConnectException("Connection refused");
 
@@ -49,8 +49,8 @@ abstract class DelegatedCalls {
     @Nullable
     CircuitBreakerConfig breaker;
 
-    DelegatedCalls() {
-        instances(3);
+    DelegatedCallFixture() {
+        setInstanceCount(3);
     }
 
     static DelegatedAttempt fail(DelegatedAttempt attempt, AttemptFailure failure) {
@@ -58,47 +58,47 @@ abstract class DelegatedCalls {
         return attempt;
     }
 
-    /** Returns the attempt that follows the completed attempt {@code ended}. */
-    static DelegatedAttempt next(DelegatedCall call, DelegatedAttempt ended) {
-        return call.begin(selected(call.next(ended)), Kind.RETRY);
+    /** Returns the attempt that follows the completed attempt {@code previous}. */
+    static DelegatedAttempt nextAttempt(DelegatedCall call, DelegatedAttempt previous) {
+        return call.startAttempt(nextSelection(call.decideRetry(previous)), Kind.RETRY);
     }
 
     /** Returns the selection for the next attempt. */
-    static Selection selected(RetryDecision decision) {
+    static Selection nextSelection(RetryDecision decision) {
         return Objects.requireNonNull(decision.next(), "there is no other attempt");
     }
 
     /** Returns the exception of a call whose final attempt is {@code last}. */
     static @Nullable Throwable failure(DelegatedCall call, DelegatedAttempt last) {
-        RetryDecision decision = call.next(last);
+        RetryDecision decision = call.decideRetry(last);
         assertThat(decision.next()).isNull();
-        return call.failure(last, decision.reason());
+        return call.finalFailure(last, decision.reason());
     }
 
     DelegatedCall call() {
         return call(environment());
     }
 
-    DelegatedCall call(CallEnvironment calls) {
-        return new DelegatedCall(balancer, new Request(idempotent, replayable, secure), calls);
+    DelegatedCall call(CallEnvironment environment) {
+        return new DelegatedCall(balancer, new Request(idempotent, replayable, secure), environment);
     }
 
     CallEnvironment environment() {
         SdkRuntime runtime = new SdkRuntime(time, Randomness.seeded(7), time, Runnable::run, Runnable::run);
-        CallConfig config = CallConfig.on(Thread::new)
-                .withAttempts(attempts::add)
+        CallConfig config = CallConfig.defaults(Thread::new)
+                .withAttemptListener(attempts::add)
                 .withObserver(CallObservers.of(observers))
                 .withCircuitBreaker(breaker == null ? null : new CircuitBreakers(breaker, Map.of(), null));
         return CallEnvironment.of(runtime, Runnable::run, config);
     }
 
-    void retry(UnaryOperator<RetryPolicy.Builder> settings) {
+    void setRetryPolicy(UnaryOperator<RetryPolicy.Builder> settings) {
         balancer.setPolicy(ServicePolicy.builder()
                 .retry(settings.apply(RetryPolicy.builder()).build())
                 .build());
     }
 
-    void policy(UnaryOperator<ServicePolicy.Builder> settings) {
+    void setPolicy(UnaryOperator<ServicePolicy.Builder> settings) {
         balancer.setPolicy(settings.apply(ServicePolicy.builder()).build());
     }
 
@@ -108,7 +108,7 @@ abstract class DelegatedCalls {
                 .sum();
     }
 
-    void instances(int count) {
+    void setInstanceCount(int count) {
         List<ServiceInstance> instances = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             instances.add(instance("u-" + i, UNUSED_PORT));

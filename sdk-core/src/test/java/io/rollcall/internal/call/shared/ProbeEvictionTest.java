@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class ForgottenProbesTest {
+class ProbeEvictionTest {
     private static final ServiceInstance USER =
             ServiceInstance.named("users").host("10.0.0.1").port(80).build();
 
@@ -17,13 +17,13 @@ class ForgottenProbesTest {
 
     @Test
     @Tag("F29")
-    void nothingStaysOfAForgottenService() {
-        Probe own = new Probe(USER, AllowedNetworks.DEFAULT, host -> List.of(), Socket::new, 1);
-        probes.rememberProbe("users", own);
-        assertThat(probes.of(USER)).isEqualTo(own);
+    void dropsProbeOfEvictedService() {
+        Probe customProbe = new Probe(USER, AllowedNetworks.DEFAULT, host -> List.of(), Socket::new, 1);
+        probes.rememberProbe("users", customProbe);
+        assertThat(probes.forInstance(USER)).isEqualTo(customProbe);
 
-        probes.forget("users");
+        probes.evict("users");
 
-        assertThat(probes.of(USER)).isNotEqualTo(own);
+        assertThat(probes.forInstance(USER)).isNotEqualTo(customProbe);
     }
 }

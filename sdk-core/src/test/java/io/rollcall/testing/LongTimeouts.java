@@ -6,13 +6,13 @@ import java.net.URI;
 import java.time.Duration;
 
 /** Configures generous SDK timeouts, so that a busy test machine does not cause spurious failures. */
-public final class Patient {
+public final class LongTimeouts {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    private Patient() {}
+    private LongTimeouts() {}
 
     /** Returns a builder for the registry at this address. */
-    public static RollcallBuilder to(URI registry) {
+    public static RollcallBuilder builder(URI registry) {
         return Rollcall.builder()
                 .registry(registry.toString())
                 .registryTimeout(MINUTE)

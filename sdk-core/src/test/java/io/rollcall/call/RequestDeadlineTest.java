@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class DeadlineOfARequestTest {
+class RequestDeadlineTest {
     private final VirtualScheduler time = new VirtualScheduler();
 
     @Test
@@ -29,7 +29,7 @@ class DeadlineOfARequestTest {
     @ParameterizedTest
     @NullSource
     @ValueSource(strings = {"", "-1", "1.5", "soon", "86400001", "1798502400000", "99999999999999999999"})
-    void anAbsurdValueIsIgnored(String millis) {
+    void ignoresInvalidHeaderValue(String millis) {
         assertThat(Deadline.fromHeader(millis).remaining()).isNull();
         assertThat(Deadline.fromHeader(millis).isExpired()).isFalse();
     }
@@ -54,14 +54,15 @@ class DeadlineOfARequestTest {
 
     @ParameterizedTest
     @CsvSource({"500, false, false", "500, true, false", "1500, false, false", "1500, true, true"})
-    void completedResponseLiftsDeadlineUnlessRequestFailedLate(long tookMillis, boolean failed, boolean stays) {
+    void completedResponseLiftsDeadlineUnlessRequestFailedLate(
+            long elapsedMillis, boolean failed, boolean staysActive) {
         VirtualScheduler clock = new VirtualScheduler();
         Deadline deadline = Deadline.after(Duration.ofSeconds(1), clock);
-        clock.advance(Duration.ofMillis(tookMillis));
+        clock.advance(Duration.ofMillis(elapsedMillis));
 
         deadline.responseCompleted(failed);
         clock.advance(Duration.ofMinutes(1));
 
-        assertThat(deadline.isExpired()).isEqualTo(stays);
+        assertThat(deadline.isExpired()).isEqualTo(staysActive);
     }
 }

@@ -33,25 +33,25 @@ import org.junit.jupiter.api.Timeout;
 
 /** Checks that the first call to a service obeys its own timeouts if the registry connects but never responds. */
 @Timeout(60)
-class SilentRegistryTest {
-    private static final Duration LIMIT = Duration.ofMillis(300);
-    private static final Duration NEVER = Duration.ofHours(1);
+class UnresponsiveRegistryTest {
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(300);
+    private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
 
     private final ServerSocket registry;
     private final Rollcall rollcall;
 
-    SilentRegistryTest() throws IOException {
+    UnresponsiveRegistryTest() throws IOException {
         registry = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
         rollcall = Rollcall.builder()
                 .registry("http://127.0.0.1:" + registry.getLocalPort())
-                .registryTimeout(NEVER)
-                .lookupTimeout(NEVER)
-                .service("bounded", policy -> policy.timeout(LIMIT))
+                .registryTimeout(LONG_TIMEOUT)
+                .lookupTimeout(LONG_TIMEOUT)
+                .service("bounded", policy -> policy.timeout(SHORT_TIMEOUT))
                 .build();
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         registry.close();
         rollcall.close();
     }
@@ -59,25 +59,25 @@ class SilentRegistryTest {
     @Test
     void okHttpCallTimeoutEndsWait() {
         OkHttpClient client =
-                rollcall.httpClient().newBuilder().callTimeout(LIMIT).build();
+                rollcall.httpClient().newBuilder().callTimeout(SHORT_TIMEOUT).build();
 
-        assertThatThrownBy(() -> client.newCall(to("orders")).execute())
+        assertThatThrownBy(() -> client.newCall(requestTo("orders")).execute())
                 .isInstanceOf(InterruptedIOException.class)
                 .hasMessage("timeout");
     }
 
     @Test
     void cancellingCallEndsWait() {
-        Call call = rollcall.httpClient().newCall(to("orders"));
+        Call call = rollcall.httpClient().newCall(requestTo("orders"));
         CompletableFuture<IOException> failure = new CompletableFuture<>();
         call.enqueue(new Callback() {
             @Override
-            public void onFailure(Call failed, IOException e) {
+            public void onFailure(Call failedCall, IOException e) {
                 failure.complete(e);
             }
 
             @Override
-            public void onResponse(Call done, Response response) {
+            public void onResponse(Call completedCall, Response response) {
                 response.close();
             }
         });
@@ -93,7 +93,8 @@ class SilentRegistryTest {
 
     @Test
     void policyTimeoutEndsWait() {
-        assertThatThrownBy(() -> rollcall.httpClient().newCall(to("bounded")).execute())
+        assertThatThrownBy(() ->
+                        rollcall.httpClient().newCall(requestTo("bounded")).execute())
                 .isInstanceOf(SocketTimeoutException.class)
                 .hasCauseInstanceOf(ServiceCallException.class)
                 .hasMessageContainingAll("The instances of bounded are not known yet", "the timeout of 300ms");
@@ -105,8 +106,9 @@ class SilentRegistryTest {
 
     @Test
     void incomingDeadlineEndsWait() {
-        try (Deadline.Scope served = Deadline.after(LIMIT).open()) {
-            assertThatThrownBy(() -> rollcall.httpClient().newCall(to("orders")).execute())
+        try (Deadline.Scope scope = Deadline.after(SHORT_TIMEOUT).open()) {
+            assertThatThrownBy(() ->
+                            rollcall.httpClient().newCall(requestTo("orders")).execute())
                     .isInstanceOf(SocketTimeoutException.class)
                     .hasCauseInstanceOf(ServiceCallException.class)
                     .hasMessageContaining("the deadline of the incoming request");
@@ -121,7 +123,7 @@ class SilentRegistryTest {
     @Test
     void jdkClientTimeoutEndsWait() {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://orders/"))
-                .timeout(LIMIT)
+                .timeout(SHORT_TIMEOUT)
                 .build();
 
         assertThatThrownBy(() -> rollcall.javaHttpClient().send(request, BodyHandlers.ofString()))
@@ -133,31 +135,32 @@ class SilentRegistryTest {
     void callTimeoutEndsWaitForServiceNames() {
         OkHttpClient client = rollcall.httpClient()
                 .newBuilder()
-                .callTimeout(LIMIT)
+                .callTimeout(SHORT_TIMEOUT)
                 .dns(host -> {
                     throw new UnknownHostException(host);
                 })
                 .build();
 
-        assertThatThrownBy(() -> client.newCall(to("com.acme.orders")).execute())
+        assertThatThrownBy(() -> client.newCall(requestTo("com.acme.orders")).execute())
                 .isInstanceOf(InterruptedIOException.class)
                 .hasMessage("timeout");
     }
 
     @Test
     void interruptEndsEachWaitImmediately() throws InterruptedException {
-        interrupted(() -> rollcall.services(), RegistryException.class);
-        interrupted(() -> rollcall.service("orders").choose(), RegistryException.class);
-        interrupted(() -> rollcall.httpClient().newCall(to("orders")).execute(), IOException.class);
-        interrupted(() -> call(rollcall, "orders"), IOException.class);
+        assertInterruptible(() -> rollcall.services(), RegistryException.class);
+        assertInterruptible(() -> rollcall.service("orders").choose(), RegistryException.class);
+        assertInterruptible(
+                () -> rollcall.httpClient().newCall(requestTo("orders")).execute(), IOException.class);
+        assertInterruptible(() -> call(rollcall, "orders"), IOException.class);
     }
 
-    private static void interrupted(ThrowingCallable waiting, Class<? extends Throwable> expected)
+    private static void assertInterruptible(ThrowingCallable action, Class<? extends Throwable> expected)
             throws InterruptedException {
         AtomicReference<Throwable> thrown = new AtomicReference<>();
         Thread caller = new Thread(() -> {
             try {
-                waiting.call();
+                action.call();
             } catch (Throwable e) {
                 thrown.set(e);
             }
@@ -172,7 +175,7 @@ class SilentRegistryTest {
         assertThat(thrown.get()).isInstanceOf(expected).hasMessageContaining("nterrupted");
     }
 
-    private static Request to(String service) {
+    private static Request requestTo(String service) {
         return new Request.Builder().url("http://" + service + "/").build();
     }
 

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p><em>Concurrency:</em> one thread serves one connection.
  */
-final class GoingAway implements AutoCloseable {
-    private static final int PREFACE = 24;
-    private static final int HEADERS = 1;
+final class GoAwayServer implements AutoCloseable {
+    private static final int PREFACE_LENGTH = 24;
+    private static final int HEADERS_FRAME_TYPE = 1;
     private static final byte[] SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
     /** A GOAWAY frame with last stream ID 0 and no error. */
     private static final byte[] GO_AWAY = {0, 0, 8, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0};
@@ -22,15 +22,15 @@ final class GoingAway implements AutoCloseable {
     private final ServerSocket server;
     private final AtomicInteger requests = new AtomicInteger();
 
-    private GoingAway(ServerSocket server) {
+    private GoAwayServer(ServerSocket server) {
         this.server = server;
         Thread thread = new Thread(this::serve, "going-away");
         thread.setDaemon(true);
         thread.start();
     }
 
-    static GoingAway start() throws IOException {
-        return new GoingAway(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+    static GoAwayServer start() throws IOException {
+        return new GoAwayServer(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
     }
 
     int port() {
@@ -45,12 +45,12 @@ final class GoingAway implements AutoCloseable {
         try (Socket socket = server.accept();
                 DataInputStream in = new DataInputStream(socket.getInputStream())) {
             socket.getOutputStream().write(SETTINGS);
-            in.skipNBytes(PREFACE);
+            in.skipNBytes(PREFACE_LENGTH);
             while (true) {
                 int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
                 int type = in.readUnsignedByte();
                 in.skipNBytes(1 + 4 + length);
-                if (type == HEADERS) {
+                if (type == HEADERS_FRAME_TYPE) {
                     requests.incrementAndGet();
                     socket.getOutputStream().write(GO_AWAY);
                 }

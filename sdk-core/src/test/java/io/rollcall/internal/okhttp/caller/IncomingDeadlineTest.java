@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.caller;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,53 +26,53 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests outgoing calls that are limited by the deadline of an incoming request. */
-class ServedDeadlineTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
+class IncomingDeadlineTest {
 
     private final VirtualScheduler time = new VirtualScheduler();
     private final TestedService users =
             TestedService.on(CallRuntime.virtual(time), policy -> policy.timeout(Duration.ofSeconds(1)));
 
     @AfterEach
-    void end() {
+    void tearDown() {
         users.close();
     }
 
     @ParameterizedTest
     @CsvSource({"300, 300", "5000, 1000"})
-    void theInstanceIsToldTheTimeLeftButNeverMoreThanThePolicyAllows(long served, String told) throws IOException {
-        users.start(ServedDeadlineTest::echo);
+    void sendsRemainingTimeCappedByPolicy(long deadlineMillis, String expectedHeader) throws IOException {
+        users.start(IncomingDeadlineTest::echo);
 
-        try (Deadline.Scope scope = in(served).open()) {
-            assertThat(users.text(TestedService.request().build())).isEqualTo(told);
+        try (Deadline.Scope scope = deadlineIn(deadlineMillis).open()) {
+            assertThat(users.fetchBody(TestedService.request().build())).isEqualTo(expectedHeader);
         }
     }
 
     @ParameterizedTest
     @CsvSource({"200, 200", "5000, 1000", "1798502400000, 1000", "-1, 1000", "soon, 1000"})
-    void aSmallerValueOfTheRequestsOwnIsKept(String own, String told) throws IOException {
-        users.start(ServedDeadlineTest::echo);
+    void keepsSmallerDeadlineHeaderOfRequest(String requestHeader, String expectedHeader) throws IOException {
+        users.start(IncomingDeadlineTest::echo);
 
-        assertThat(users.text(
-                        TestedService.request().header(Deadline.HEADER, own).build()))
-                .isEqualTo(told);
+        assertThat(users.fetchBody(TestedService.request()
+                        .header(Deadline.HEADER, requestHeader)
+                        .build()))
+                .isEqualTo(expectedHeader);
     }
 
     @ParameterizedTest
     @CsvSource({"300, CANCELLED", "600, TIMEOUT"})
-    void failsAtDeadlineAndBlamesInstanceOnlyIfItHadEnoughTime(long served, Outcome outcome) {
-        HttpInstance slow = users.startHanging();
+    void failsAtDeadlineAndBlamesInstanceOnlyIfItHadEnoughTime(long deadlineMillis, Outcome outcome) {
+        HttpInstance slowInstance = users.startHanging();
         users.start();
 
         CompletableFuture<Response> response = new CompletableFuture<>();
-        try (Deadline.Scope scope = in(served).open()) {
-            users.client().newCall(TestedService.request().build()).enqueue(completing(response));
+        try (Deadline.Scope scope = deadlineIn(deadlineMillis).open()) {
+            users.client().newCall(TestedService.request().build()).enqueue(callbackFor(response));
         }
-        await().atMost(SOON).until(() -> slow.requests().size() == 1);
-        time.advance(Duration.ofMillis(served));
+        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
+        time.advance(Duration.ofMillis(deadlineMillis));
 
         assertThat(response)
-                .failsWithin(SOON)
+                .failsWithin(AWAIT_TIMEOUT)
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(SocketTimeoutException.class)
@@ -83,8 +84,8 @@ class ServedDeadlineTest {
     void sendsNothingAfterDeadlineExpired() {
         HttpInstance instance = users.start();
 
-        try (Deadline.Scope scope = in(0).open()) {
-            assertThatThrownBy(() -> users.text(TestedService.request().build()))
+        try (Deadline.Scope scope = deadlineIn(0).open()) {
+            assertThatThrownBy(() -> users.fetchBody(TestedService.request().build()))
                     .isInstanceOf(SocketTimeoutException.class)
                     .hasCauseInstanceOf(ServiceCallException.class)
                     .hasMessageEndingWith("the deadline of the incoming request has expired.");
@@ -93,15 +94,15 @@ class ServedDeadlineTest {
         assertThat(users.inFlight()).isZero();
     }
 
-    private Deadline in(long millis) {
+    private Deadline deadlineIn(long millis) {
         return Deadline.after(Duration.ofMillis(millis), time);
     }
 
     private static void echo(HttpExchange exchange) throws IOException {
-        HttpInstance.answer(exchange, 200, exchange.getRequestHeaders().getFirst(Deadline.HEADER));
+        HttpInstance.sendResponse(exchange, 200, exchange.getRequestHeaders().getFirst(Deadline.HEADER));
     }
 
-    private static Callback completing(CompletableFuture<Response> response) {
+    private static Callback callbackFor(CompletableFuture<Response> response) {
         return new Callback() {
             @Override
             public void onFailure(Call call, IOException e) {
@@ -109,9 +110,9 @@ class ServedDeadlineTest {
             }
 
             @Override
-            public void onResponse(Call call, Response begun) {
-                begun.close();
-                response.complete(begun);
+            public void onResponse(Call call, Response result) {
+                result.close();
+                response.complete(result);
             }
         };
     }

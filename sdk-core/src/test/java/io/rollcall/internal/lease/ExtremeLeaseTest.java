@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests leases with extreme durations, and failed iterations of the registration loop. */
-class AbsurdLeaseTest extends OnVirtualTime {
+class ExtremeLeaseTest extends RegistrarFixture {
 
     @ParameterizedTest
     @CsvSource({
@@ -24,8 +24,8 @@ class AbsurdLeaseTest extends OnVirtualTime {
         "86400001, 30000",
     })
     @Tag("F40")
-    void absurdLeaseIsClamped(long ttlMillis, long heartbeatMillis) {
-        registry.grants(ofMillis(ttlMillis), ofMillis(heartbeatMillis));
+    void clampsExtremeLease(long ttlMillis, long heartbeatMillis) {
+        registry.setLease(ofMillis(ttlMillis), ofMillis(heartbeatMillis));
         LeaseLoop loop = register(orders());
 
         time.advance(ofSeconds(10));
@@ -57,11 +57,11 @@ class AbsurdLeaseTest extends OnVirtualTime {
     void backsOffAfterFailedIteration() {
         LeaseLoop loop = register(orders());
         time.advance(ofSeconds(1));
-        AtomicInteger turns = new AtomicInteger();
-        blocking = task -> {
-            turns.incrementAndGet();
+        AtomicInteger iterations = new AtomicInteger();
+        ioExecutor = task -> {
+            iterations.incrementAndGet();
             boolean[] failing = {true};
-            onClock = () -> {
+            onClockRead = () -> {
                 if (failing[0]) {
                     failing[0] = false;
                     throw new IllegalStateException("a bug");
@@ -72,9 +72,9 @@ class AbsurdLeaseTest extends OnVirtualTime {
 
         time.advance(ofSeconds(60));
 
-        assertThat(turns).hasValueBetween(1, 20);
-        blocking = Runnable::run;
-        onClock = () -> {};
+        assertThat(iterations).hasValueBetween(1, 20);
+        ioExecutor = Runnable::run;
+        onClockRead = () -> {};
         time.advance(ofSeconds(60));
         assertThat(loop.state()).isEqualTo(State.REGISTERED);
     }
