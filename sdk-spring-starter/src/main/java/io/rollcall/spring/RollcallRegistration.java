@@ -13,7 +13,7 @@ import org.springframework.context.SmartLifecycle;
  * <p>Inject this bean to update the registered instance at runtime:
  *
  * <pre>{@code
- * registration.current().ifPresent(me -> me.update(instance -> instance.weight(10)));
+ * registration.current().ifPresent(active -> active.update(instance -> instance.weight(10)));
  * }</pre>
  *
  * <p><b>Concurrency.</b> The bean is thread-safe, and {@link #current()} never blocks.

@@ -53,7 +53,8 @@ import org.springframework.core.env.MapPropertySource;
 class ConnectionSettingsTest {
     private final ApplicationContextRunner app = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(RollcallAutoConfiguration.class, SslAutoConfiguration.class));
-    private final ApplicationContextRunner connected = app.withPropertyValues("rollcall.registry=http://localhost:9");
+    private final ApplicationContextRunner appWithRegistry =
+            app.withPropertyValues("rollcall.registry=http://localhost:9");
 
     @Test
     void userAndPasswordAreReadForEachRequest() throws IOException {
@@ -62,7 +63,7 @@ class ConnectionSettingsTest {
         registry.createContext("/", exchange -> {
             authorizations.add(exchange.getRequestHeaders().getFirst("Authorization"));
             exchange.getResponseHeaders().set("Content-Type", "application/json");
-            HttpInstance.answer(exchange, 200, "{\"services\":[]}");
+            HttpInstance.sendResponse(exchange, 200, "{\"services\":[]}");
         });
         registry.start();
         Map<String, Object> vault = new ConcurrentHashMap<>(Map.of("user", "shop", "password", "first-secret"));
@@ -125,7 +126,7 @@ class ConnectionSettingsTest {
     @Test
     void acceptsPathObjectAsFileProperty(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("token"), "secret");
-        connected
+        appWithRegistry
                 .withConfiguration(AutoConfigurations.of(RollcallRefreshAutoConfiguration.class))
                 .withInitializer(context -> context.getEnvironment()
                         .getPropertySources()
@@ -135,7 +136,7 @@ class ConnectionSettingsTest {
 
     @Test
     void probesAreServedForApplicationsWithoutAWebServer() {
-        connected
+        appWithRegistry
                 .withPropertyValues("rollcall.probes.port=0")
                 .run(context -> assertThat(context.getBean(Rollcall.class).probeAddress())
                         .isNotNull());
@@ -143,7 +144,7 @@ class ConnectionSettingsTest {
 
     @Test
     void usesSslBundleForRegistryTls() {
-        connected
+        appWithRegistry
                 .withPropertyValues(
                         "rollcall.tls.bundle=registry",
                         "spring.ssl.bundle.pem.registry.truststore.certificate=classpath:tls/authority.pem")
@@ -151,10 +152,10 @@ class ConnectionSettingsTest {
     }
 
     @Test
-    void aRegistryIsCalledWithTheKeysAndTrustOfTheBundle(@TempDir Path folder) throws Exception {
+    void callsRegistryWithKeysAndTrustOfBundle(@TempDir Path folder) throws Exception {
         Certificate certificate = Certificate.of("127.0.0.1");
-        Path store = stored(certificate.heldCertificate(), folder.resolve("own.p12"));
-        HttpsServer registry = registry(certificate);
+        Path store = writeKeyStore(certificate.heldCertificate(), folder.resolve("own.p12"));
+        HttpsServer registry = startRegistry(certificate);
         try {
             withBundle(registry, store)
                     .run(context -> assertThat(context.getBean(Rollcall.class).services())
@@ -167,12 +168,12 @@ class ConnectionSettingsTest {
     /** Simulates what Spring Boot does when the files of a bundle with {@code reload-on-update} change. */
     @Test
     void usesReloadedSslBundleForNextConnection(@TempDir Path folder) throws Exception {
-        Certificate renewed = Certificate.of("127.0.0.1");
-        Path expired = stored(Certificate.of("127.0.0.1").heldCertificate(), folder.resolve("expired.p12"));
-        Path store = stored(renewed.heldCertificate(), folder.resolve("own.p12"));
-        HttpsServer registry = registry(renewed);
+        Certificate newCertificate = Certificate.of("127.0.0.1");
+        Path expiredStore = writeKeyStore(Certificate.of("127.0.0.1").heldCertificate(), folder.resolve("expired.p12"));
+        Path store = writeKeyStore(newCertificate.heldCertificate(), folder.resolve("own.p12"));
+        HttpsServer registry = startRegistry(newCertificate);
         try {
-            withBundle(registry, expired).run(context -> {
+            withBundle(registry, expiredStore).run(context -> {
                 JksSslStoreDetails details = new JksSslStoreDetails("PKCS12", null, "file:" + store, "changeit");
                 context.getBean(SslBundleRegistry.class)
                         .updateBundle("registry", SslBundle.of(new JksSslStoreBundle(details, details)));
@@ -198,7 +199,7 @@ class ConnectionSettingsTest {
     }
 
     /** Starts a registry that presents the certificate and requires the same certificate from clients. */
-    private static HttpsServer registry(Certificate certificate) throws IOException {
+    private static HttpsServer startRegistry(Certificate certificate) throws IOException {
         HttpsServer registry = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         registry.setHttpsConfigurator(new HttpsConfigurator(certificate.context()) {
             @Override
@@ -210,17 +211,19 @@ class ConnectionSettingsTest {
         });
         registry.createContext("/", exchange -> {
             exchange.getResponseHeaders().set("Content-Type", "application/json");
-            HttpInstance.answer(exchange, 200, "{\"services\":[]}");
+            HttpInstance.sendResponse(exchange, 200, "{\"services\":[]}");
         });
         registry.start();
         return registry;
     }
 
-    private static Path stored(HeldCertificate own, Path file) throws IOException, GeneralSecurityException {
+    private static Path writeKeyStore(HeldCertificate identity, Path file)
+            throws IOException, GeneralSecurityException {
         char[] password = "changeit".toCharArray();
         KeyStore keys = KeyStore.getInstance("PKCS12");
         keys.load(null, null);
-        keys.setKeyEntry("own", own.keyPair().getPrivate(), password, new X509Certificate[] {own.certificate()});
+        keys.setKeyEntry(
+                "own", identity.keyPair().getPrivate(), password, new X509Certificate[] {identity.certificate()});
         try (OutputStream out = Files.newOutputStream(file)) {
             keys.store(out, password);
         }
@@ -231,7 +234,7 @@ class ConnectionSettingsTest {
     @Test
     void connectionDetailsBeanOverridesProperties() {
         try (MockRegistry registry = Fleet.registry()) {
-            connected
+            appWithRegistry
                     .withPropertyValues("rollcall.username=shop", "rollcall.password=very-secret")
                     .withBean(RollcallConnectionDetails.class, () -> new RollcallConnectionDetails() {
                         @Override
@@ -255,7 +258,7 @@ class ConnectionSettingsTest {
     void opensCircuitBreakerAsConfigured() {
         try (MockRegistry registry = Fleet.registry();
                 Fleet users = Fleet.start(registry, "user-service")) {
-            users.add("1.0.0", exchange -> HttpInstance.answer(exchange, 500, "broken"));
+            users.add("1.0.0", exchange -> HttpInstance.sendResponse(exchange, 500, "broken"));
             app.withPropertyValues(
                             "rollcall.registry=" + registry.uri(),
                             "rollcall.defaults.outlier-detection.enabled=false",
@@ -293,7 +296,7 @@ class ConnectionSettingsTest {
             rollcall.discovery.own-service=a b | rollcall.discovery.own-service: "a b" (expected:
             """)
     void reportsInvalidSettingWithNameValueAndRule(String property, String message) {
-        connected
+        appWithRegistry
                 .withPropertyValues(property, "spring.ssl.bundle.pem.broken.truststore.certificate=/no/such.pem")
                 .run(context -> assertThat(context)
                         .getFailure()

@@ -23,42 +23,43 @@ class RegisteredMetadataTest {
                     "rollcall.drain-delay=0s",
                     "rollcall.instance.host=127.0.0.1",
                     "rollcall.instance.port=7000");
-    private final ApplicationContextRunner built = app.withPropertyValues(
+    private final ApplicationContextRunner appWithBuildInfo = app.withPropertyValues(
             "spring.info.build.location=classpath:build/build-info.properties",
             "spring.info.git.location=classpath:build/git.properties");
 
     @Test
-    void theVersionAndTheCommitComeFromTheBuild() {
-        built.run(context -> assertThat(registered(context.getBean(RollcallRegistration.class)))
+    void readsVersionAndCommitFromBuildInfo() {
+        appWithBuildInfo.run(context -> assertThat(registeredMetadata(context.getBean(RollcallRegistration.class)))
                 .containsEntry("version", "3.1.4")
                 .containsEntry("git.commit", "0123456"));
     }
 
     @Test
     void propertiesTakePrecedenceOverTheBuild() {
-        built.withPropertyValues("rollcall.instance.version=4.0.0", "rollcall.instance.metadata[git.commit]=none")
-                .run(context -> assertThat(registered(context.getBean(RollcallRegistration.class)))
+        appWithBuildInfo
+                .withPropertyValues("rollcall.instance.version=4.0.0", "rollcall.instance.metadata[git.commit]=none")
+                .run(context -> assertThat(registeredMetadata(context.getBean(RollcallRegistration.class)))
                         .containsEntry("version", "4.0.0")
                         .containsEntry("git.commit", "none"));
     }
 
     @Test
     void omitsBuildMetadataWithoutBuildInfo() {
-        app.run(context -> assertThat(registered(context.getBean(RollcallRegistration.class)))
+        app.run(context -> assertThat(registeredMetadata(context.getBean(RollcallRegistration.class)))
                 .isEmpty());
     }
 
     @Test
-    void anEmptyLaneIsNone() {
+    void omitsEmptyLane() {
         app.withPropertyValues("rollcall.instance.metadata.lane=${NO_SUCH_VARIABLE:}")
-                .run(context -> assertThat(registered(context.getBean(RollcallRegistration.class)))
+                .run(context -> assertThat(registeredMetadata(context.getBean(RollcallRegistration.class)))
                         .isEmpty());
     }
 
     @Test
     void listenersMayChangeTheInstanceBeforeItIsRegistered() {
         app.withBean(RegistrationListener.class, AddRack::new)
-                .run(context -> assertThat(registered(context.getBean(RollcallRegistration.class)))
+                .run(context -> assertThat(registeredMetadata(context.getBean(RollcallRegistration.class)))
                         .containsEntry("rack", "r7"));
     }
 
@@ -87,7 +88,7 @@ class RegisteredMetadataTest {
                         .hasStackTraceContaining("expected: none without org.springframework.boot:spring-boot-health"));
     }
 
-    private static java.util.Map<String, String> registered(RollcallRegistration registration) {
+    private static java.util.Map<String, String> registeredMetadata(RollcallRegistration registration) {
         return registration.current().orElseThrow().instance().metadata();
     }
 

@@ -32,11 +32,10 @@ class Resilience4jSettingsTest {
     private final CircuitBreakerRegistry breakers = CircuitBreakerRegistry.of(
             Map.of("strict", CircuitBreakerConfig.custom().slidingWindowSize(7).build()));
     private final RetryRegistry retries = RetryRegistry.ofDefaults();
-    private final ApplicationContextRunner withoutBeans = new ApplicationContextRunner()
+    private final ApplicationContextRunner bareApp = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(RollcallAutoConfiguration.class))
             .withPropertyValues("rollcall.registry=" + registry.uri());
-    private final ApplicationContextRunner app = withoutBeans
-            .withBean(CircuitBreakerRegistry.class, () -> breakers)
+    private final ApplicationContextRunner app = bareApp.withBean(CircuitBreakerRegistry.class, () -> breakers)
             .withBean(RetryRegistry.class, () -> retries)
             .withPropertyValues(PREFIX + "circuit-breaker-configs.users=strict");
 
@@ -69,8 +68,7 @@ class Resilience4jSettingsTest {
 
     @Test
     void findsTheConfigurationInAnySpellingIfTheRegistryIgnoresCase() {
-        withoutBeans
-                .withBean(CircuitBreakerRegistry.class, () -> breakers)
+        bareApp.withBean(CircuitBreakerRegistry.class, () -> breakers)
                 .withPropertyValues(
                         "rollcall.registry=eureka://127.0.0.1:" + registry.port(),
                         PREFIX + "use-application-registries=true",
@@ -99,8 +97,7 @@ class Resilience4jSettingsTest {
         "registry-retry.wait-duration, 0s"
     })
     void reportsInapplicableProperty(String key, String value) {
-        withoutBeans
-                .withPropertyValues(PREFIX + key + "=" + value)
+        bareApp.withPropertyValues(PREFIX + key + "=" + value)
                 .run(context ->
                         assertThat(context).getFailure().rootCause().hasMessageStartingWith(PREFIX + key + ": "));
     }

@@ -40,7 +40,7 @@ class RollcallPropertiesTest {
 
     @Test
     void addsAVariableToAServiceInBrackets() {
-        with(new SystemEnvironmentPropertySource(
+        appWithSource(new SystemEnvironmentPropertySource(
                         "test-systemEnvironment", Map.of("ROLLCALL_SERVICES_USER_SERVICE_HASHKEY", "x-user")))
                 .withPropertyValues("rollcall.services[User_Service].strategy=round-robin")
                 .run(context -> assertThat(
@@ -51,7 +51,7 @@ class RollcallPropertiesTest {
     /** Configuration templates generate empty maps if they have no entries. */
     @Test
     void ignoresEmptyMapsInYaml() throws IOException {
-        with(yaml("""
+        appWithSource(yaml("""
                         rollcall:
                           instance: {zone: a, metadata: {}}
                           tls: {}
@@ -92,7 +92,7 @@ class RollcallPropertiesTest {
                                 "rollcall.services.users.retry: \"never\" (expected: off or nested properties)"));
     }
 
-    private ApplicationContextRunner with(PropertySource<?> source) {
+    private ApplicationContextRunner appWithSource(PropertySource<?> source) {
         return app.withInitializer(
                 context -> context.getEnvironment().getPropertySources().addFirst(source));
     }

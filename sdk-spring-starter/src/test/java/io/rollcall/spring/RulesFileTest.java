@@ -1,5 +1,6 @@
 package io.rollcall.spring;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,7 +11,6 @@ import io.rollcall.spring.internal.config.PolicyManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,6 @@ import org.springframework.context.ApplicationContext;
 
 /** Tests rules from a file in combination with rules from properties. */
 class RulesFileTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
     private Path folder;
@@ -33,18 +32,18 @@ class RulesFileTest {
                     "rollcall.registry=http://localhost:9",
                     "rollcall.services.users.retry.attempts=5",
                     "rollcall.services.orders.strategy=random");
-    private ApplicationContextRunner ruled = app;
+    private ApplicationContextRunner appWithRules = app;
 
     @BeforeEach
     void writeRules() throws IOException {
         file = folder.resolve("rules.yaml");
         Files.writeString(file, "services: {users: {strategy: round-robin}}");
-        ruled = app.withPropertyValues("rollcall.rules=file:" + file);
+        appWithRules = app.withPropertyValues("rollcall.rules=file:" + file);
     }
 
     @Test
     void rulesOverrideProperties() {
-        ruled.run(context -> {
+        appWithRules.run(context -> {
             assertThat(policy(context, "users").strategy().name()).isEqualTo("round-robin");
             assertThat(policy(context, "users").retry().attempts()).isEqualTo(5);
             assertThat(policy(context, "orders").strategy().name()).isEqualTo("random");
@@ -53,7 +52,8 @@ class RulesFileTest {
 
     @Test
     void customizersOverrideRules() {
-        ruled.withBean(
+        appWithRules
+                .withBean(
                         RollcallBuilderCustomizer.class,
                         () -> builder -> builder.service("users", policy -> policy.drainingAsLastResort(false)))
                 .run(context -> {
@@ -74,13 +74,14 @@ class RulesFileTest {
 
     @Test
     void reloadsChangedFileAndReappliesCustomizers() {
-        ruled.withBean(
+        appWithRules
+                .withBean(
                         RollcallBuilderCustomizer.class,
                         () -> builder -> builder.service("users", policy -> policy.drainingAsLastResort(false)))
                 .run(context -> {
                     Files.writeString(file, "services: {users: {strategy: weighted-random}}");
 
-                    await().atMost(SOON)
+                    await().atMost(AWAIT_TIMEOUT)
                             .until(() ->
                                     policy(context, "users").strategy().name().equals("weighted-random"));
                     assertThat(policy(context, "users").retry().attempts()).isEqualTo(5);
@@ -90,23 +91,23 @@ class RulesFileTest {
 
     @Test
     void keepsRulesIfChangedFileIsInvalid() {
-        ruled.run(context -> {
+        appWithRules.run(context -> {
             PolicyManager policies = context.getBean(PolicyManager.class);
             Files.writeString(file, "services: {users: {strategy: fastest}}");
 
-            await().atMost(SOON).until(() -> policies.problem().isPresent());
+            await().atMost(AWAIT_TIMEOUT).until(() -> policies.problem().isPresent());
             assertThat(policies.problem().orElseThrow()).contains("\"fastest\" (expected: one of");
             assertThat(policy(context, "users").strategy().name()).isEqualTo("round-robin");
 
             Files.writeString(file, "services: {users: {strategy: random}}");
-            await().atMost(SOON).until(() -> policies.problem().isEmpty());
+            await().atMost(AWAIT_TIMEOUT).until(() -> policies.problem().isEmpty());
         });
     }
 
     @Test
     void failsStartupIfFileIsMissingOrInvalid() throws IOException {
         Files.writeString(file, "services: {users: {strategy: fastest}}");
-        ruled.run(context -> assertThat(context)
+        appWithRules.run(context -> assertThat(context)
                 .getFailure()
                 .hasStackTraceContaining("InvalidSettingException: rollcall.rules: file:" + file + ":1:")
                 .hasStackTraceContaining("services.users.strategy: \"fastest\" (expected: one of"));
@@ -116,9 +117,9 @@ class RulesFileTest {
 
     @Test
     void noThreadIsLeftWhenTheContextIsClosed() {
-        ruled.run(context -> assertThat(watchThreads()).isNotEmpty());
+        appWithRules.run(context -> assertThat(watchThreads()).isNotEmpty());
 
-        await().atMost(SOON).until(() -> watchThreads().isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> watchThreads().isEmpty());
     }
 
     private static ServicePolicy policy(ApplicationContext context, String service) {

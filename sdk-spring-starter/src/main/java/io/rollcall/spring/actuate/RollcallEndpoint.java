@@ -54,12 +54,12 @@ public final class RollcallEndpoint {
                         .map(name -> ActuatorViews.service(rollcall.service(name)))
                         .toList());
         if (policies != null) {
-            policies.rules().ifPresent(location -> state.put("rules", rules(location, policies)));
+            policies.rulesLocation().ifPresent(location -> state.put("rules", describeRules(location, policies)));
         }
         return state;
     }
 
-    private static Map<String, Object> rules(String location, PolicyManager policies) {
+    private static Map<String, Object> describeRules(String location, PolicyManager policies) {
         Map<String, Object> rules = new LinkedHashMap<>();
         rules.put("location", location);
         policies.problem().ifPresent(problem -> rules.put("problem", problem));
@@ -81,10 +81,10 @@ public final class RollcallEndpoint {
             @Selector String service,
             @org.springframework.lang.Nullable String key,
             @org.springframework.lang.Nullable List<String> attribute) {
-        if (!view.equals(EXPLAIN) || !isKnown(service)) {
+        if (!view.equals(EXPLAIN) || !serviceExists(service)) {
             return null;
         }
-        RequestContext request = request(key, attribute == null ? List.of() : attribute);
+        RequestContext request = parseRequest(key, attribute == null ? List.of() : attribute);
         try {
             return ActuatorViews.explanation(rollcall.service(service).explain(request));
         } catch (RegistryException e) {
@@ -96,7 +96,7 @@ public final class RollcallEndpoint {
      * Returns whether the service exists. Without this check, a request with a mistyped name would make Rollcall start
      * to watch a service that does not exist.
      */
-    private boolean isKnown(String service) {
+    private boolean serviceExists(String service) {
         if (rollcall.watchedServices().contains(service)) {
             return true;
         }
@@ -107,16 +107,16 @@ public final class RollcallEndpoint {
         }
     }
 
-    private static RequestContext request(@Nullable String key, List<String> attributes) {
+    private static RequestContext parseRequest(@Nullable String key, List<String> attributes) {
         RequestContext.Attributes request = null;
         for (String attribute : attributes) {
-            int equals = attribute.indexOf('=');
-            if (equals < 1) {
+            int separatorIndex = attribute.indexOf('=');
+            if (separatorIndex < 1) {
                 throw new InvalidEndpointRequestException(
                         "attribute: \"" + attribute + "\" (expected: name=value)", "attribute is not name=value");
             }
-            String name = attribute.substring(0, equals);
-            String value = attribute.substring(equals + 1);
+            String name = attribute.substring(0, separatorIndex);
+            String value = attribute.substring(separatorIndex + 1);
             request = request == null ? RequestContext.of(name, value) : request.and(name, value);
         }
         if (key == null) {

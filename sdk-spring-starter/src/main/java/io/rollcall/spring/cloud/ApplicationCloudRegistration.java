@@ -26,27 +26,27 @@ class ApplicationCloudRegistration implements Registration, AutoServiceRegistrat
 
     private final RollcallRegistration registration;
     private final AtomicBoolean warned = new AtomicBoolean();
-    private volatile @Nullable Map<String, String> starting;
+    private volatile @Nullable Map<String, String> pendingMetadata;
 
     ApplicationCloudRegistration(RollcallRegistration registration) {
         this.registration = registration;
     }
 
     /** Lets listeners change the metadata of an instance that is about to be registered. */
-    void begin(ServiceInstance instance) {
-        starting = new LinkedHashMap<>(instance.metadata());
+    void startMetadataEdit(ServiceInstance instance) {
+        pendingMetadata = new LinkedHashMap<>(instance.metadata());
     }
 
     /** Returns the instance with the metadata changes that listeners have made. */
-    ServiceInstance end(ServiceInstance instance) {
-        Map<String, String> metadata = starting;
-        starting = null;
+    ServiceInstance finishMetadataEdit(ServiceInstance instance) {
+        Map<String, String> metadata = pendingMetadata;
+        pendingMetadata = null;
         if (metadata == null || metadata.equals(instance.metadata())) {
             return instance;
         }
-        ServiceInstance.Builder changed = instance.toBuilder();
-        instance.metadata().keySet().forEach(changed::removeMetadata);
-        return changed.metadata(metadata).build();
+        ServiceInstance.Builder builder = instance.toBuilder();
+        instance.metadata().keySet().forEach(builder::removeMetadata);
+        return builder.metadata(metadata).build();
     }
 
     private Optional<CloudInstance> findInstance() {
@@ -107,9 +107,9 @@ class ApplicationCloudRegistration implements Registration, AutoServiceRegistrat
      */
     @Override
     public Map<String, String> getMetadata() {
-        Map<String, String> changeable = starting;
-        if (changeable != null) {
-            return changeable;
+        Map<String, String> mutableMetadata = pendingMetadata;
+        if (mutableMetadata != null) {
+            return mutableMetadata;
         }
         Optional<CloudInstance> instance = findInstance();
         if (instance.isEmpty()) {

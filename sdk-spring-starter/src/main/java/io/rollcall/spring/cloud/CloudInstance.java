@@ -16,9 +16,9 @@ final class CloudInstance extends BalancedInstance {
     }
 
     /** Returns an instance whose service id is in upper case, as Eureka's client reports it. */
-    static CloudInstance ofEureka(io.rollcall.model.ServiceInstance registered) {
-        CloudInstance instance = new CloudInstance(registered);
-        instance.setServiceId(registered.service().toUpperCase(Locale.ROOT));
+    static CloudInstance ofEureka(io.rollcall.model.ServiceInstance rollcallInstance) {
+        CloudInstance instance = new CloudInstance(rollcallInstance);
+        instance.setServiceId(rollcallInstance.service().toUpperCase(Locale.ROOT));
         return instance;
     }
 

@@ -18,30 +18,30 @@ import org.springframework.core.ResolvableType;
  * listeners and lifecycle beans can change the metadata before the application registers.
  */
 final class CloudRegistrationEvents implements RegistrationListener {
-    private final ApplicationCloudRegistration own;
+    private final ApplicationCloudRegistration cloudRegistration;
     private final ApplicationEventPublisher events;
     private final ObjectProvider<RegistrationLifecycle<?>> lifecycles;
 
     CloudRegistrationEvents(
-            ApplicationCloudRegistration own,
+            ApplicationCloudRegistration cloudRegistration,
             ApplicationEventPublisher events,
             ObjectProvider<RegistrationLifecycle<?>> lifecycles) {
-        this.own = own;
+        this.cloudRegistration = cloudRegistration;
         this.events = events;
         this.lifecycles = lifecycles;
     }
 
     @Override
     public ServiceInstance beforeStart(ServiceInstance instance) {
-        own.begin(instance);
+        cloudRegistration.startMetadataEdit(instance);
         try {
-            events.publishEvent(new InstancePreRegisteredEvent(this, own));
-            each(lifecycle -> lifecycle.postProcessBeforeStartRegister(own));
+            events.publishEvent(new InstancePreRegisteredEvent(this, cloudRegistration));
+            forEachLifecycle(lifecycle -> lifecycle.postProcessBeforeStartRegister(cloudRegistration));
         } catch (RuntimeException e) {
-            own.end(instance);
+            cloudRegistration.finishMetadataEdit(instance);
             throw e;
         }
-        return own.end(instance);
+        return cloudRegistration.finishMetadataEdit(instance);
     }
 
     /**
@@ -49,29 +49,29 @@ final class CloudRegistrationEvents implements RegistrationListener {
      */
     @Override
     public void afterStart(Registration registration) {
-        each(lifecycle -> lifecycle.postProcessAfterStartRegister(own));
+        forEachLifecycle(lifecycle -> lifecycle.postProcessAfterStartRegister(cloudRegistration));
         events.publishEvent(new InstanceRegisteredEvent<>(this, registration.instance()));
     }
 
     @Override
     public void beforeStop(Registration registration) {
-        each(lifecycle -> lifecycle.postProcessBeforeStopRegister(own));
+        forEachLifecycle(lifecycle -> lifecycle.postProcessBeforeStopRegister(cloudRegistration));
     }
 
     @Override
     public void afterStop(Registration registration) {
-        each(lifecycle -> lifecycle.postProcessAfterStopRegister(own));
+        forEachLifecycle(lifecycle -> lifecycle.postProcessAfterStopRegister(cloudRegistration));
     }
 
     @SuppressWarnings("unchecked") // The type is checked before the cast.
-    private void each(Consumer<RegistrationLifecycle<ApplicationCloudRegistration>> call) {
-        List<RegistrationLifecycle<?>> all = lifecycles.orderedStream().toList();
-        for (RegistrationLifecycle<?> lifecycle : all) {
+    private void forEachLifecycle(Consumer<RegistrationLifecycle<ApplicationCloudRegistration>> action) {
+        List<RegistrationLifecycle<?>> beans = lifecycles.orderedStream().toList();
+        for (RegistrationLifecycle<?> lifecycle : beans) {
             Class<?> type = ResolvableType.forClass(RegistrationLifecycle.class, AopUtils.getTargetClass(lifecycle))
                     .getGeneric(0)
                     .resolve(Object.class);
-            if (type.isInstance(own)) {
-                call.accept((RegistrationLifecycle<ApplicationCloudRegistration>) lifecycle);
+            if (type.isInstance(cloudRegistration)) {
+                action.accept((RegistrationLifecycle<ApplicationCloudRegistration>) lifecycle);
             }
         }
     }

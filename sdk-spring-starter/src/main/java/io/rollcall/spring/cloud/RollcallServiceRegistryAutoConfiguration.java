@@ -55,8 +55,9 @@ final class RollcallServiceRegistryAutoConfiguration {
 
     @Bean
     @Primary
-    RollcallServiceRegistry rollcallServiceRegistry(Rollcall rollcall, ObjectProvider<RollcallRegistration> own) {
-        return new RollcallServiceRegistry(rollcall, own);
+    RollcallServiceRegistry rollcallServiceRegistry(
+            Rollcall rollcall, ObjectProvider<RollcallRegistration> registration) {
+        return new RollcallServiceRegistry(rollcall, registration);
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -70,10 +71,10 @@ final class RollcallServiceRegistryAutoConfiguration {
 
         @Bean
         CloudRegistrationEvents rollcallRegistrationEvents(
-                ApplicationCloudRegistration own,
+                ApplicationCloudRegistration registration,
                 ApplicationEventPublisher events,
                 ObjectProvider<RegistrationLifecycle<?>> lifecycles) {
-            return new CloudRegistrationEvents(own, events, lifecycles);
+            return new CloudRegistrationEvents(registration, events, lifecycles);
         }
     }
 }

@@ -45,13 +45,13 @@ record AddressFilterInterceptor(InetAddressFilter filter) implements Interceptor
             if (!name.equals(host)) {
                 return addresses;
             }
-            List<InetAddress> allowed =
+            List<InetAddress> allowedAddresses =
                     addresses.stream().filter(filter::matches).toList();
-            if (allowed.isEmpty()) {
+            if (allowedAddresses.isEmpty()) {
                 throw new UnknownHostException(host + ": the application's InetAddressFilter rejects all addresses of"
                         + " this host. Next: if the host is trusted, allow its address in that filter.");
             }
-            return allowed;
+            return allowedAddresses;
         }
     }
 }

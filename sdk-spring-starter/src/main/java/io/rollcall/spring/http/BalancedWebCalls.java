@@ -18,19 +18,19 @@ import reactor.core.publisher.Mono;
 /**
  * Balances the calls of a WebClient. This filter runs last, is thread-safe and never blocks.
  *
- * @param balanced tests whether a URL may refer to a service
+ * @param urlFilter tests whether a URL may refer to a service
  */
-record BalancedWebCalls(BalancedClientSupport calls, Predicate<URI> balanced)
+record BalancedWebCalls(BalancedClientSupport support, Predicate<URI> urlFilter)
         implements ExchangeFilterFunction, BuilderProxy.Hooks<WebClient.Builder> {
 
     /** Returns a builder that balances calls to services. */
-    static WebClient.Builder builder(BalancedClientSupport calls) {
-        return new BalancedWebCalls(calls, url -> true).builder();
+    static WebClient.Builder builder(BalancedClientSupport support) {
+        return new BalancedWebCalls(support, url -> true).builder();
     }
 
     /** Returns a builder that balances only calls to URLs such as {@code lb://user-service}. */
-    static WebClient.Builder byScheme(BalancedClientSupport calls) {
-        return new BalancedWebCalls(calls, BalancedClientSupport::isByScheme).builder();
+    static WebClient.Builder builderForLbScheme(BalancedClientSupport support) {
+        return new BalancedWebCalls(support, BalancedClientSupport::hasLbScheme).builder();
     }
 
     private WebClient.Builder builder() {
@@ -53,7 +53,7 @@ record BalancedWebCalls(BalancedClientSupport calls, Predicate<URI> balanced)
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
         Optional<BalancedService> service =
-                balanced.test(request.url()) ? calls.serviceOf(request.url()) : Optional.empty();
+                urlFilter.test(request.url()) ? support.serviceOf(request.url()) : Optional.empty();
         return service.isEmpty()
                 ? next.exchange(request)
                 : Mono.deferContextual(context -> new WebClientExchange(
@@ -65,10 +65,10 @@ record BalancedWebCalls(BalancedClientSupport calls, Predicate<URI> balanced)
     }
 
     private ClientRequest applyCustomizers(SpringAttempt attempt, ClientRequest request) {
-        return calls.hasCustomizers()
+        return support.hasCustomizers()
                 ? ClientRequest.from(request)
                         .headers(headers ->
-                                calls.customize(attempt.instance(), request.method(), request.url(), headers))
+                                support.customize(attempt.instance(), request.method(), request.url(), headers))
                         .build()
                 : request;
     }

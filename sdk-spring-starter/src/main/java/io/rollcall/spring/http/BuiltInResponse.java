@@ -32,23 +32,24 @@ final class BuiltInResponse implements ClientHttpResponse {
     private final int status;
     private final HttpHeaders headers;
     private final String encoding;
-    private final RawBody raw;
-    private volatile @Nullable InputStream decoded;
+    private final RawBody rawBody;
+    private volatile @Nullable InputStream decodedBody;
 
     BuiltInResponse(Call call, Response response) {
-        Map<String, List<String>> received = JdkResponseInfo.headerMap(response);
+        Map<String, List<String>> headerMap = JdkResponseInfo.headerMap(response);
         this.status = response.code();
-        this.encoding = received.getOrDefault(HttpHeaders.CONTENT_ENCODING, List.of(""))
+        this.encoding = headerMap
+                .getOrDefault(HttpHeaders.CONTENT_ENCODING, List.of(""))
                 .get(0)
                 .toLowerCase(Locale.ROOT);
         if (ENCODINGS.contains(encoding)) {
-            received.remove(HttpHeaders.CONTENT_ENCODING);
-            received.remove(HttpHeaders.CONTENT_LENGTH);
+            headerMap.remove(HttpHeaders.CONTENT_ENCODING);
+            headerMap.remove(HttpHeaders.CONTENT_LENGTH);
         }
-        HttpHeaders all = new HttpHeaders();
-        received.forEach(all::addAll);
-        this.headers = HttpHeaders.readOnlyHttpHeaders(all);
-        this.raw = new RawBody(call, response.body().source());
+        HttpHeaders httpHeaders = new HttpHeaders();
+        headerMap.forEach(httpHeaders::addAll);
+        this.headers = HttpHeaders.readOnlyHttpHeaders(httpHeaders);
+        this.rawBody = new RawBody(call, response.body().source());
     }
 
     @Override
@@ -59,7 +60,7 @@ final class BuiltInResponse implements ClientHttpResponse {
     /** Returns the standard reason phrase, because HTTP/2 and Tomcat send none. */
     @Override
     public String getStatusText() {
-        return getStatusCode() instanceof HttpStatus known ? known.getReasonPhrase() : "";
+        return getStatusCode() instanceof HttpStatus httpStatus ? httpStatus.getReasonPhrase() : "";
     }
 
     @Override
@@ -70,33 +71,33 @@ final class BuiltInResponse implements ClientHttpResponse {
     @Override
     public InputStream getBody() throws IOException {
         if (!ENCODINGS.contains(encoding)) {
-            return raw;
+            return rawBody;
         }
-        InputStream body = decoded;
+        InputStream body = decodedBody;
         if (body == null) {
             body = decode();
-            decoded = body;
+            decodedBody = body;
         }
         return body;
     }
 
     private InputStream decode() throws IOException {
-        PushbackInputStream body = new PushbackInputStream(raw);
-        int first = body.read();
-        if (first < 0) {
+        PushbackInputStream body = new PushbackInputStream(rawBody);
+        int firstByte = body.read();
+        if (firstByte < 0) {
             return body;
         }
-        body.unread(first);
+        body.unread(firstByte);
         return encoding.equals("gzip") ? new GZIPInputStream(body) : new InflaterInputStream(body);
     }
 
     /** Reads the rest of the body unless the application has closed it, so that the server can finish its response. */
     @Override
     public void close() {
-        InputStream inflater = decoded;
-        try (raw;
+        InputStream inflater = decodedBody;
+        try (rawBody;
                 inflater) {
-            raw.drain();
+            rawBody.drain();
         } catch (IOException e) {
             // The application does not need the rest of the body.
         }
@@ -106,7 +107,7 @@ final class BuiltInResponse implements ClientHttpResponse {
     private static final class RawBody extends InputStream {
         private final Call call;
         private final BufferedSource source;
-        private final ReentrantLock reading = new ReentrantLock();
+        private final ReentrantLock readLock = new ReentrantLock();
 
         RawBody(Call call, BufferedSource source) {
             this.call = call;
@@ -115,21 +116,21 @@ final class BuiltInResponse implements ClientHttpResponse {
 
         @Override
         public int read() throws IOException {
-            reading.lock();
+            readLock.lock();
             try {
-                return open().exhausted() ? -1 : source.readByte() & 0xff;
+                return requireOpenSource().exhausted() ? -1 : source.readByte() & 0xff;
             } finally {
-                reading.unlock();
+                readLock.unlock();
             }
         }
 
         @Override
         public int read(byte[] bytes, int offset, int length) throws IOException {
-            reading.lock();
+            readLock.lock();
             try {
-                return length == 0 ? 0 : open().read(bytes, offset, length);
+                return length == 0 ? 0 : requireOpenSource().read(bytes, offset, length);
             } finally {
-                reading.unlock();
+                readLock.unlock();
             }
         }
 
@@ -139,18 +140,18 @@ final class BuiltInResponse implements ClientHttpResponse {
         }
 
         void drain() throws IOException {
-            if (reading.tryLock()) {
+            if (readLock.tryLock()) {
                 try {
                     if (source.isOpen()) {
                         source.readAll(Okio.blackhole());
                     }
                 } finally {
-                    reading.unlock();
+                    readLock.unlock();
                 }
             }
         }
 
-        private BufferedSource open() throws IOException {
+        private BufferedSource requireOpenSource() throws IOException {
             if (!source.isOpen()) {
                 throw new IOException("closed");
             }
@@ -159,14 +160,14 @@ final class BuiltInResponse implements ClientHttpResponse {
 
         @Override
         public void close() throws IOException {
-            if (!reading.tryLock()) {
+            if (!readLock.tryLock()) {
                 call.cancel();
-                reading.lock();
+                readLock.lock();
             }
             try {
                 source.close();
             } finally {
-                reading.unlock();
+                readLock.unlock();
             }
         }
     }

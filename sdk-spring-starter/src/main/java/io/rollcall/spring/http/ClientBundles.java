@@ -24,11 +24,11 @@ final class ClientBundles {
     private final @Nullable SslBundles bundles;
     private final Map<SslBundle, String> names = new IdentityHashMap<>();
     private final Map<Object, Sockets> sockets = new HashMap<>();
-    private final @Nullable SslBundle standard;
-    private final @Nullable String property;
+    private final @Nullable SslBundle defaultBundle;
+    private final @Nullable String defaultBundleName;
 
     /** The TLS settings in the form that OkHttp needs. */
-    record Sockets(SSLSocketFactory factory, X509TrustManager trust) {
+    record Sockets(SSLSocketFactory factory, X509TrustManager trustManager) {
         static Sockets of(Tls tls) {
             return new Sockets(tls.socketFactory(), tls.trustManager());
         }
@@ -36,21 +36,21 @@ final class ClientBundles {
 
     ClientBundles(BeanFactory beans, Environment environment) {
         this.bundles = beans.getBeanProvider(SslBundles.class).getIfUnique();
-        this.standard = HttpSettings.sslBundle(beans);
-        this.property = environment.getProperty(HttpSettings.sslBundleProperty());
-        if (standard != null) {
-            nameOf(standard); // Spring Boot's settings keep this object, which has no name after a reload.
+        this.defaultBundle = HttpSettings.sslBundle(beans);
+        this.defaultBundleName = environment.getProperty(HttpSettings.sslBundleProperty());
+        if (defaultBundle != null) {
+            nameOf(defaultBundle); // Spring Boot's settings keep this object, which has no name after a reload.
         }
     }
 
     /** Returns the sockets for the bundle of all HTTP clients, or null if the application has no such bundle. */
     @Nullable
-    Sockets standard() {
+    Sockets defaultSockets() {
         // Without Spring Boot's HTTP client module, there are no settings that have read the property.
         return of(
-                standard == null && bundles != null && StringUtils.hasText(property)
-                        ? bundles.getBundle(property)
-                        : standard);
+                defaultBundle == null && bundles != null && StringUtils.hasText(defaultBundleName)
+                        ? bundles.getBundle(defaultBundleName)
+                        : defaultBundle);
     }
 
     /** Returns the sockets for {@code bundle}, or null if {@code bundle} is null. */
@@ -60,8 +60,8 @@ final class ClientBundles {
         }
         String name = nameOf(bundle);
         return name == null
-                ? sockets.computeIfAbsent(bundle, unnamed -> Sockets.of(SslBundleTls.of(bundle)))
-                : sockets.computeIfAbsent(name, named -> Sockets.of(SslBundleTls.watchBundle(name, bundles)));
+                ? sockets.computeIfAbsent(bundle, key -> Sockets.of(SslBundleTls.of(bundle)))
+                : sockets.computeIfAbsent(name, key -> Sockets.of(SslBundleTls.watchBundle(name, bundles)));
     }
 
     /** Returns the name under which {@code bundle} is registered, or null if the application has created it itself. */

@@ -24,9 +24,9 @@ final class LoadSheddingFilter extends OncePerRequestFilter {
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        Optional<Admitted> admitted = gate.get().admit(path(request), request::getHeader, response::setHeader);
-        if (admitted.isPresent()) {
-            RequestEnd.serve(request, response, chain, admitted.get()::end);
+        Optional<Admitted> permit = gate.get().admit(path(request), request::getHeader, response::setHeader);
+        if (permit.isPresent()) {
+            RequestEnd.serve(request, response, chain, permit.get()::end);
         } else {
             response.setStatus(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
         }
@@ -37,7 +37,7 @@ final class LoadSheddingFilter extends OncePerRequestFilter {
      * such as {@code /health/../orders} only looks like a path that is exempt from load shedding.
      */
     private static String path(HttpServletRequest request) {
-        String rest = request.getPathInfo();
-        return rest == null ? request.getServletPath() : request.getServletPath() + rest;
+        String pathInfo = request.getPathInfo();
+        return pathInfo == null ? request.getServletPath() : request.getServletPath() + pathInfo;
     }
 }

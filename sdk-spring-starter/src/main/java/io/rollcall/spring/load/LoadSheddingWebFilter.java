@@ -31,17 +31,17 @@ class LoadSheddingWebFilter implements WebFilter, Ordered {
         HttpHeaders headers = exchange.getRequest().getHeaders();
         ServerHttpResponse response = exchange.getResponse();
         String path = exchange.getRequest().getPath().pathWithinApplication().value();
-        Optional<Admitted> admitted = gate.admit(path, headers::getFirst, response.getHeaders()::set);
-        if (admitted.isEmpty()) {
+        Optional<Admitted> permit = gate.admit(path, headers::getFirst, response.getHeaders()::set);
+        if (permit.isEmpty()) {
             response.setStatusCode(HttpStatus.SERVICE_UNAVAILABLE);
             return response.setComplete();
         }
-        return chain.filter(exchange).doFinally(signal -> admitted.get().end(status(signal, response)));
+        return chain.filter(exchange).doFinally(signal -> permit.get().end(status(signal, response)));
     }
 
-    private static int status(SignalType end, ServerHttpResponse response) {
+    private static int status(SignalType signal, ServerHttpResponse response) {
         HttpStatusCode status =
-                end == SignalType.ON_ERROR ? HttpStatus.INTERNAL_SERVER_ERROR : response.getStatusCode();
+                signal == SignalType.ON_ERROR ? HttpStatus.INTERNAL_SERVER_ERROR : response.getStatusCode();
         return status == null ? HttpStatus.OK.value() : status.value();
     }
 }

@@ -19,17 +19,17 @@ import org.springframework.web.filter.OncePerRequestFilter;
  * request has completed, the shedder stops counting that request after one minute. This class is thread-safe.
  */
 final class RequestsInFlightFilter extends OncePerRequestFilter {
-    private final LoadShedder inFlight;
+    private final LoadShedder counter;
 
     RequestsInFlightFilter(TimeSource time) {
-        inFlight = new LoadShedder(Integer.MAX_VALUE, time);
+        counter = new LoadShedder(Integer.MAX_VALUE, time);
     }
 
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        response.setHeader(RollcallHeaders.REQUESTS_IN_FLIGHT, Integer.toString(inFlight.inProgress()));
-        LoadShedder.Admitted counted = inFlight.admit(header -> null).orElseThrow();
-        RequestEnd.serve(request, response, chain, counted::end);
+        response.setHeader(RollcallHeaders.REQUESTS_IN_FLIGHT, Integer.toString(counter.inProgress()));
+        LoadShedder.Admitted permit = counter.admit(header -> null).orElseThrow();
+        RequestEnd.serve(request, response, chain, permit::end);
     }
 }

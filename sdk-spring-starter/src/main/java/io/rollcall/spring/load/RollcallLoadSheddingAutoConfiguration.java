@@ -56,15 +56,15 @@ public final class RollcallLoadSheddingAutoConfiguration {
     ShedderGate rollcallShedderGate(LoadShedder shedder, RollcallProperties properties, Environment environment) {
         List<String> loadSheddingExemptPaths =
                 new ArrayList<>(properties.server().loadSheddingExemptPaths());
-        String actuator = path(environment, "management.endpoints.web.base-path", "/actuator");
+        String actuatorPath = readPath(environment, "management.endpoints.web.base-path", "/actuator");
         // If the Actuator base path is empty, assume that Actuator has its own port and needs no exemption.
-        if (!actuator.isEmpty()) {
-            loadSheddingExemptPaths.add(path(environment, "spring.mvc.servlet.path", "") + actuator);
+        if (!actuatorPath.isEmpty()) {
+            loadSheddingExemptPaths.add(readPath(environment, "spring.mvc.servlet.path", "") + actuatorPath);
         }
         return new ShedderGate(shedder, List.copyOf(loadSheddingExemptPaths), properties.reportLoad());
     }
 
-    private static String path(Environment environment, String property, String defaultValue) {
+    private static String readPath(Environment environment, String property, String defaultValue) {
         return environment.getProperty(property, defaultValue).replaceAll("/+$", "");
     }
 

@@ -13,25 +13,27 @@ import org.jspecify.annotations.Nullable;
  * The admission logic that the servlet and WebFlux load shedding filters share. This record is thread-safe.
  *
  * @param loadSheddingExemptPaths the paths that are exempt from load shedding, including their subpaths
- * @param reporting whether to report the load in response headers
+ * @param reportsLoad whether to report the load in response headers
  */
-record ShedderGate(LoadShedder shedder, List<String> loadSheddingExemptPaths, boolean reporting) {
-    private static final Optional<Admitted> ALWAYS = Optional.of(status -> {});
+record ShedderGate(LoadShedder shedder, List<String> loadSheddingExemptPaths, boolean reportsLoad) {
+    private static final Optional<Admitted> EXEMPT_PERMIT = Optional.of(status -> {});
 
     /** Admits or rejects a request. For a rejected request, sets the response headers and returns an empty optional. */
     Optional<Admitted> admit(
-            String path, Function<String, @Nullable String> request, BiConsumer<String, String> response) {
-        if (loadSheddingExemptPaths.stream().anyMatch(free -> path.equals(free) || path.startsWith(free + "/"))) {
-            return ALWAYS;
+            String path,
+            Function<String, @Nullable String> requestHeaders,
+            BiConsumer<String, String> responseHeaders) {
+        if (loadSheddingExemptPaths.stream().anyMatch(prefix -> path.equals(prefix) || path.startsWith(prefix + "/"))) {
+            return EXEMPT_PERMIT;
         }
-        String report = reporting ? shedder.report() : null;
+        String report = reportsLoad ? shedder.report() : null;
         if (report != null) {
-            response.accept(RollcallHeaders.LOAD_METRICS, report);
+            responseHeaders.accept(RollcallHeaders.LOAD_METRICS, report);
         }
-        Optional<Admitted> admitted = shedder.admit(request);
-        if (admitted.isEmpty()) {
-            LoadShedder.setRejectionHeaders(response);
+        Optional<Admitted> permit = shedder.admit(requestHeaders);
+        if (permit.isEmpty()) {
+            LoadShedder.setRejectionHeaders(responseHeaders);
         }
-        return admitted;
+        return permit;
     }
 }

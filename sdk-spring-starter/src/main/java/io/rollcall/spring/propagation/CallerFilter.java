@@ -39,26 +39,26 @@ final class CallerFilter extends OncePerRequestFilter {
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        Deadline known = (Deadline) request.getAttribute(ATTRIBUTE);
+        Deadline storedDeadline = (Deadline) request.getAttribute(ATTRIBUTE);
         String deadlineHeader = settings.get().deadlineHeader();
         String header = deadlineHeader == null ? null : request.getHeader(deadlineHeader);
-        Deadline left = known != null ? known : Deadline.fromHeader(header);
-        if (known == null && left.isExpired()) {
+        Deadline deadline = storedDeadline != null ? storedDeadline : Deadline.fromHeader(header);
+        if (storedDeadline == null && deadline.isExpired()) {
             response.setStatus(HttpServletResponse.SC_GATEWAY_TIMEOUT);
             return;
         }
-        request.setAttribute(ATTRIBUTE, left);
+        request.setAttribute(ATTRIBUTE, deadline);
         PropagatedHeaders headers = settings.get().names().of(name -> Collections.list(request.getHeaders(name)));
-        request.setAttribute(ServletCaller.ATTRIBUTE, new ServletCaller(Thread.currentThread(), left, headers));
-        try (Deadline.Scope scope = left.open();
-                PropagatedHeaders.Scope propagated = headers.open()) {
-            if (known == null && left != Deadline.none()) {
-                left.disableWhen(() -> isCommittedWithoutError(response));
+        request.setAttribute(ServletCaller.ATTRIBUTE, new ServletCaller(Thread.currentThread(), deadline, headers));
+        try (Deadline.Scope deadlineScope = deadline.open();
+                PropagatedHeaders.Scope headersScope = headers.open()) {
+            if (storedDeadline == null && deadline != Deadline.none()) {
+                deadline.disableWhen(() -> isCommittedWithoutError(response));
                 RequestEnd.serve(
                         request,
                         response,
                         chain,
-                        status -> left.responseCompleted(status >= HttpServletResponse.SC_INTERNAL_SERVER_ERROR));
+                        status -> deadline.responseCompleted(status >= HttpServletResponse.SC_INTERNAL_SERVER_ERROR));
             } else {
                 chain.doFilter(request, response);
             }
@@ -68,7 +68,7 @@ final class CallerFilter extends OncePerRequestFilter {
     private static boolean isCommittedWithoutError(HttpServletResponse response) {
         try {
             return response.isCommitted() && response.getStatus() < HttpServletResponse.SC_INTERNAL_SERVER_ERROR;
-        } catch (IllegalStateException recycled) { // A background task can ask just as the request completes.
+        } catch (IllegalStateException e) { // A background task can ask just as the request completes.
             return false;
         }
     }

@@ -25,13 +25,13 @@ record PropagatedNames(List<String> names) implements PropagatedHeaders.Names {
 
     private static final Logger LOG = LoggerFactory.getLogger(PropagatedNames.class);
     private static final int MAX_NAMES = 32;
-    private static final int MAX_LENGTH = 1_024;
+    private static final int MAX_VALUE_LENGTH = 1_024;
     /** Matches a token as defined in RFC 9110, section 5.6.2. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~-]{1,128}");
     /** Matches the printable ASCII characters that RFC 9110, section 5.5, allows in a header value. */
     private static final Pattern VALUE = Pattern.compile("[\\x20-\\x7e\\t]*");
     /** Headers that must not be propagated, because they describe a single message or connection. */
-    private static final Set<String> NEVER = Set.of(
+    private static final Set<String> FORBIDDEN_NAMES = Set.of(
             "connection",
             "content-encoding",
             "content-length",
@@ -60,14 +60,14 @@ record PropagatedNames(List<String> names) implements PropagatedHeaders.Names {
     }
 
     private static String requireValidName(String name) {
-        String lower = name.toLowerCase(Locale.ROOT);
+        String lowerCaseName = name.toLowerCase(Locale.ROOT);
         if (!NAME.matcher(name).matches()) {
             throw invalidSetting("\"" + name + "\"", "the name of a header, such as x-canary");
         }
-        if (NEVER.contains(lower)) {
+        if (FORBIDDEN_NAMES.contains(lowerCaseName)) {
             throw invalidSetting("\"" + name + "\"", "no header that describes one message or connection");
         }
-        return lower;
+        return lowerCaseName;
     }
 
     private static InvalidSettingException invalidSetting(String value, String rule) {
@@ -75,15 +75,15 @@ record PropagatedNames(List<String> names) implements PropagatedHeaders.Names {
     }
 
     @Override
-    public PropagatedHeaders of(Function<String, @Nullable List<String>> request) {
+    public PropagatedHeaders of(Function<String, @Nullable List<String>> headerGetter) {
         Map<String, String> headers = new LinkedHashMap<>();
         for (String name : names) {
-            String value = joinValues(request.apply(name));
+            String value = joinValues(headerGetter.apply(name));
             if (value == null) {
-                value = Baggage.entry(joinValues(request.apply(Baggage.HEADER)), name);
+                value = Baggage.entry(joinValues(headerGetter.apply(Baggage.HEADER)), name);
             }
             if (value != null) {
-                put(name, value, headers);
+                putIfValid(name, value, headers);
             }
         }
         return headers.isEmpty() ? PropagatedHeaders.NONE : new PropagatedHeaders(headers);
@@ -93,15 +93,15 @@ record PropagatedNames(List<String> names) implements PropagatedHeaders.Names {
         return values == null || values.isEmpty() ? null : String.join(",", values);
     }
 
-    private static void put(String name, String value, Map<String, String> headers) {
-        if (value.length() <= MAX_LENGTH && VALUE.matcher(value).matches()) {
+    private static void putIfValid(String name, String value, Map<String, String> headers) {
+        if (value.length() <= MAX_VALUE_LENGTH && VALUE.matcher(value).matches()) {
             headers.put(name, value);
         } else {
             LOG.debug(
                     "{}: a value of {} characters is not propagated (expected: up to {}, all printable ASCII).",
                     name,
                     value.length(),
-                    MAX_LENGTH);
+                    MAX_VALUE_LENGTH);
         }
     }
 }

@@ -12,10 +12,10 @@ final class PropagatingObserver implements CallObserver {
 
     @Override
     public Caller caller() {
-        PropagatedHeaders propagated = PropagatedHeaders.current();
+        PropagatedHeaders propagatedHeaders = PropagatedHeaders.current();
         return (service, request, headers) -> {
             if (headers != null) {
-                propagated.addTo(name -> request.context().attribute(name) != null, headers);
+                propagatedHeaders.addTo(name -> request.context().attribute(name) != null, headers);
             }
             return ObservedCall.IGNORED;
         };

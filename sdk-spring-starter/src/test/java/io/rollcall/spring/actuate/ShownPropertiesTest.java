@@ -30,22 +30,21 @@ class ShownPropertiesTest {
                         "rollcall.username=shop",
                         "rollcall.password=very-secret")
                 .run(context -> {
-                    Iterable<SanitizingFunction> hidden =
+                    Iterable<SanitizingFunction> sanitizers =
                             context.getBeansOfType(SanitizingFunction.class).values();
                     ConfigurationPropertiesReportEndpoint properties =
-                            new ConfigurationPropertiesReportEndpoint(hidden, Show.ALWAYS);
+                            new ConfigurationPropertiesReportEndpoint(sanitizers, Show.ALWAYS);
                     properties.setApplicationContext(context);
                     EnvironmentEndpoint environment =
-                            new EnvironmentEndpoint(context.getEnvironment(), hidden, Show.ALWAYS);
+                            new EnvironmentEndpoint(context.getEnvironment(), sanitizers, Show.ALWAYS);
 
                     assertThat(properties
                                     .configurationPropertiesWithPrefix("rollcall")
                                     .getContexts()
                                     .values())
-                            .flatExtracting(all -> all.getBeans().values())
+                            .flatExtracting(descriptor -> descriptor.getBeans().values())
                             .singleElement()
-                            .satisfies(listed -> assertThat(
-                                            listed.getProperties().toString())
+                            .satisfies(bean -> assertThat(bean.getProperties().toString())
                                     .contains(
                                             "username=shop", "registry=[http://localhost:9, ******]", "password=******")
                                     .doesNotContain("very-secret"));

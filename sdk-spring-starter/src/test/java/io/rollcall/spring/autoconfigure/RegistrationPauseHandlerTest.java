@@ -51,17 +51,17 @@ class RegistrationPauseHandlerTest {
 
     @ParameterizedTest
     @CsvSource({"UP", "DOWN", "DRAINING"})
-    void restoresPreviousStatusAfterRepeatedPause(InstanceStatus previous) {
+    void restoresPreviousStatusAfterRepeatedPause(InstanceStatus previousStatus) {
         app.run(context -> {
             PauseHandler handler = handler(context, "5.1.0");
-            registration(context).setStatus(previous);
+            registration(context).setStatus(previousStatus);
 
             handler.pause();
             handler.pause();
             assertThat(status(context)).isEqualTo(DRAINING);
 
             handler.resume();
-            assertThat(status(context)).isEqualTo(previous);
+            assertThat(status(context)).isEqualTo(previousStatus);
         });
     }
 

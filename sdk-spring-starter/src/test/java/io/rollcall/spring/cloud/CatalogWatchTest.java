@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,12 +28,11 @@ import org.springframework.context.ApplicationListener;
 /** Tests the events that notify Spring Cloud of changed services and instances. */
 @Isolated("counts threads")
 class CatalogWatchTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Duration A_WHILE = Duration.ofMillis(400);
+    private static final Duration QUIET_PERIOD = Duration.ofMillis(400);
 
     private final MockRegistry registry = Fleet.registry();
-    private final List<Object> values = new CopyOnWriteArrayList<>();
-    private final ApplicationListener<HeartbeatEvent> listener = event -> values.add(event.getValue());
+    private final List<Object> eventValues = new CopyOnWriteArrayList<>();
+    private final ApplicationListener<HeartbeatEvent> listener = event -> eventValues.add(event.getValue());
     private final ApplicationContextRunner app = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     RollcallAutoConfiguration.class,
@@ -49,17 +49,17 @@ class CatalogWatchTest {
     @Test
     void publishesOneEventWhenServiceIsAddedOrRemoved() {
         app.run(context -> {
-            assertNothingHappensFor(A_WHILE, 0);
+            assertNothingHappensFor(QUIET_PERIOD, 0);
 
             register("user-service", "u-1", "1.0.0");
             awaitEvents(1);
-            assertNothingHappensFor(A_WHILE, 1);
+            assertNothingHappensFor(QUIET_PERIOD, 1);
 
             registry.deregister("user-service", "u-1");
             awaitEvents(2);
-            assertThat(values).doesNotHaveDuplicates();
+            assertThat(eventValues).doesNotHaveDuplicates();
             HeartbeatMonitor monitor = new HeartbeatMonitor();
-            assertThat(values).allMatch(monitor::update);
+            assertThat(eventValues).allMatch(monitor::update);
         });
     }
 
@@ -70,14 +70,14 @@ class CatalogWatchTest {
         app.run(context -> {
             awaitEvents(1);
             context.getBean(DiscoveryClient.class).getInstances("user-service");
-            assertNothingHappensFor(A_WHILE, 1);
+            assertNothingHappensFor(QUIET_PERIOD, 1);
 
             register("user-service", "u-1", "1.1.0");
             awaitEvents(2);
             register("user-service", "u-2", "1.1.0");
             awaitEvents(3);
             register("order-service", "o-2", "1.0.0");
-            assertNothingHappensFor(A_WHILE, 3);
+            assertNothingHappensFor(QUIET_PERIOD, 3);
         });
     }
 
@@ -88,7 +88,7 @@ class CatalogWatchTest {
             awaitEvents(1);
             context.getBean(ReactiveDiscoveryClient.class)
                     .getInstances("user-service")
-                    .blockLast(SOON);
+                    .blockLast(AWAIT_TIMEOUT);
 
             registry.register(request("user-service", "u-2", "1.0.0"));
 
@@ -102,7 +102,7 @@ class CatalogWatchTest {
             CloudCatalog catalog = context.getBean(CloudCatalog.class);
             context.getBean(DiscoveryClient.class).getInstances("wrong-name");
 
-            await().atMost(SOON).until(() -> !catalog.follows("wrong-name"));
+            await().atMost(AWAIT_TIMEOUT).until(() -> !catalog.isWatching("wrong-name"));
         });
     }
 
@@ -114,9 +114,9 @@ class CatalogWatchTest {
             context.getBean(DiscoveryClient.class).getInstances("user-service");
 
             registry.stop();
-            assertNothingHappensFor(A_WHILE, 1);
+            assertNothingHappensFor(QUIET_PERIOD, 1);
             registry.restart();
-            assertNothingHappensFor(A_WHILE, 1);
+            assertNothingHappensFor(QUIET_PERIOD, 1);
         });
     }
 
@@ -124,15 +124,15 @@ class CatalogWatchTest {
     @Tag("F11")
     void keepsPollingAfterListenerError() {
         AtomicBoolean failing = new AtomicBoolean(true);
-        ApplicationListener<HeartbeatEvent> broken = event -> {
+        ApplicationListener<HeartbeatEvent> failingListener = event -> {
             if (failing.getAndSet(false)) {
                 throw new NoClassDefFoundError("a listener's bug");
             }
         };
-        app.withBean("broken", ApplicationListener.class, () -> broken).run(context -> {
+        app.withBean("broken", ApplicationListener.class, () -> failingListener).run(context -> {
             register("user-service", "u-1", "1.0.0");
-            await().atMost(SOON).untilFalse(failing);
-            values.clear();
+            await().atMost(AWAIT_TIMEOUT).untilFalse(failing);
+            eventValues.clear();
 
             register("order-service", "o-1", "1.0.0");
 
@@ -144,15 +144,15 @@ class CatalogWatchTest {
     void noThreadIsLeftWhenTheContextIsClosed() {
         app.run(context -> assertThat(watchThreads()).hasSize(1));
 
-        await().atMost(SOON).until(() -> watchThreads().isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> watchThreads().isEmpty());
     }
 
     @Test
-    void canBeTurnedOff() {
+    void canBeDisabled() {
         app.withPropertyValues("rollcall.discovery.catalog-interval=0s").run(context -> {
             context.getBean(DiscoveryClient.class).getInstances("user-service");
             assertThat(watchThreads()).isEmpty();
-            assertThat(context.getBean(CloudCatalog.class).follows("user-service"))
+            assertThat(context.getBean(CloudCatalog.class).isWatching("user-service"))
                     .isFalse();
         });
     }
@@ -169,11 +169,14 @@ class CatalogWatchTest {
     }
 
     private void awaitEvents(int count) {
-        await().atMost(SOON).untilAsserted(() -> assertThat(values).hasSize(count));
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(eventValues).hasSize(count));
     }
 
-    private void assertNothingHappensFor(Duration time, int before) {
-        await().during(time).atMost(SOON).untilAsserted(() -> assertThat(values).hasSize(before));
+    private void assertNothingHappensFor(Duration duration, int eventCount) {
+        await().during(duration)
+                .atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(eventValues).hasSize(eventCount));
     }
 
     private static List<Thread> watchThreads() {

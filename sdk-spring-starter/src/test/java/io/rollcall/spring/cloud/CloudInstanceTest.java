@@ -9,16 +9,13 @@ import org.junit.jupiter.api.Test;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 
 class CloudInstanceTest {
-    private final ServiceInstance.Builder registered =
+    private final ServiceInstance.Builder builder =
             ServiceInstance.named("user-service").id("u-1").host("10.0.0.5").port(8443);
 
     @Test
     void hasTheValuesOfTheRegisteredInstance() {
-        CloudInstance instance = new CloudInstance(registered
-                .secure(true)
-                .version("2.0.0")
-                .metadata("team", "users")
-                .build());
+        CloudInstance instance = new CloudInstance(
+                builder.secure(true).version("2.0.0").metadata("team", "users").build());
 
         assertThat(instance.getServiceId()).isEqualTo("user-service");
         assertThat(instance.getInstanceId()).isEqualTo("u-1");
@@ -31,7 +28,7 @@ class CloudInstanceTest {
     @Tag("F22")
     void bracketsIpv6AddressOnce() {
         CloudInstance instance =
-                new CloudInstance(registered.host("2001:db8::5").port(8080).build());
+                new CloudInstance(builder.host("2001:db8::5").port(8080).build());
 
         assertThat(instance.getUri()).isEqualTo(URI.create("http://[2001:db8::5]:8080"));
         assertThat(LoadBalancerUriTools.reconstructURI(instance, URI.create("http://user-service/users/42")))

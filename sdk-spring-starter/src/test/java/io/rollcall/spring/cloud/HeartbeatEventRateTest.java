@@ -89,7 +89,7 @@ class HeartbeatEventRateTest {
     void pollsAfterFirstEventOnlyWhileThereIsAListener() {
         registry.register(RegistrationRequest.of("orders", "127.0.0.1", 1).build());
         time.advance(Duration.ofSeconds(30));
-        assertThat(lists()).isLessThanOrEqualTo(1);
+        assertThat(countListRequests()).isLessThanOrEqualTo(1);
 
         hasListener.set(true);
         time.advance(Duration.ofSeconds(10));
@@ -114,10 +114,10 @@ class HeartbeatEventRateTest {
         catalog.instances("USERS");
         time.advance(Duration.ofSeconds(10));
 
-        assertThat(catalog.follows("USERS")).isTrue();
+        assertThat(catalog.isWatching("USERS")).isTrue();
     }
 
-    private long lists() {
+    private long countListRequests() {
         return registry.requests().stream()
                 .filter(entry -> entry.request().operation() == Operation.SERVICES)
                 .count();
@@ -125,12 +125,12 @@ class HeartbeatEventRateTest {
 
     /** Registers an instance, and waits for the catalog. Subscribers are notified in the order of subscription. */
     private void addInstance(String service, int port) {
-        int before = catalog.instances(service).size();
-        AtomicBoolean seen = new AtomicBoolean();
+        int initialCount = catalog.instances(service).size();
+        AtomicBoolean discovered = new AtomicBoolean();
         rollcall.service(service)
-                .onChange(event -> seen.set(event.after().instances().size() > before));
+                .onChange(event -> discovered.set(event.after().instances().size() > initialCount));
         registry.register(RegistrationRequest.of(service, "127.0.0.1", port).build());
-        await().atMost(TIMEOUT).untilTrue(seen);
+        await().atMost(TIMEOUT).untilTrue(discovered);
         time.runDue();
     }
 }

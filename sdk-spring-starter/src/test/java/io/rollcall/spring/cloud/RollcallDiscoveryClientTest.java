@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,7 +11,6 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +36,6 @@ import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAu
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 
 class RollcallDiscoveryClientTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = Fleet.registry();
     private final ApplicationContextRunner app = new ApplicationContextRunner()
@@ -104,11 +103,11 @@ class RollcallDiscoveryClientTest {
         app.run(context -> {
             ReactiveDiscoveryClient client = context.getBean(ReactiveDiscoveryClient.class);
 
-            assertThat(client.getInstances("user-service").collectList().block(SOON))
+            assertThat(client.getInstances("user-service").collectList().block(AWAIT_TIMEOUT))
                     .extracting(ServiceInstance::getInstanceId)
                     .containsExactly("up");
-            assertThat(client.getServices().collectList().block(SOON)).contains("user-service");
-            client.reactiveProbe().block(SOON);
+            assertThat(client.getServices().collectList().block(AWAIT_TIMEOUT)).contains("user-service");
+            client.reactiveProbe().block(AWAIT_TIMEOUT);
         });
     }
 
@@ -120,7 +119,7 @@ class RollcallDiscoveryClientTest {
 
             registry.deregister("user-service", "up");
 
-            await().atMost(SOON)
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(client.getInstances("user-service")).isEmpty());
         });
@@ -134,7 +133,7 @@ class RollcallDiscoveryClientTest {
             assertThat(context.getBean(ReactiveDiscoveryClient.class)
                             .getInstances("caller:management")
                             .collectList()
-                            .block(SOON))
+                            .block(AWAIT_TIMEOUT))
                     .isEmpty();
         });
     }
@@ -143,7 +142,7 @@ class RollcallDiscoveryClientTest {
     void returnsCachedServicesWhileRegistryIsDown() {
         app.run(context -> {
             DiscoveryClient client = context.getBean(DiscoveryClient.class);
-            ReactiveDiscoveryClient reactive = context.getBean(ReactiveDiscoveryClient.class);
+            ReactiveDiscoveryClient reactiveClient = context.getBean(ReactiveDiscoveryClient.class);
             assertThat(client.getServices()).contains("user-service");
             assertThat(client.getInstances("user-service")).hasSize(1);
 
@@ -152,10 +151,11 @@ class RollcallDiscoveryClientTest {
             assertThat(client.getServices()).contains("user-service");
             assertThat(client.getInstances("user-service")).hasSize(1);
             client.probe();
-            assertThat(reactive.getServices().collectList().block(SOON)).contains("user-service");
-            assertThat(reactive.getInstances("user-service").collectList().block(SOON))
+            assertThat(reactiveClient.getServices().collectList().block(AWAIT_TIMEOUT))
+                    .contains("user-service");
+            assertThat(reactiveClient.getInstances("user-service").collectList().block(AWAIT_TIMEOUT))
                     .hasSize(1);
-            reactive.reactiveProbe().block(SOON);
+            reactiveClient.reactiveProbe().block(AWAIT_TIMEOUT);
         });
     }
 
@@ -175,9 +175,9 @@ class RollcallDiscoveryClientTest {
     @Test
     void reportsHealthOfUnregisteredApplication() {
         app.withPropertyValues("rollcall.registration.enabled=false").run(context -> {
-            HealthContributor known =
+            HealthContributor contributor =
                     context.getBean(DiscoveryCompositeHealthContributor.class).getContributor("rollcall");
-            HealthIndicator indicator = (HealthIndicator) known;
+            HealthIndicator indicator = (HealthIndicator) contributor;
             assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
 
             registry.stop();
@@ -187,7 +187,7 @@ class RollcallDiscoveryClientTest {
     }
 
     @Test
-    void theReactiveClientHasAHealthIndicator() {
+    void addsHealthIndicatorForReactiveClient() {
         app.run(context -> assertThat(context).hasSingleBean(ReactiveDiscoveryClientHealthIndicator.class));
         app.withPropertyValues("spring.cloud.discovery.client.health-indicator.enabled=false")
                 .run(context -> assertThat(context)
@@ -207,7 +207,7 @@ class RollcallDiscoveryClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rollcall.discovery.enabled", "spring.cloud.discovery.enabled", "rollcall.enabled"})
-    void canBeTurnedOff(String property) {
+    void canBeDisabled(String property) {
         app.withPropertyValues(property + "=false")
                 .run(context -> assertThat(context)
                         .doesNotHaveBean(RollcallDiscoveryClient.class)

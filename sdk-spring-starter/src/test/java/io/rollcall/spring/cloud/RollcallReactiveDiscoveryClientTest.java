@@ -39,15 +39,15 @@ class RollcallReactiveDiscoveryClientTest {
 
     @Test
     void lookupCanBeCancelled() {
-        List<Throwable> dropped = new CopyOnWriteArrayList<>();
-        Hooks.onErrorDropped(dropped::add);
+        List<Throwable> droppedErrors = new CopyOnWriteArrayList<>();
+        Hooks.onErrorDropped(droppedErrors::add);
         app.run(context -> {
             context.getBean(ReactiveDiscoveryClient.class)
                     .getInstances("user-service")
                     .subscribe()
                     .dispose();
 
-            assertThat(dropped).isEmpty();
+            assertThat(droppedErrors).isEmpty();
         });
     }
 

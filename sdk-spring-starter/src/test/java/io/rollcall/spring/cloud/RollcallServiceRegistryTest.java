@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +13,6 @@ import io.rollcall.spring.RollcallRegistration;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,6 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Configuration;
 
 class RollcallServiceRegistryTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = MockRegistry.start();
     private final ApplicationContextRunner app = new ApplicationContextRunner()
@@ -68,60 +67,63 @@ class RollcallServiceRegistryTest {
             assertThat(registration.getServiceId()).isEqualTo("order-service");
             assertThat(registration.getUri()).isEqualTo(URI.create("http://127.0.0.1:7000"));
             assertThat(registration.getMetadata()).containsEntry("team", "orders");
-            assertThat(registration.getInstanceId()).isEqualTo(registered().id());
+            assertThat(registration.getInstanceId())
+                    .isEqualTo(awaitRegistration().id());
             assertThat(context).hasSingleBean(AutoServiceRegistration.class);
         });
     }
 
     @Test
-    void theStatusIsReadAndSetThroughTheServiceRegistry() {
+    void readsAndSetsStatus() {
         app.run(context -> {
-            ServiceRegistry<Registration> services = services(context.getBean(ServiceRegistry.class));
-            Registration own = context.getBean(Registration.class);
-            registered();
+            ServiceRegistry<Registration> serviceRegistry = castRegistry(context.getBean(ServiceRegistry.class));
+            Registration registration = context.getBean(Registration.class);
+            awaitRegistration();
 
-            services.setStatus(own, "out_of_service");
-            await().atMost(SOON).until(() -> registered().status() == RegisteredStatus.DRAINING);
-            assertThat(services.<Map<String, String>>getStatus(own)).containsEntry("status", "DRAINING");
+            serviceRegistry.setStatus(registration, "out_of_service");
+            await().atMost(AWAIT_TIMEOUT).until(() -> awaitRegistration().status() == RegisteredStatus.DRAINING);
+            assertThat(serviceRegistry.<Map<String, String>>getStatus(registration))
+                    .containsEntry("status", "DRAINING");
 
-            services.setStatus(own, "UP");
-            await().atMost(SOON).until(() -> registered().status() == RegisteredStatus.UP);
-            assertThatThrownBy(() -> services.setStatus(own, "sleepy"))
+            serviceRegistry.setStatus(registration, "UP");
+            await().atMost(AWAIT_TIMEOUT).until(() -> awaitRegistration().status() == RegisteredStatus.UP);
+            assertThatThrownBy(() -> serviceRegistry.setStatus(registration, "sleepy"))
                     .hasMessage("status: \"sleepy\" (expected: one of UP, DRAINING, OUT_OF_SERVICE, DOWN, STARTING)");
         });
     }
 
     @Test
-    void theServiceRegistryDeregistersAndRegistersTheApplication() {
+    void deregistersAndRegistersApplication() {
         app.run(context -> {
-            ServiceRegistry<Registration> services = services(context.getBean(ServiceRegistry.class));
-            Registration own = context.getBean(Registration.class);
-            registered();
+            ServiceRegistry<Registration> serviceRegistry = castRegistry(context.getBean(ServiceRegistry.class));
+            Registration registration = context.getBean(Registration.class);
+            awaitRegistration();
 
-            services.deregister(own);
+            serviceRegistry.deregister(registration);
             assertThat(registry.instances("order-service")).isEmpty();
-            assertThat(services.<Map<String, String>>getStatus(own)).containsEntry("status", "NONE");
+            assertThat(serviceRegistry.<Map<String, String>>getStatus(registration))
+                    .containsEntry("status", "NONE");
 
-            services.register(own);
-            assertThat(registered().port()).isEqualTo(7000);
+            serviceRegistry.register(registration);
+            assertThat(awaitRegistration().port()).isEqualTo(7000);
         });
     }
 
     @Test
-    void anyOtherRegistrationIsAccepted() {
+    void registersAdditionalInstance() {
         app.run(context -> {
-            ServiceRegistry<Registration> services = services(context.getBean(ServiceRegistry.class));
+            ServiceRegistry<Registration> serviceRegistry = castRegistry(context.getBean(ServiceRegistry.class));
             Sidecar sidecar = new Sidecar("sidecar-1", "sidecar", "10.0.0.9", 9000, false, Map.of("lang", "python"));
 
-            services.register(sidecar);
-            services.register(sidecar);
-            RegisteredInstance instance = await().atMost(SOON)
+            serviceRegistry.register(sidecar);
+            serviceRegistry.register(sidecar);
+            RegisteredInstance instance = await().atMost(AWAIT_TIMEOUT)
                     .until(() -> registry.instances("sidecar"), list -> list.size() == 1)
                     .get(0);
             assertThat(instance.id()).isEqualTo("sidecar-1");
             assertThat(instance.metadata()).containsEntry("lang", "python");
 
-            services.deregister(sidecar);
+            serviceRegistry.deregister(sidecar);
             assertThat(registry.instances("sidecar")).isEmpty();
         });
     }
@@ -129,18 +131,18 @@ class RollcallServiceRegistryTest {
     @Test
     void eventsAndLifecyclesAreCalledInOrderAndMayChangeTheMetadata() {
         List<String> calls = new ArrayList<>();
-        ApplicationListener<InstancePreRegisteredEvent> before = event -> {
+        ApplicationListener<InstancePreRegisteredEvent> preRegisteredListener = event -> {
             calls.add("pre-registered " + event.getRegistration().getPort());
             event.getRegistration().getMetadata().put("added", "by event");
         };
-        ApplicationListener<InstanceRegisteredEvent<?>> after = event -> calls.add("registered");
+        ApplicationListener<InstanceRegisteredEvent<?>> registeredListener = event -> calls.add("registered");
 
-        app.withBean("before", ApplicationListener.class, () -> before)
-                .withBean("after", ApplicationListener.class, () -> after)
+        app.withBean("before", ApplicationListener.class, () -> preRegisteredListener)
+                .withBean("after", ApplicationListener.class, () -> registeredListener)
                 .withBean("lifecycle", AnyLifecycle.class, () -> new AnyLifecycle(calls))
                 .withBean("foreign", ForeignLifecycle.class, () -> new ForeignLifecycle(calls))
                 .run(context -> {
-                    assertThat(registered().metadata())
+                    assertThat(awaitRegistration().metadata())
                             .containsEntry("added", "by event")
                             .containsEntry("changed", "by lifecycle");
                     assertThat(calls).containsExactly("pre-registered 7000", "start", "started", "registered");
@@ -160,10 +162,10 @@ class RollcallServiceRegistryTest {
             any.other                                               | true  | true  | true
             """)
     void eachPropertyDisablesFeature(String property, boolean rollcall, boolean serviceRegistry, boolean registration) {
-        boolean both = property.equals("rollcall.registration.enabled") || serviceRegistry;
+        boolean expectsServiceRegistry = property.equals("rollcall.registration.enabled") || serviceRegistry;
         app.withPropertyValues(property + "=false").run(context -> {
             assertThat(context.getBeansOfType(Rollcall.class)).hasSize(rollcall ? 1 : 0);
-            assertThat(context.getBeansOfType(ServiceRegistry.class)).hasSize(both ? 1 : 0);
+            assertThat(context.getBeansOfType(ServiceRegistry.class)).hasSize(expectsServiceRegistry ? 1 : 0);
             assertThat(context.getBeansOfType(RollcallRegistration.class)).hasSize(registration ? 1 : 0);
             assertThat(context.getBeansOfType(Registration.class)).hasSize(registration ? 1 : 0);
             assertThat(context.getBeansOfType(AutoServiceRegistration.class)).hasSize(registration ? 1 : 0);
@@ -180,21 +182,21 @@ class RollcallServiceRegistryTest {
 
     @Test
     void anotherRegistrysBeansTakePrecedence() {
-        ServiceRegistry<Registration> other = new RollcallServiceRegistry(
+        ServiceRegistry<Registration> otherRegistry = new RollcallServiceRegistry(
                 Rollcall.builder()
                         .registry("http://localhost:9")
                         .closeOnShutdown(false)
                         .build(),
                 null);
 
-        app.withBean("other", ServiceRegistry.class, () -> other)
+        app.withBean("other", ServiceRegistry.class, () -> otherRegistry)
                 .withBean(
                         "otherRegistration",
                         Registration.class,
                         () -> new Sidecar("o-1", "order-service", "h", 1, false, Map.of()))
                 .run(context -> {
                     assertThat(context).hasSingleBean(ServiceRegistry.class).hasSingleBean(Registration.class);
-                    assertThat(registered().port()).isEqualTo(7000);
+                    assertThat(awaitRegistration().port()).isEqualTo(7000);
                 });
     }
 
@@ -203,18 +205,18 @@ class RollcallServiceRegistryTest {
         app.withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
                 .run(context -> {
                     assertThat(context).hasNotFailed().hasSingleBean(RollcallRegistration.class);
-                    assertThat(registered().port()).isEqualTo(7000);
+                    assertThat(awaitRegistration().port()).isEqualTo(7000);
                 });
     }
 
-    private RegisteredInstance registered() {
-        return await().atMost(SOON)
+    private RegisteredInstance awaitRegistration() {
+        return await().atMost(AWAIT_TIMEOUT)
                 .until(() -> registry.instances("order-service"), list -> list.size() == 1)
                 .get(0);
     }
 
     @SuppressWarnings("unchecked")
-    private static ServiceRegistry<Registration> services(ServiceRegistry<?> bean) {
+    private static ServiceRegistry<Registration> castRegistry(ServiceRegistry<?> bean) {
         return (ServiceRegistry<Registration>) bean;
     }
 

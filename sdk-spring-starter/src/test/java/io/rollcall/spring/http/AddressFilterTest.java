@@ -28,7 +28,7 @@ class AddressFilterTest {
         if (target != null) {
             exchange.getResponseHeaders().set("Location", target);
         }
-        HttpInstance.answer(exchange, target == null ? 200 : 302, "ok");
+        HttpInstance.sendResponse(exchange, target == null ? 200 : 302, "ok");
     });
     private final int port = server.instance().build().port();
     private final Rollcall rollcall = Rollcall.builder()

@@ -1,5 +1,6 @@
 package io.rollcall.spring.http;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -11,7 +12,6 @@ import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,7 +50,6 @@ import reactor.core.publisher.Mono;
 
 /** Tests balanced builders with a custom HTTP library, which applications set to configure timeouts or pools. */
 class GivenLibraryTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     /** Enough calls to reach each of two instances. */
     private static final int CALLS = 8;
 
@@ -71,7 +70,7 @@ class GivenLibraryTest {
             .withPropertyValues("rollcall.registry=" + registry.uri());
 
     @BeforeEach
-    void kill() {
+    void killFirstInstance() {
         users.kill(1);
     }
 
@@ -81,26 +80,26 @@ class GivenLibraryTest {
         registry.close();
     }
 
-    static Stream<Arguments> waysToGiveARestClientItsLibrary() {
+    static Stream<Arguments> requestFactorySetups() {
         ClientHttpRequestFactory jdk = new JdkClientHttpRequestFactory();
         ClientHttpRequestFactory simple = new SimpleClientHttpRequestFactory();
         return Stream.of(
-                way("requestFactory", builder -> builder.requestFactory(jdk)),
-                way("a second one", builder -> builder.requestFactory(jdk).requestFactory(simple)),
-                way("apply, as RestClientSsl", builder -> builder.apply(own -> own.requestFactory(simple))),
-                way("clone", builder -> builder.clone().requestFactory(simple)),
-                way("mutate", builder -> builder.build().mutate().requestFactory(jdk)));
+                setup("requestFactory", builder -> builder.requestFactory(jdk)),
+                setup("a second one", builder -> builder.requestFactory(jdk).requestFactory(simple)),
+                setup("apply, as RestClientSsl", builder -> builder.apply(delegate -> delegate.requestFactory(simple))),
+                setup("clone", builder -> builder.clone().requestFactory(simple)),
+                setup("mutate", builder -> builder.build().mutate().requestFactory(jdk)));
     }
 
-    private static Arguments way(String name, UnaryOperator<RestClient.Builder> way) {
-        return Arguments.of(name, way);
+    private static Arguments setup(String name, UnaryOperator<RestClient.Builder> setup) {
+        return Arguments.of(name, setup);
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("waysToGiveARestClientItsLibrary")
-    void balancesRestClientWithCustomLibrary(String name, UnaryOperator<RestClient.Builder> way) {
+    @MethodSource("requestFactorySetups")
+    void balancesRestClientWithCustomLibrary(String name, UnaryOperator<RestClient.Builder> setup) {
         app.run(context -> {
-            RestClient client = way.apply(context.getBean("rollcallRestClientBuilder", RestClient.Builder.class))
+            RestClient client = setup.apply(context.getBean("rollcallRestClientBuilder", RestClient.Builder.class))
                     .build();
 
             assertBalanced(
@@ -135,7 +134,7 @@ class GivenLibraryTest {
                         .uri("http://user-service/")
                         .retrieve()
                         .bodyToMono(String.class)
-                        .block(SOON));
+                        .block(AWAIT_TIMEOUT));
             }
         });
     }
@@ -180,19 +179,19 @@ class GivenLibraryTest {
             return new SimpleClientHttpRequestFactory().createRequest(url, method);
         };
         String instance = "http://" + users.instance(2).instance().build().authority();
-        app.withUserConfiguration(Group.class, Elsewhere.class)
+        app.withUserConfiguration(Group.class, ExternalGroup.class)
                 .withBean(ClientHttpRequestFactoryBuilder.class, () -> library)
                 .withPropertyValues("spring.http.serviceclient.elsewhere.base-url=" + instance)
                 .run(context -> {
                     assertBalanced(context.getBean(Users.class)::find);
                     assertThat(requests).hasValue(0);
 
-                    assertBalanced(context.getBean(Others.class)::find);
+                    assertBalanced(context.getBean(ExternalApi.class)::find);
                     assertThat(requests).hasPositiveValue();
                 });
     }
 
-    interface Others {
+    interface ExternalApi {
         @GetExchange("/")
         String find();
     }
@@ -200,8 +199,8 @@ class GivenLibraryTest {
     @ImportHttpServices(group = "user-service", types = Users.class)
     static class Group {}
 
-    @ImportHttpServices(group = "elsewhere", types = Others.class)
-    static class Elsewhere {}
+    @ImportHttpServices(group = "elsewhere", types = ExternalApi.class)
+    static class ExternalGroup {}
 
     /** {@link URI} and HTTP libraries accept more characters than Spring's URI builder. */
     @Test
@@ -223,7 +222,7 @@ class GivenLibraryTest {
     }
 
     @Test
-    void aClientIsFoundInCollections() {
+    void clientWorksAsMapKey() {
         app.run(context -> {
             RestClient client = context.getBean("rollcallRestClientBuilder", RestClient.Builder.class)
                     .build();
@@ -234,25 +233,25 @@ class GivenLibraryTest {
 
     @Test
     void attemptCustomizerSignsEachAttemptOfEveryClient() {
-        AttemptCustomizer signing = (instance, method, url, headers) ->
+        AttemptCustomizer signer = (instance, method, url, headers) ->
                 headers.add("Signature", instance.id() + " " + method + " " + url.getPath());
-        app.withBean(AttemptCustomizer.class, () -> signing).run(context -> {
+        app.withBean(AttemptCustomizer.class, () -> signer).run(context -> {
             RestClient.Builder rest = context.getBean("rollcallRestClientBuilder", RestClient.Builder.class);
-            RestClient own = rest.build();
-            RestClient given =
+            RestClient builtInClient = rest.build();
+            RestClient customClient =
                     rest.requestFactory(new SimpleClientHttpRequestFactory()).build();
             WebClient web = context.getBean("rollcallWebClientBuilder", WebClient.Builder.class)
                     .build();
 
-            assertBalanced(
-                    () -> own.get().uri("http://user-service/a").retrieve().body(String.class));
-            assertBalanced(
-                    () -> given.get().uri("http://user-service/a").retrieve().body(String.class));
+            assertBalanced(() ->
+                    builtInClient.get().uri("http://user-service/a").retrieve().body(String.class));
+            assertBalanced(() ->
+                    customClient.get().uri("http://user-service/a").retrieve().body(String.class));
             assertBalanced(() -> web.get()
                     .uri("http://user-service/a")
                     .retrieve()
                     .bodyToMono(String.class)
-                    .block(SOON));
+                    .block(AWAIT_TIMEOUT));
 
             assertThat(users.instance(2).requests())
                     .hasSize(3 * CALLS)
@@ -264,14 +263,14 @@ class GivenLibraryTest {
 
     @Test
     void webClientRetryCarriesOnlyHeadersOfItsOwnInstance() {
-        HttpInstance partner = users.add("1.0.0", exchange -> HttpInstance.answer(exchange, 503, "busy"));
-        AttemptCustomizer key = (instance, method, url, headers) -> {
+        HttpInstance partner = users.add("1.0.0", exchange -> HttpInstance.sendResponse(exchange, 503, "busy"));
+        AttemptCustomizer authorizer = (instance, method, url, headers) -> {
             if (instance.id().equals("u-3")) {
                 headers.setBearerAuth("partner");
             }
         };
         app.withPropertyValues("rollcall.defaults.strategy=round-robin")
-                .withBean(AttemptCustomizer.class, () -> key)
+                .withBean(AttemptCustomizer.class, () -> authorizer)
                 .run(context -> {
                     WebClient web = context.getBean("rollcallWebClientBuilder", WebClient.Builder.class)
                             .build();
@@ -281,7 +280,7 @@ class GivenLibraryTest {
                             .bodyValue("text")
                             .retrieve()
                             .bodyToMono(String.class)
-                            .block(SOON));
+                            .block(AWAIT_TIMEOUT));
 
                     assertThat(partner.requests()).isNotEmpty();
                     assertThat(users.instance(2).requests())
@@ -297,7 +296,7 @@ class GivenLibraryTest {
         users.kill(2);
         users.add("1.0.0", exchange -> {
             exchange.getResponseHeaders().set(RollcallHeaders.REFUSED, "true");
-            HttpInstance.answer(exchange, 429, "busy");
+            HttpInstance.sendResponse(exchange, 429, "busy");
         });
         app.withPropertyValues("rollcall.defaults.retry.on-status=503").run(context -> {
             RestClient rest = context.getBean("rollcallRestClientBuilder", RestClient.Builder.class)
@@ -314,7 +313,7 @@ class GivenLibraryTest {
                                     .uri("http://user-service/")
                                     .exchangeToMono(response ->
                                             Mono.just(response.headers().asHttpHeaders()))
-                                    .block(SOON)))
+                                    .block(AWAIT_TIMEOUT)))
                     .allSatisfy(headers -> assertThat(headers.getFirst(RollcallHeaders.REFUSED))
                             .isNull());
         });

@@ -1,5 +1,6 @@
 package io.rollcall.spring.http;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -65,7 +66,6 @@ import org.springframework.web.service.registry.ImportHttpServices;
 
 /** Clients that are balanced without Spring Cloud. */
 class RollcallHttpClientsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = Fleet.registry();
     private final Fleet users = Fleet.start(registry, "user-service", "1.0.0");
@@ -83,28 +83,28 @@ class RollcallHttpClientsTest {
 
     /** Receives the clients by injection, as an application bean would. */
     static class Clients {
-        private final RestClient.Builder balanced;
-        private final RestClient.Builder plain;
+        private final RestClient.Builder balancedRest;
+        private final RestClient.Builder plainRest;
         private final WebClient.Builder balancedWeb;
         private final WebClient.Builder plainWeb;
         private final OkHttpClient okHttp;
-        private final HttpClient java;
+        private final HttpClient jdkClient;
         private final ObjectProvider<OkHttpClient> unqualified;
 
         Clients(
-                @RollcallBalanced RestClient.Builder balanced,
-                RestClient.Builder plain,
+                @RollcallBalanced RestClient.Builder balancedRest,
+                RestClient.Builder plainRest,
                 @RollcallBalanced WebClient.Builder balancedWeb,
                 WebClient.Builder plainWeb,
                 @RollcallBalanced OkHttpClient okHttp,
-                @RollcallBalanced HttpClient java,
+                @RollcallBalanced HttpClient jdkClient,
                 ObjectProvider<OkHttpClient> unqualified) {
-            this.balanced = balanced;
-            this.plain = plain;
+            this.balancedRest = balancedRest;
+            this.plainRest = plainRest;
             this.balancedWeb = balancedWeb;
             this.plainWeb = plainWeb;
             this.okHttp = okHttp;
-            this.java = java;
+            this.jdkClient = jdkClient;
             this.unqualified = unqualified;
         }
     }
@@ -149,10 +149,10 @@ class RollcallHttpClientsTest {
         app.run(context -> {
             Clients clients = context.getBean(Clients.class);
 
-            assertThat(get(clients.balanced)).isEqualTo("u-1");
+            assertThat(get(clients.balancedRest)).isEqualTo("u-1");
             assertThat(get(clients.balancedWeb)).isEqualTo("u-1");
             assertThat(get(clients.okHttp)).isEqualTo("u-1");
-            assertThat(clients.java
+            assertThat(clients.jdkClient
                             .send(
                                     HttpRequest.newBuilder(URI.create("http://user-service/"))
                                             .build(),
@@ -166,16 +166,16 @@ class RollcallHttpClientsTest {
     @Test
     void injectsBalancedClientWithEachInjectionStyle() {
         app.withBean(Injected.class).run(context -> {
-            Injected injected = context.getBean(Injected.class);
+            Injected bean = context.getBean(Injected.class);
 
             assertThat(Stream.of(
-                                    injected.field,
-                                    injected.composed,
-                                    injected.optional.orElseThrow(),
-                                    injected.provider.getObject(),
-                                    injected.lazy,
-                                    injected.list.get(0),
-                                    injected.setter)
+                                    bean.field,
+                                    bean.composed,
+                                    bean.optional.orElseThrow(),
+                                    bean.provider.getObject(),
+                                    bean.lazy,
+                                    bean.list.get(0),
+                                    bean.setter)
                             .map(RollcallHttpClientsTest::get))
                     .containsOnly("u-1");
         });
@@ -230,12 +230,12 @@ class RollcallHttpClientsTest {
                 .withPropertyValues("spring.http.serviceclient.elsewhere.base-url=" + instance)
                 .run(context -> {
                     assertThat(context.getBean(Users.class).find()).isEqualTo("u-1");
-                    assertThat(context.getBean(Others.class).find()).isEqualTo("u-1");
+                    assertThat(context.getBean(ExternalApi.class).find()).isEqualTo("u-1");
                 });
     }
 
     @ImportHttpServices(group = "user-service", types = Users.class)
-    @ImportHttpServices(group = "elsewhere", types = Others.class)
+    @ImportHttpServices(group = "elsewhere", types = ExternalApi.class)
     static class Groups {}
 
     @Test
@@ -260,7 +260,8 @@ class RollcallHttpClientsTest {
                         RestClientHttpServiceGroupConfigurer.class,
                         () -> groups -> groups.filterByName("elsewhere")
                                 .forEachClient((group, client) -> client.baseUrl(instance)))
-                .run(context -> assertThat(context.getBean(Others.class).find()).isEqualTo("u-1"));
+                .run(context ->
+                        assertThat(context.getBean(ExternalApi.class).find()).isEqualTo("u-1"));
     }
 
     interface Users {
@@ -268,30 +269,30 @@ class RollcallHttpClientsTest {
         String find();
     }
 
-    interface Others {
+    interface ExternalApi {
         @GetExchange("/")
         String find();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"PUT", "POST"})
-    void refusedConnectionIsTriedElsewhere(String method) {
+    void retriesRefusedConnectionOnAnotherInstance(String method) {
         users.add(
                 "1.0.0",
-                exchange -> HttpInstance.answer(
+                exchange -> HttpInstance.sendResponse(
                         exchange, 200, new String(exchange.getRequestBody().readAllBytes(), UTF_8) + "u-2"));
         app.run(context -> {
-            context.getBean(Rollcall.class).service("user-service").awaitInstances(2, SOON);
+            context.getBean(Rollcall.class).service("user-service").awaitInstances(2, AWAIT_TIMEOUT);
             users.kill(1);
-            RestClient client = context.getBean(Clients.class).balanced.build();
+            RestClient client = context.getBean(Clients.class).balancedRest.build();
             for (int i = 0; i < 6; i++) {
-                String served = client.method(HttpMethod.valueOf(method))
+                String body = client.method(HttpMethod.valueOf(method))
                         .uri("http://user-service/")
                         .body("the body of ")
                         .retrieve()
                         .body(String.class);
 
-                assertThat(served).isEqualTo("the body of u-2");
+                assertThat(body).isEqualTo("the body of u-2");
             }
         });
     }
@@ -305,7 +306,7 @@ class RollcallHttpClientsTest {
             assertThat(clients.unqualified.getIfAvailable()).isNull();
             assertThat(context.getBean(RestClient.Builder.class)).isNotNull();
             String instance = "http://" + users.instance(1).instance().build().authority();
-            assertThat(clients.plain.build().get().uri(instance).retrieve().body(String.class))
+            assertThat(clients.plainRest.build().get().uri(instance).retrieve().body(String.class))
                     .isEqualTo("u-1");
             assertThat(clients.plainWeb
                             .build()
@@ -313,9 +314,9 @@ class RollcallHttpClientsTest {
                             .uri(instance)
                             .retrieve()
                             .bodyToMono(String.class)
-                            .block(SOON))
+                            .block(AWAIT_TIMEOUT))
                     .isEqualTo("u-1");
-            assertThatThrownBy(() -> get(clients.plain)).isInstanceOf(ResourceAccessException.class);
+            assertThatThrownBy(() -> get(clients.plainRest)).isInstanceOf(ResourceAccessException.class);
         });
     }
 
@@ -336,7 +337,7 @@ class RollcallHttpClientsTest {
     void buildersHaveTheApplicationsCustomizers() {
         app.withBean(RestClientCustomizer.class, () -> builder -> builder.defaultHeader("X-Customized", "true"))
                 .run(context -> {
-                    get(context.getBean(Clients.class).balanced);
+                    get(context.getBean(Clients.class).balancedRest);
 
                     assertThat(users.instance(1).requests())
                             .last()
@@ -349,8 +350,8 @@ class RollcallHttpClientsTest {
     @ParameterizedTest
     @ValueSource(strings = {"rollcallRestClientBuilder", "rollcallWebClientBuilder"})
     void buildersHaveTheApplicationsTimeouts(String builder) throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
-            registry.register(RegistrationRequest.of("report-service", "127.0.0.1", silent.getLocalPort())
+        try (ServerSocket unresponsiveServer = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
+            registry.register(RegistrationRequest.of("report-service", "127.0.0.1", unresponsiveServer.getLocalPort())
                     .build());
             // By default, closing the context would stop the global event loops, which concurrent tests use.
             ReactorResourceFactory resources = new ReactorResourceFactory();
@@ -362,7 +363,7 @@ class RollcallHttpClientsTest {
                     .run(context -> {
                         Object client = context.getBean(builder);
                         // Retry, because a single call may be slow on a busy machine.
-                        await().atMost(SOON)
+                        await().atMost(AWAIT_TIMEOUT)
                                 .untilAsserted(() -> assertThat(CompletableFuture.supplyAsync(
                                                 () -> get(client, "http://report-service/")))
                                         .failsWithin(Duration.ofSeconds(8))
@@ -374,8 +375,8 @@ class RollcallHttpClientsTest {
     @Test
     void buildersUseApplicationSslBundle() {
         Certificate certificate = Certificate.of("127.0.0.1");
-        try (HttpInstance secure = HttpInstance.secure("vault", "v-1", certificate)) {
-            String url = "https://" + secure.instance().build().authority() + "/";
+        try (HttpInstance tlsInstance = HttpInstance.secure("vault", "v-1", certificate)) {
+            String url = "https://" + tlsInstance.instance().build().authority() + "/";
             app.withConfiguration(AutoConfigurations.of(HttpClientAutoConfiguration.class, SslAutoConfiguration.class))
                     .withPropertyValues(
                             "spring.http.clients.ssl.bundle=own",
@@ -420,7 +421,7 @@ class RollcallHttpClientsTest {
 
     private static @Nullable String get(Object builder, String url) {
         return builder instanceof WebClient.Builder web
-                ? web.build().get().uri(url).retrieve().bodyToMono(String.class).block(SOON)
+                ? web.build().get().uri(url).retrieve().bodyToMono(String.class).block(AWAIT_TIMEOUT)
                 : ((RestClient.Builder) builder)
                         .build()
                         .get()

@@ -37,10 +37,10 @@ class SslBundlesTest {
     private static final List<String> ALL_ANONYMOUS = List.of("anonymous", "anonymous", "anonymous");
     private static final List<String> ALL_AUTHENTICATED = List.of("authenticated", "authenticated", "authenticated");
 
-    private final Certificate ofUsers = Certificate.of("users.prod.internal");
-    private final Certificate ofPartner = Certificate.of("127.0.0.1");
-    private final HttpInstance users = start(ofUsers);
-    private final HttpInstance partner = start(ofPartner);
+    private final Certificate usersCertificate = Certificate.of("users.prod.internal");
+    private final Certificate partnerCertificate = Certificate.of("127.0.0.1");
+    private final HttpInstance users = start(usersCertificate);
+    private final HttpInstance partner = start(partnerCertificate);
     private final DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
     private final ApplicationContextRunner app = new ApplicationContextRunner()
             .withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
@@ -80,14 +80,14 @@ class SslBundlesTest {
     @ParameterizedTest
     @ValueSource(strings = {"spring.http.clients.ssl.bundle", "rollcall.service-tls.bundle"})
     void allClientsFollowReloadOfBundle(String property) {
-        bundles.registerBundle("services", bundle(ofUsers, false));
+        bundles.registerBundle("services", bundle(usersCertificate, false));
 
         app.withPropertyValues(property + "=services", "rollcall.service-tls.expected-name={service}.prod.internal")
                 .run(context -> {
                     Clients clients = context.getBean(Clients.class);
                     assertThat(clients.get("https://users/")).isEqualTo(ALL_ANONYMOUS);
 
-                    bundles.updateBundle("services", bundle(ofUsers, true));
+                    bundles.updateBundle("services", bundle(usersCertificate, true));
 
                     assertThat(clients.get("https://users/")).isEqualTo(ALL_AUTHENTICATED);
                 });
@@ -95,8 +95,8 @@ class SslBundlesTest {
 
     @Test
     void serviceBundleOverridesBootsBundleOnlyForServices() {
-        bundles.registerBundle("services", bundle(ofUsers, true));
-        bundles.registerBundle("partner", bundle(ofPartner, true));
+        bundles.registerBundle("services", bundle(usersCertificate, true));
+        bundles.registerBundle("partner", bundle(partnerCertificate, true));
 
         app.withPropertyValues(
                         "spring.http.clients.ssl.bundle=partner",
@@ -126,11 +126,11 @@ class SslBundlesTest {
     private static HttpInstance start(Certificate certificate) {
         return HttpInstance.secure("users", "u-1", certificate, exchange -> {
             exchange.getResponseHeaders().set("Connection", "close");
-            HttpInstance.answer(exchange, 200, caller((HttpsExchange) exchange));
+            HttpInstance.sendResponse(exchange, 200, describeCaller((HttpsExchange) exchange));
         });
     }
 
-    private static String caller(HttpsExchange exchange) {
+    private static String describeCaller(HttpsExchange exchange) {
         try {
             exchange.getSSLSession().getPeerPrincipal();
             return "authenticated";
@@ -140,9 +140,13 @@ class SslBundlesTest {
     }
 
     private static SslBundle bundle(Certificate certificate, boolean withKey) {
-        PemSslStoreDetails trusted =
+        PemSslStoreDetails trustStore =
                 PemSslStoreDetails.forCertificate(certificate.heldCertificate().certificatePem());
         return SslBundle.of(new PemSslStoreBundle(
-                withKey ? trusted.withPrivateKey(certificate.heldCertificate().privateKeyPkcs8Pem()) : null, trusted));
+                withKey
+                        ? trustStore.withPrivateKey(
+                                certificate.heldCertificate().privateKeyPkcs8Pem())
+                        : null,
+                trustStore));
     }
 }

@@ -35,13 +35,13 @@ class PropagatedNamesTest {
     @ParameterizedTest
     @ValueSource(strings = {"a\r\nX-Injected: 1", "a\u0000b", "\u00e4", "\u007f"})
     void dropsInvalidHeaderValue(String value) {
-        assertThat(taken(value)).isEmpty();
+        assertThat(extractHeaders(value)).isEmpty();
     }
 
     @Test
     void dropsValueOverOneKibibyteInsteadOfTruncating() {
-        assertThat(taken("v".repeat(1_024))).hasSize(1);
-        assertThat(taken("v".repeat(1_025))).isEmpty();
+        assertThat(extractHeaders("v".repeat(1_024))).hasSize(1);
+        assertThat(extractHeaders("v".repeat(1_025))).isEmpty();
     }
 
     @Test
@@ -67,7 +67,7 @@ class PropagatedNamesTest {
         });
     }
 
-    private static Map<String, String> taken(String value) {
+    private static Map<String, String> extractHeaders(String value) {
         return new PropagatedNames(List.of("x-canary"))
                 .of(name -> List.of(value))
                 .values();

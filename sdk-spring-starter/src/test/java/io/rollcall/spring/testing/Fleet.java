@@ -40,19 +40,19 @@ public final class Fleet implements AutoCloseable {
     /** Starts another instance. */
     public HttpInstance add(String version) {
         String id = nextId();
-        return add(version, exchange -> HttpInstance.answer(exchange, 200, id));
+        return add(version, exchange -> HttpInstance.sendResponse(exchange, 200, id));
     }
 
     /** Starts another instance with the given handler. */
     public HttpInstance add(String version, HttpHandler handler) {
-        HttpInstance started = HttpInstance.start(service, nextId(), handler);
-        instances.add(started);
-        ServiceInstance instance = started.instance().build();
+        HttpInstance server = HttpInstance.start(service, nextId(), handler);
+        instances.add(server);
+        ServiceInstance instance = server.instance().build();
         registry.register(RegistrationRequest.of(service, instance.host(), instance.port())
                 .id(instance.id())
                 .metadata("version", version)
                 .build());
-        return started;
+        return server;
     }
 
     private String nextId() {

@@ -11,14 +11,14 @@ import org.springframework.core.env.Environment;
  * not select. These tests have both Spring Cloud gateways on the class path, but a real application has at most one.
  */
 public final class OneGateway implements AutoConfigurationImportFilter, EnvironmentAware {
-    private static final String GATEWAYS = "org.springframework.cloud.gateway.";
-    private static final String SERVLETS = GATEWAYS + "server.mvc.";
+    private static final String GATEWAY_PACKAGE = "org.springframework.cloud.gateway.";
+    private static final String MVC_PACKAGE = GATEWAY_PACKAGE + "server.mvc.";
 
-    private String wanted = "";
+    private String selectedGateway = "";
 
     @Override
     public void setEnvironment(Environment environment) {
-        wanted = environment.getProperty("test.gateway", "");
+        selectedGateway = environment.getProperty("test.gateway", "");
     }
 
     @Override
@@ -27,8 +27,8 @@ public final class OneGateway implements AutoConfigurationImportFilter, Environm
         for (int i = 0; i < classes.length; i++) {
             String name = classes[i];
             matches[i] = name == null
-                    || !name.startsWith(GATEWAYS)
-                    || wanted.equals(name.startsWith(SERVLETS) ? "webmvc" : "webflux");
+                    || !name.startsWith(GATEWAY_PACKAGE)
+                    || selectedGateway.equals(name.startsWith(MVC_PACKAGE) ? "webmvc" : "webflux");
         }
         return matches;
     }

@@ -30,10 +30,10 @@ final class Contributors {
      */
     static Map<String, HealthContributor> in(ReactiveHealthContributorRegistry registry) {
         return StreamSupport.stream(registry.spliterator(), false)
-                .filter(named -> named.getContributor() instanceof ReactiveHealthIndicator)
+                .filter(entry -> entry.getContributor() instanceof ReactiveHealthIndicator)
                 .collect(Collectors.toMap(
                         NamedContributor::getName,
-                        named -> toBlocking((ReactiveHealthIndicator) named.getContributor())));
+                        entry -> toBlocking((ReactiveHealthIndicator) entry.getContributor())));
     }
 
     private static HealthIndicator toBlocking(ReactiveHealthIndicator indicator) {

@@ -46,10 +46,10 @@ final class HttpSettings {
     }
 
     /** Creates the request factory that Spring Boot would use for a RestClient. */
-    static ClientHttpRequestFactory library(BeanFactory beans) {
-        ClientHttpRequestFactoryBuilder<?> library = beans.getBeanProvider(ClientHttpRequestFactoryBuilder.class)
+    static ClientHttpRequestFactory createRequestFactory(BeanFactory beans) {
+        ClientHttpRequestFactoryBuilder<?> builder = beans.getBeanProvider(ClientHttpRequestFactoryBuilder.class)
                 .getIfAvailable(ClientHttpRequestFactoryBuilder::detect);
-        return library.build(
+        return builder.build(
                 beans.getBeanProvider(ClientHttpRequestFactorySettings.class).getIfAvailable());
     }
 }

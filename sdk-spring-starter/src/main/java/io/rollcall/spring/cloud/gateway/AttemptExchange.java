@@ -58,10 +58,10 @@ final class AttemptExchange extends ServerWebExchangeDecorator {
 
     /** A view of the shared attributes. Operations such as {@code computeIfAbsent} stay atomic. */
     private final class Attributes extends AbstractMap<String, Object> implements ConcurrentMap<String, Object> {
-        private final Map<String, Object> shared;
+        private final Map<String, Object> delegate;
 
-        Attributes(Map<String, Object> shared) {
-            this.shared = shared;
+        Attributes(Map<String, Object> delegate) {
+            this.delegate = delegate;
         }
 
         @Override
@@ -72,42 +72,42 @@ final class AttemptExchange extends ServerWebExchangeDecorator {
                 }
                 throw new LateResponseException();
             }
-            return shared.put(name, value);
+            return delegate.put(name, value);
         }
 
         @Override
         public @Nullable Object get(Object name) {
-            return shared.get(name);
+            return delegate.get(name);
         }
 
         @Override
         public @Nullable Object putIfAbsent(String name, Object value) {
-            return shared.putIfAbsent(name, value);
+            return delegate.putIfAbsent(name, value);
         }
 
         @Override
         public @Nullable Object remove(Object name) {
-            return shared.remove(name);
+            return delegate.remove(name);
         }
 
         @Override
         public boolean remove(Object name, Object value) {
-            return shared.remove(name, value);
+            return delegate.remove(name, value);
         }
 
         @Override
         public @Nullable Object replace(String name, Object value) {
-            return shared.replace(name, value);
+            return delegate.replace(name, value);
         }
 
         @Override
         public boolean replace(String name, Object expected, Object value) {
-            return shared.replace(name, expected, value);
+            return delegate.replace(name, expected, value);
         }
 
         @Override
         public Set<Entry<String, Object>> entrySet() {
-            return shared.entrySet();
+            return delegate.entrySet();
         }
     }
 }

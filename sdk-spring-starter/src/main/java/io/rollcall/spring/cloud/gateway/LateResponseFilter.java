@@ -25,7 +25,7 @@ class LateResponseFilter implements GlobalFilter, Ordered {
 
     /** Emits no signal after a late response, because the timeout is about to cancel the attempt. */
     static Mono<Void> ignoreLateResponse(Mono<Void> attempt) {
-        return attempt.onErrorResume(LateResponseException.class, late -> Mono.never());
+        return attempt.onErrorResume(LateResponseException.class, e -> Mono.never());
     }
 
     @Override

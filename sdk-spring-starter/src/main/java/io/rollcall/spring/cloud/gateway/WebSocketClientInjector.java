@@ -13,14 +13,14 @@ import org.springframework.cloud.gateway.config.GatewayAutoConfiguration;
  * would lose its settings, such as the allowed origins. This class is stateless.
  */
 class WebSocketClientInjector implements BeanFactoryPostProcessor {
-    private static final String FILTER = "websocketRoutingFilter";
+    private static final String FILTER_BEAN = "websocketRoutingFilter";
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-        if (!beans.containsBeanDefinition(FILTER)) {
+        if (!beans.containsBeanDefinition(FILTER_BEAN)) {
             return;
         }
-        BeanDefinition filter = beans.getBeanDefinition(FILTER);
+        BeanDefinition filter = beans.getBeanDefinition(FILTER_BEAN);
         if (GatewayAutoConfiguration.class.getName().equals(filter.getFactoryBeanName())
                 && !filter.hasConstructorArgumentValues()) {
             RootBeanDefinition client = new RootBeanDefinition(GatewayWebSocketClient.class);

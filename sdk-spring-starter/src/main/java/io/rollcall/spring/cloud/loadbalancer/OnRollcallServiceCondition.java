@@ -15,8 +15,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * listed in {@code rollcall.loadbalancer.exclude} or {@code spring.cloud.discovery.client.simple.instances}.
  */
 final class OnRollcallServiceCondition implements Condition {
-    private static final String EXCLUDED = "rollcall.loadbalancer.exclude";
-    private static final String SIMPLE = "spring.cloud.discovery.client.simple.instances";
+    private static final String EXCLUDE_PROPERTY = "rollcall.loadbalancer.exclude";
+    private static final String SIMPLE_INSTANCES_PROPERTY = "spring.cloud.discovery.client.simple.instances";
 
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
@@ -27,11 +27,12 @@ final class OnRollcallServiceCondition implements Condition {
 
     /** Returns the services that Rollcall does not balance. */
     static Set<String> excludedServices(Binder binder) {
-        Set<String> excluded = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        excluded.add(RollcallLoadBalancerClientFactory.ANY_EXCLUDED);
-        excluded.addAll(binder.bind(EXCLUDED, Bindable.setOf(String.class)).orElse(Set.of()));
-        binder.bind(SIMPLE, Bindable.mapOf(String.class, Object.class))
-                .ifBound(simple -> excluded.addAll(simple.keySet()));
-        return excluded;
+        Set<String> services = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        services.add(RollcallLoadBalancerClientFactory.EXCLUDED_TEMPLATE);
+        services.addAll(
+                binder.bind(EXCLUDE_PROPERTY, Bindable.setOf(String.class)).orElse(Set.of()));
+        binder.bind(SIMPLE_INSTANCES_PROPERTY, Bindable.mapOf(String.class, Object.class))
+                .ifBound(instances -> services.addAll(instances.keySet()));
+        return services;
     }
 }

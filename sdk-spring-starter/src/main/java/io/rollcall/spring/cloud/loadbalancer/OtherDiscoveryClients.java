@@ -20,9 +20,10 @@ class OtherDiscoveryClients implements SmartInitializingSingleton {
     /** Spring Cloud's clients for static instances. Rollcall excludes their services automatically. */
     private static final List<String> SIMPLE_BEANS = List.of("simpleDiscoveryClient", "simpleReactiveDiscoveryClient");
     /** Rollcall's clients, by name, because Spring Cloud Contract's stub runner replaces them with wrappers. */
-    private static final List<String> OWN_BEANS = List.of("rollcallDiscoveryClient", "rollcallReactiveDiscoveryClient");
+    private static final List<String> ROLLCALL_BEANS =
+            List.of("rollcallDiscoveryClient", "rollcallReactiveDiscoveryClient");
     /** Prefixes of the classes that add no instances. An old starter reads the same registry as Rollcall. */
-    private static final List<String> KNOWN_CLASSES = List.of(
+    private static final List<String> IGNORED_CLASS_PREFIXES = List.of(
             "io.rollcall.spring.cloud.RollcallDiscoveryClient",
             "io.rollcall.spring.cloud.RollcallReactiveDiscoveryClient",
             "org.springframework.cloud.client.discovery.composite.",
@@ -39,7 +40,7 @@ class OtherDiscoveryClients implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
-        List<String> names = names();
+        List<String> names = findBeanNames();
         if (!names.isEmpty()) {
             LOG.warn(
                     "Services that Rollcall balances get no instances from these discovery client beans: {}. Next: make"
@@ -48,11 +49,11 @@ class OtherDiscoveryClients implements SmartInitializingSingleton {
         }
     }
 
-    List<String> names() {
+    List<String> findBeanNames() {
         return Stream.of(DiscoveryClient.class, ReactiveDiscoveryClient.class)
                 .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
-                .filter(name -> !SIMPLE_BEANS.contains(name) && !OWN_BEANS.contains(name))
-                .filter(name -> KNOWN_CLASSES.stream().noneMatch(className(name)::startsWith))
+                .filter(name -> !SIMPLE_BEANS.contains(name) && !ROLLCALL_BEANS.contains(name))
+                .filter(name -> IGNORED_CLASS_PREFIXES.stream().noneMatch(className(name)::startsWith))
                 .toList();
     }
 

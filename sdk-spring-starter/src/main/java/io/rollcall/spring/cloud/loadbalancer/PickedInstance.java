@@ -28,11 +28,11 @@ final class PickedInstance extends BalancedInstance {
     }
 
     /** Records the start of a call to this instance. */
-    void begin() {
+    void startCall() {
         if (selection.get() == null) {
-            service.select(request, registered()).ifPresent(begun -> {
-                if (!selection.compareAndSet(null, begun)) {
-                    begun.complete(Outcome.CANCELLED);
+            service.select(request, delegate()).ifPresent(newSelection -> {
+                if (!selection.compareAndSet(null, newSelection)) {
+                    newSelection.complete(Outcome.CANCELLED);
                 }
             });
         }
@@ -40,7 +40,7 @@ final class PickedInstance extends BalancedInstance {
 
     /** Records the end of the call. Returns its selection, or null if no call has started. */
     @Nullable
-    Selection end() {
+    Selection finishCall() {
         return selection.getAndSet(null);
     }
 }

@@ -27,43 +27,44 @@ class SelectionLifecycle implements LoadBalancerLifecycle<Object, Object, Servic
 
     @Override
     public void onStartRequest(Request<Object> request, Response<ServiceInstance> response) {
-        if (response.getServer() instanceof PickedInstance picked) {
-            picked.begin();
+        if (response.getServer() instanceof PickedInstance instance) {
+            instance.startCall();
         }
     }
 
     @Override
     public void onComplete(CompletionContext<Object, ServiceInstance, Object> context) {
         Response<ServiceInstance> response = context.getLoadBalancerResponse();
-        Selection selection =
-                response != null && response.getServer() instanceof PickedInstance picked ? picked.end() : null;
+        Selection selection = response != null && response.getServer() instanceof PickedInstance instance
+                ? instance.finishCall()
+                : null;
         if (selection == null) {
             return;
         }
-        if (context.getClientResponse() instanceof ResponseData http) {
-            LoadHeaders.report(http.getHeaders()::getFirst, selection);
+        if (context.getClientResponse() instanceof ResponseData responseData) {
+            LoadHeaders.report(responseData.getHeaders()::getFirst, selection);
         }
         selection.complete(outcome(context));
     }
 
     private static Outcome outcome(CompletionContext<Object, ServiceInstance, Object> context) {
         return switch (context.status()) {
-            case SUCCESS -> ofResponse(context.getClientResponse());
-            case FAILED -> ofFailure(context.getThrowable());
+            case SUCCESS -> classifyResponse(context.getClientResponse());
+            case FAILED -> classifyFailure(context.getThrowable());
             case DISCARD -> Outcome.CANCELLED;
         };
     }
 
-    private static Outcome ofResponse(@Nullable Object response) {
-        if (response instanceof ResponseData http && http.getHttpStatus() != null) {
-            boolean rejected = http.getHeaders().getFirst(HttpHeaders.RETRY_AFTER) != null
-                    || http.getHeaders().getFirst(RollcallHeaders.REFUSED) != null;
-            return Outcome.ofStatus(http.getHttpStatus().value(), rejected);
+    private static Outcome classifyResponse(@Nullable Object response) {
+        if (response instanceof ResponseData responseData && responseData.getHttpStatus() != null) {
+            boolean rejected = responseData.getHeaders().getFirst(HttpHeaders.RETRY_AFTER) != null
+                    || responseData.getHeaders().getFirst(RollcallHeaders.REFUSED) != null;
+            return Outcome.ofStatus(responseData.getHttpStatus().value(), rejected);
         }
         return Outcome.SUCCESS;
     }
 
-    private static Outcome ofFailure(@Nullable Throwable e) {
+    private static Outcome classifyFailure(@Nullable Throwable e) {
         if (e == null) {
             return Outcome.CANCELLED;
         }

@@ -15,10 +15,10 @@ public interface AttemptListener {
     /**
      * Called when an attempt starts.
      *
-     * @param previous the instance of the previous attempt, or null for the first attempt
+     * @param previousInstance the instance of the previous attempt, or null for the first attempt
      * @return the listener for the remaining events of this attempt
      */
-    default AttemptListener onStart(SpringRequest request, @Nullable ServiceInstance previous) {
+    default AttemptListener onStart(SpringRequest request, @Nullable ServiceInstance previousInstance) {
         return this;
     }
 

@@ -54,8 +54,8 @@ final class BalancedResponse implements ClientHttpResponse {
 
     @Override
     public HttpHeaders getHeaders() {
-        HttpHeaders changed = headers;
-        return changed == null ? response.getHeaders() : changed;
+        HttpHeaders modifiedHeaders = headers;
+        return modifiedHeaders == null ? response.getHeaders() : modifiedHeaders;
     }
 
     /**

@@ -46,11 +46,11 @@ public final class BuilderProxy<B> implements InvocationHandler {
     }
 
     public static <B> B of(Class<B> type, B builder, Hooks<B> hooks) {
-        return type.cast(new BuilderProxy<>(type, builder, hooks).as(type));
+        return type.cast(new BuilderProxy<>(type, builder, hooks).newProxy(type));
     }
 
-    private Object as(Class<?> shown) {
-        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {shown}, this);
+    private Object newProxy(Class<?> proxyType) {
+        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {proxyType}, this);
     }
 
     @Override
@@ -81,8 +81,10 @@ public final class BuilderProxy<B> implements InvocationHandler {
         if (result == target) {
             return proxy;
         }
-        Class<?> returned = method.getReturnType();
-        boolean isBuilderOrClient = returned == type || returned == clientType;
-        return isBuilderOrClient && result != null ? new BuilderProxy<>(type, result, hooks).as(returned) : result;
+        Class<?> returnType = method.getReturnType();
+        boolean isBuilderOrClient = returnType == type || returnType == clientType;
+        return isBuilderOrClient && result != null
+                ? new BuilderProxy<>(type, result, hooks).newProxy(returnType)
+                : result;
     }
 }

@@ -12,14 +12,14 @@ public final class EurekaNames {
 
     /** Returns whether the primary registry is Eureka. */
     public static boolean areUsed(Rollcall rollcall) {
-        return rollcall.discoveryRegistries().stream().limit(1).anyMatch(primary -> primary.matches("(?i)eurekas?:.*"));
+        return rollcall.discoveryRegistries().stream().limit(1).anyMatch(url -> url.matches("(?i)eurekas?:.*"));
     }
 
     /**
      * Returns the name of the watched service whose upper-case id is {@code id}, or else {@code id} itself. An
      * additional registry may be case-sensitive, and would find no instances under the upper-case id.
      */
-    public static String service(Rollcall rollcall, String id) {
+    public static String resolveService(Rollcall rollcall, String id) {
         if (!areUsed(rollcall)) {
             return id;
         }

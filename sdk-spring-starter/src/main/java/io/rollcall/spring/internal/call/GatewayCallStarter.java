@@ -17,5 +17,5 @@ public interface GatewayCallStarter {
      *
      * @throws io.rollcall.loadbalancer.NoInstanceException if no instance is available for the request
      */
-    ServiceInstance begin(BalancedService service, RequestData request);
+    ServiceInstance startCall(BalancedService service, RequestData request);
 }

@@ -12,18 +12,18 @@ import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 public class LoadBalancedBeans<T> implements BeanPostProcessor {
     private final Class<T> type;
     private final ListableBeanFactory beans;
-    private final UnaryOperator<T> replace;
+    private final UnaryOperator<T> customizer;
 
-    public LoadBalancedBeans(Class<T> type, ListableBeanFactory beans, UnaryOperator<T> replace) {
+    public LoadBalancedBeans(Class<T> type, ListableBeanFactory beans, UnaryOperator<T> customizer) {
         this.type = type;
         this.beans = beans;
-        this.replace = replace;
+        this.customizer = customizer;
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         return type.isInstance(bean) && beans.findAnnotationOnBean(name, LoadBalanced.class) != null
-                ? replace.apply(type.cast(bean))
+                ? customizer.apply(type.cast(bean))
                 : bean;
     }
 }

@@ -17,7 +17,7 @@ public enum MetadataFormat {
     /** Returns the format for the primary registry. */
     public static MetadataFormat of(Rollcall rollcall) {
         boolean isNacos =
-                rollcall.discoveryRegistries().stream().limit(1).anyMatch(primary -> primary.matches("(?i)nacoss?:.*"));
+                rollcall.discoveryRegistries().stream().limit(1).anyMatch(url -> url.matches("(?i)nacoss?:.*"));
         return isNacos ? NACOS : PLAIN;
     }
 

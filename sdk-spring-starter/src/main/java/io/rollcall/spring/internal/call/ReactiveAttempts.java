@@ -59,8 +59,8 @@ final class ReactiveAttempts {
     }
 
     private static <R> void completeOrClose(CompletableFuture<R> reply, R value) {
-        if (!reply.complete(value) && value instanceof AutoCloseable open) {
-            closeUndelivered(open);
+        if (!reply.complete(value) && value instanceof AutoCloseable closeable) {
+            closeUndelivered(closeable);
         }
     }
 

@@ -16,22 +16,23 @@ public final class PropertyApplier {
         try {
             setter.accept(value);
         } catch (IllegalArgumentException e) {
-            throw invalid(property, e);
+            throw invalidSetting(property, e);
         }
     }
 
     /** Converts a validation error of the SDK, {@code name: value (expected: rule)}, to an error for a property. */
-    public static InvalidSettingException invalid(String property, IllegalArgumentException cause) {
-        return invalid(property, cause, "Correct " + property + ".");
+    public static InvalidSettingException invalidSetting(String property, IllegalArgumentException cause) {
+        return invalidSetting(property, cause, "Correct " + property + ".");
     }
 
     /** Converts a validation error of the SDK, adding custom instructions for fixing the problem. */
-    public static InvalidSettingException invalid(String property, IllegalArgumentException cause, String nextStep) {
+    public static InvalidSettingException invalidSetting(
+            String property, IllegalArgumentException cause, String nextStep) {
         String message = String.valueOf(cause.getMessage());
         int colon = message.indexOf(": ");
-        InvalidSettingException invalid =
+        InvalidSettingException exception =
                 new InvalidSettingException(property, colon < 0 ? message : message.substring(colon + 2), nextStep);
-        invalid.initCause(cause);
-        return invalid;
+        exception.initCause(cause);
+        return exception;
     }
 }

@@ -20,20 +20,20 @@ public final class PropertyDiff {
         List<String> names = new ArrayList<>();
         for (RecordComponent component : before.getClass().getRecordComponents()) {
             String name = prefix + "." + DataObjectPropertyName.toDashedForm(component.getName());
-            Object one = value(component, before);
-            Object other = value(component, after);
-            if (one instanceof Record part && other instanceof Record otherPart) {
-                names.addAll(between(part, otherPart, name));
-            } else if (!Objects.equals(one, other)) {
+            Object oldValue = readComponent(component, before);
+            Object newValue = readComponent(component, after);
+            if (oldValue instanceof Record oldRecord && newValue instanceof Record newRecord) {
+                names.addAll(between(oldRecord, newRecord, name));
+            } else if (!Objects.equals(oldValue, newValue)) {
                 names.add(name);
             }
         }
         return names;
     }
 
-    static @Nullable Object value(RecordComponent component, Record of) {
+    static @Nullable Object readComponent(RecordComponent component, Record owner) {
         try {
-            return component.getAccessor().invoke(of);
+            return component.getAccessor().invoke(owner);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(component + " cannot be read", e);
         }

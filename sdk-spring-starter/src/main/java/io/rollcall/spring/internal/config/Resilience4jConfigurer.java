@@ -18,13 +18,13 @@ import org.springframework.beans.factory.BeanFactory;
  */
 public final class Resilience4jConfigurer {
     private static final String PREFIX = "rollcall.resilience4j.";
-    private static final String ADD_STARTER = "Add resilience4j's Spring Boot starter, or remove the property.";
+    private static final String ADD_STARTER_ADVICE = "Add resilience4j's Spring Boot starter, or remove the property.";
     private static final double JITTER = 0.66;
 
     private Resilience4jConfigurer() {}
 
-    public static void apply(RollcallProperties.Resilience4j from, BeanFactory beans, RollcallBuilder to) {
-        if (from.useApplicationRegistries()) {
+    public static void apply(RollcallProperties.Resilience4j properties, BeanFactory beans, RollcallBuilder builder) {
+        if (properties.useApplicationRegistries()) {
             CircuitBreakerRegistry breakers =
                     beans.getBeanProvider(CircuitBreakerRegistry.class).getIfAvailable();
             RetryRegistry retries = beans.getBeanProvider(RetryRegistry.class).getIfAvailable();
@@ -32,20 +32,22 @@ public final class Resilience4jConfigurer {
                 throw new InvalidSettingException(
                         PREFIX + "use-application-registries",
                         "true (expected: false without a CircuitBreakerRegistry or RetryRegistry bean)",
-                        ADD_STARTER);
+                        ADD_STARTER_ADVICE);
             }
-            Optional.ofNullable(breakers).ifPresent(to::publishCircuitBreakersTo);
-            Optional.ofNullable(retries).ifPresent(to::publishRetriesTo);
+            Optional.ofNullable(breakers).ifPresent(builder::publishCircuitBreakersTo);
+            Optional.ofNullable(retries).ifPresent(builder::publishRetriesTo);
         }
-        from.circuitBreakerConfigs().forEach((service, name) -> {
+        properties.circuitBreakerConfigs().forEach((service, name) -> {
             String property = PREFIX + "circuit-breaker-configs." + service;
             PropertyApplier.apply(
                     property,
                     requireBreakerConfig(property, name, beans),
-                    config -> to.circuitBreaker(service, config));
+                    config -> builder.circuitBreaker(service, config));
         });
         PropertyApplier.apply(
-                PREFIX + "registry-retry", from.registryRetry(), retry -> to.registryRetry(config(retry)));
+                PREFIX + "registry-retry",
+                properties.registryRetry(),
+                retry -> builder.registryRetry(toRetryConfig(retry)));
     }
 
     private static CircuitBreakerConfig requireBreakerConfig(String property, String name, BeanFactory beans) {
@@ -54,7 +56,7 @@ public final class Resilience4jConfigurer {
                 .orElseThrow(() -> new InvalidSettingException(
                         property,
                         "\"" + name + "\" (expected: not set without a CircuitBreakerRegistry bean)",
-                        ADD_STARTER))
+                        ADD_STARTER_ADVICE))
                 .getConfiguration(name)
                 .orElseThrow(() -> new InvalidSettingException(
                         property,
@@ -62,20 +64,21 @@ public final class Resilience4jConfigurer {
                         "Correct " + property + "."));
     }
 
-    private static RetryConfig config(RollcallProperties.RegistryRetry from) {
-        if (from.maxAttempts() < 1) {
-            throw invalid("max-attempts", from.maxAttempts() + " (expected: >= 1)");
+    private static RetryConfig toRetryConfig(RollcallProperties.RegistryRetry properties) {
+        if (properties.maxAttempts() < 1) {
+            throw invalidRetrySetting("max-attempts", properties.maxAttempts() + " (expected: >= 1)");
         }
-        if (from.waitDuration().toMillis() < 1) {
-            throw invalid("wait-duration", DurationFormat.of(from.waitDuration()) + " (expected: >= 1 ms)");
+        if (properties.waitDuration().toMillis() < 1) {
+            throw invalidRetrySetting(
+                    "wait-duration", DurationFormat.of(properties.waitDuration()) + " (expected: >= 1 ms)");
         }
         return RetryConfig.custom()
-                .maxAttempts(from.maxAttempts())
-                .intervalFunction(IntervalFunction.ofRandomized(from.waitDuration(), JITTER))
+                .maxAttempts(properties.maxAttempts())
+                .intervalFunction(IntervalFunction.ofRandomized(properties.waitDuration(), JITTER))
                 .build();
     }
 
-    private static InvalidSettingException invalid(String key, String problem) {
+    private static InvalidSettingException invalidRetrySetting(String key, String problem) {
         String property = PREFIX + "registry-retry." + key;
         return new InvalidSettingException(property, problem, "Correct " + property + ".");
     }

@@ -23,30 +23,30 @@ public interface DevRegistry {
      * conditions at build time, before the runtime configuration is known.
      *
      * @param enabled the value of {@code rollcall.dev-registry.enabled}, or null if the property is not set
-     * @param available the development registry, or null if its library is missing
+     * @param registry the development registry, or null if its library is missing
      */
-    static void apply(@Nullable Boolean enabled, @Nullable DevRegistry available, RollcallBuilder to) {
+    static void apply(@Nullable Boolean enabled, @Nullable DevRegistry registry, RollcallBuilder builder) {
         if (Boolean.TRUE.equals(enabled)) {
-            to.registry(requireUsable(available, to).start().toString());
-        } else if (enabled == null && available != null && !to.hasRegistry()) {
-            to.registry(available.start().toString());
+            builder.registry(requireUsable(registry, builder).start().toString());
+        } else if (enabled == null && registry != null && !builder.hasRegistry()) {
+            builder.registry(registry.start().toString());
         }
     }
 
-    private static DevRegistry requireUsable(@Nullable DevRegistry available, RollcallBuilder to) {
-        if (available == null) {
+    private static DevRegistry requireUsable(@Nullable DevRegistry registry, RollcallBuilder builder) {
+        if (registry == null) {
             throw new InvalidSettingException(
                     "rollcall.dev-registry.enabled",
                     "true (expected: false unless " + ARTIFACT + " is on the class path)",
                     "Add " + ARTIFACT + " to the dependencies, or remove the property.");
         }
-        if (to.hasRegistry()) {
+        if (builder.hasRegistry()) {
             throw new InvalidSettingException(
                     "rollcall.dev-registry.enabled",
                     "true (expected: false if a RollcallBuilderCustomizer sets a registry)",
                     "Remove rollcall.dev-registry.enabled, or set the registry with rollcall.registry instead of"
                             + " the customizer.");
         }
-        return available;
+        return registry;
     }
 }

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class EmbeddedRegistry implements DevRegistry, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedRegistry.class);
-    private static final String PORT = "rollcall.dev-registry.port";
+    private static final String PORT_PROPERTY = "rollcall.dev-registry.port";
 
     private final int port;
     private @Nullable MockRegistry registry;
@@ -38,17 +38,17 @@ public final class EmbeddedRegistry implements DevRegistry, AutoCloseable {
      */
     @Override
     public synchronized URI start() {
-        MockRegistry started = registry;
-        if (started == null) {
-            started = startOn(port);
-            registry = started;
+        MockRegistry server = registry;
+        if (server == null) {
+            server = startOn(port);
+            registry = server;
             LOG.warn(
                     "Started a development registry in this process, with a web UI at {}/. Other processes can use"
                             + " it by setting rollcall.registry to that URL. The registry stops with this application. Next:"
                             + " in production, set rollcall.registry.",
-                    started.uri());
+                    server.uri());
         }
-        return started.uri();
+        return server.uri();
     }
 
     /** Returns the registry, or an empty optional if it has not been started. */
@@ -58,17 +58,17 @@ public final class EmbeddedRegistry implements DevRegistry, AutoCloseable {
 
     private static MockRegistry startOn(int port) {
         MockRegistryBuilder builder = MockRegistry.builder();
-        PropertyApplier.apply(PORT, port, builder::port);
+        PropertyApplier.apply(PORT_PROPERTY, port, builder::port);
         try {
             return builder.start();
         } catch (PortUnavailableException e) {
-            InvalidSettingException taken = new InvalidSettingException(
-                    PORT,
+            InvalidSettingException exception = new InvalidSettingException(
+                    PORT_PROPERTY,
                     port + " (expected: a free port)",
                     "Choose another port. To share the registry of another application on that port, set rollcall.registry"
                             + " to http://localhost:" + port + " instead.");
-            taken.initCause(e);
-            throw taken;
+            exception.initCause(e);
+            throw exception;
         }
     }
 

@@ -26,14 +26,14 @@ public final class InvalidSettingFailureAnalyzer extends AbstractFailureAnalyzer
 
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, InvalidSettingException cause) {
-        Origin origin = origin(cause.property());
-        String where = origin == null ? "" : " (set in " + origin + ")";
-        String unknown = new UnknownPropertyReporter(environment)
+        Origin origin = findOrigin(cause.property());
+        String location = origin == null ? "" : " (set in " + origin + ")";
+        String warnings = new UnknownPropertyReporter(environment)
                 .warnings().stream().map("\n\n"::concat).collect(Collectors.joining());
-        return new FailureAnalysis(cause.getMessage() + where + unknown, cause.nextStep(), cause);
+        return new FailureAnalysis(cause.getMessage() + location + warnings, cause.nextStep(), cause);
     }
 
-    private @Nullable Origin origin(String property) {
+    private @Nullable Origin findOrigin(String property) {
         ConfigurationPropertyName name = ConfigurationPropertyName.adapt(property, '.');
         return StreamSupport.stream(
                         ConfigurationPropertySources.get(environment).spliterator(), false)

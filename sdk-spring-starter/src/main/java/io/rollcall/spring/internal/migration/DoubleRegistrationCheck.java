@@ -22,23 +22,23 @@ public final class DoubleRegistrationCheck {
      *
      * @param urls the registries in which Rollcall registers this application
      */
-    public static void warn(List<String> urls, OldSettings settings) {
-        if (uses(urls, "eureka") && registers(new OldEurekaClient(), settings)) {
-            warn("eureka", "eureka.client.register-with-eureka");
+    public static void warnIfRegisteredTwice(List<String> urls, OldSettings settings) {
+        if (containsScheme(urls, "eureka") && registers(new OldEurekaClient(), settings)) {
+            logWarning("eureka", "eureka.client.register-with-eureka");
         }
-        if (uses(urls, "consul") && registers(new OldConsulClient(), settings)) {
-            warn("consul", "spring.cloud.consul.discovery.register");
+        if (containsScheme(urls, "consul") && registers(new OldConsulClient(), settings)) {
+            logWarning("consul", "spring.cloud.consul.discovery.register");
         }
-        if (uses(urls, "zookeeper")
+        if (containsScheme(urls, "zookeeper")
                 && ClassUtils.isPresent(ZOOKEEPER_STARTER, null)
-                && settings.flag(ZOOKEEPER + "enabled", true)
-                && settings.flag(ZOOKEEPER + "discovery.enabled", true)
-                && settings.flag(ZOOKEEPER + "discovery.register", true)) {
-            warn("zookeeper", ZOOKEEPER + "discovery.register");
+                && settings.getBoolean(ZOOKEEPER + "enabled", true)
+                && settings.getBoolean(ZOOKEEPER + "discovery.enabled", true)
+                && settings.getBoolean(ZOOKEEPER + "discovery.register", true)) {
+            logWarning("zookeeper", ZOOKEEPER + "discovery.register");
         }
     }
 
-    private static boolean uses(List<String> urls, String scheme) {
+    private static boolean containsScheme(List<String> urls, String scheme) {
         return urls.stream().anyMatch(url -> url.startsWith(scheme));
     }
 
@@ -46,7 +46,7 @@ public final class DoubleRegistrationCheck {
         return client.hasStarter() && client.isEnabled(settings) && client.registers(settings);
     }
 
-    private static void warn(String scheme, String property) {
+    private static void logWarning(String scheme, String property) {
         LOG.warn(
                 "Both Rollcall and the client of {} register this application. If they use the same registry, other"
                         + " callers count it as two instances. Next: set {}=false or"

@@ -18,44 +18,48 @@ public final class InetUtilsSettings {
     static final String PREFIX = "spring.cloud.inetutils";
     public static final String INET_UTILS = "org.springframework.cloud.commons.util.InetUtils";
 
-    private static final String IGNORED = PREFIX + ".ignored-interfaces";
-    private static final String PREFERRED = PREFIX + ".preferred-networks";
+    private static final String IGNORED_INTERFACES = PREFIX + ".ignored-interfaces";
+    private static final String PREFERRED_NETWORKS = PREFIX + ".preferred-networks";
     private static final String SITE_LOCAL = PREFIX + ".use-only-site-local-interfaces";
 
     private InetUtilsSettings() {}
 
     static List<String> keys(Treatment treatment) {
         return switch (treatment) {
-            case APPLIED -> List.of(IGNORED + ".*", PREFERRED + ".*", SITE_LOCAL);
-            case HARMLESS -> OldClient.table(PREFIX + ": default-hostname default-ip-address timeout-seconds");
+            case APPLIED -> List.of(IGNORED_INTERFACES + ".*", PREFERRED_NETWORKS + ".*", SITE_LOCAL);
+            case HARMLESS -> OldClient.parseKeyTable(PREFIX + ": default-hostname default-ip-address timeout-seconds");
             default -> List.of();
         };
     }
 
-    static void translate(OldSettings from, PropertyTranslation to) {
-        String key = from.flag(SITE_LOCAL, false)
+    static void translate(OldSettings settings, PropertyTranslation translation) {
+        String key = settings.getBoolean(SITE_LOCAL, false)
                 ? SITE_LOCAL
-                : Stream.of(PREFERRED, IGNORED).filter(from::isSet).findFirst().orElse(null);
-        if (key == null || to.choosesAddress()) {
+                : Stream.of(PREFERRED_NETWORKS, IGNORED_INTERFACES)
+                        .filter(settings::isSet)
+                        .findFirst()
+                        .orElse(null);
+        if (key == null || translation.choosesAddress()) {
             return;
         }
         if (ClassUtils.isPresent(INET_UTILS, null)) {
-            to.put(PropertyTranslation.HOST, SpringCloud.address(from), key);
+            translation.put(PropertyTranslation.HOST, SpringCloud.selectAddress(settings), key);
         } else {
-            to.reject(key, null, "Set rollcall.preferred-networks, or add spring-cloud-commons to the class path.");
+            translation.reject(
+                    key, null, "Set rollcall.preferred-networks, or add spring-cloud-commons to the class path.");
         }
     }
 
     /** Isolates the references to Spring Cloud, which may not be on the class path. */
     private static final class SpringCloud {
 
-        static @Nullable String address(OldSettings from) {
+        static @Nullable String selectAddress(OldSettings settings) {
             InetUtilsProperties properties = new InetUtilsProperties();
-            properties.setIgnoredInterfaces(from.list(IGNORED));
-            properties.setPreferredNetworks(from.list(PREFERRED));
-            properties.setUseOnlySiteLocalInterfaces(from.flag(SITE_LOCAL, false));
-            try (InetUtils interfaces = new InetUtils(properties)) {
-                InetAddress address = interfaces.findFirstNonLoopbackAddress();
+            properties.setIgnoredInterfaces(settings.getList(IGNORED_INTERFACES));
+            properties.setPreferredNetworks(settings.getList(PREFERRED_NETWORKS));
+            properties.setUseOnlySiteLocalInterfaces(settings.getBoolean(SITE_LOCAL, false));
+            try (InetUtils inetUtils = new InetUtils(properties)) {
+                InetAddress address = inetUtils.findFirstNonLoopbackAddress();
                 return address == null ? null : address.getHostAddress();
             }
         }

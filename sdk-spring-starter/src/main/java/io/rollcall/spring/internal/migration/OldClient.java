@@ -29,19 +29,19 @@ public abstract class OldClient {
     }
 
     private final String name;
-    private final String autoRegistration;
+    private final String starterClass;
     private final Map<Treatment, List<String>> keys;
 
     /**
      * Creates the description of a client.
      *
      * @param name the registry's name, spelled as in the class names of its Rollcall backend
-     * @param autoRegistration the name of the class that registers the application in the old starter
+     * @param starterClass the name of the class that registers the application in the old starter
      * @param keys the property keys for each treatment
      */
-    OldClient(String name, String autoRegistration, Map<Treatment, List<String>> keys) {
+    OldClient(String name, String starterClass, Map<Treatment, List<String>> keys) {
         this.name = name;
-        this.autoRegistration = autoRegistration;
+        this.starterClass = starterClass;
         this.keys = keys;
     }
 
@@ -59,10 +59,10 @@ public abstract class OldClient {
     abstract boolean registers(OldSettings settings);
 
     /** Translates the registry connection and discovery settings. */
-    abstract void translateConnection(OldSettings from, PropertyTranslation to);
+    abstract void translateConnection(OldSettings settings, PropertyTranslation translation);
 
     /** Translates the settings that describe the registered instance. */
-    abstract void translateInstance(OldSettings from, PropertyTranslation to);
+    abstract void translateInstance(OldSettings settings, PropertyTranslation translation);
 
     /** Returns the key of an active health check that Rollcall does not take over, or null if there is none. */
     @Nullable
@@ -83,36 +83,37 @@ public abstract class OldClient {
     }
 
     public final String starterClass() {
-        return autoRegistration;
+        return starterClass;
     }
 
     /** Returns whether the old starter is still on the class path. */
     final boolean hasStarter() {
-        return ClassUtils.isPresent(autoRegistration, null);
+        return ClassUtils.isPresent(starterClass, null);
     }
 
     /** Returns the client's properties that are set. Properties of Consul Config and Nacos Config are excluded. */
-    final List<String> setKeys(OldSettings settings) {
-        String config = "spring.cloud." + scheme() + ".config.";
+    final List<String> configuredKeys(OldSettings settings) {
+        String configPrefix = "spring.cloud." + scheme() + ".config.";
         return prefixes().stream()
                 .flatMap(settings::keysBelow)
-                .filter(key -> !key.startsWith(config))
+                .filter(key -> !key.startsWith(configPrefix))
                 .toList();
     }
 
     /** Returns whether the application sets a property that only the discovery client reads. */
     final boolean hasDiscoveryKeys(OldSettings settings) {
-        return setKeys(settings).stream().anyMatch(key -> key.startsWith("eureka.") || key.contains(".discovery."));
+        return configuredKeys(settings).stream()
+                .anyMatch(key -> key.startsWith("eureka.") || key.contains(".discovery."));
     }
 
     /** Returns how {@code key} is treated. The key may have any spelling that Spring Boot accepts. */
     final Treatment treatment(String key) {
-        String plain = OldSettings.plain(key);
+        String normalizedKey = OldSettings.normalize(key);
         return Stream.of(Treatment.APPLIED, Treatment.HARMLESS, Treatment.UNSUPPORTED)
                 .filter(treatment -> Stream.concat(keys(treatment).stream(), InetUtilsSettings.keys(treatment).stream())
-                        .anyMatch(known -> known.endsWith(".*")
-                                ? plain.startsWith(OldSettings.plain(known))
-                                : plain.equals(OldSettings.plain(known))))
+                        .anyMatch(pattern -> pattern.endsWith(".*")
+                                ? normalizedKey.startsWith(OldSettings.normalize(pattern))
+                                : normalizedKey.equals(OldSettings.normalize(pattern))))
                 .findFirst()
                 .orElse(Treatment.UNKNOWN);
     }
@@ -135,7 +136,7 @@ public abstract class OldClient {
      * Parses a table of property keys. A word that ends with a colon is the prefix of the following words. For example,
      * {@code a.b: c d} expands to {@code a.b.c} and {@code a.b.d}.
      */
-    static List<String> table(String text) {
+    static List<String> parseKeyTable(String text) {
         Stream.Builder<String> keys = Stream.builder();
         String prefix = "";
         for (String word : text.strip().split("\\s+", -1)) {

@@ -37,9 +37,9 @@ public record PropagatedHeaders(Map<String, String> values) {
 
     /** Binds these headers to the current thread. Closing the returned scope restores the previous headers. */
     public Scope open() {
-        PropagatedHeaders before = CURRENT.get();
+        PropagatedHeaders previousHeaders = CURRENT.get();
         CURRENT.set(this);
-        return before == null ? CURRENT::remove : () -> CURRENT.set(before);
+        return previousHeaders == null ? CURRENT::remove : () -> CURRENT.set(previousHeaders);
     }
 
     static void removeFromThread() {
@@ -52,9 +52,9 @@ public record PropagatedHeaders(Map<String, String> values) {
          * Extracts the propagated headers from a request. Multiple values are joined with commas. If a header is
          * missing, its value is read from the W3C baggage, which applications without Rollcall also forward.
          *
-         * @param request returns the values of a request header, or null if the header is absent
+         * @param headerGetter returns the values of a request header, or null if the header is absent
          */
-        PropagatedHeaders of(Function<String, @Nullable List<String>> request);
+        PropagatedHeaders of(Function<String, @Nullable List<String>> headerGetter);
     }
 
     /** A binding of values to a thread. The thread that opened the scope must close it. */
@@ -66,12 +66,12 @@ public record PropagatedHeaders(Map<String, String> values) {
     /**
      * Adds the headers to a request.
      *
-     * @param present tests whether the request already has a header, in which case the header is not overwritten
+     * @param hasHeader tests whether the request already has a header, in which case the header is not overwritten
      */
-    public void addTo(Predicate<String> present, BiConsumer<String, String> request) {
+    public void addTo(Predicate<String> hasHeader, BiConsumer<String, String> headerSetter) {
         values.forEach((name, value) -> {
-            if (!present.test(name)) {
-                request.accept(name, value);
+            if (!hasHeader.test(name)) {
+                headerSetter.accept(name, value);
             }
         });
     }

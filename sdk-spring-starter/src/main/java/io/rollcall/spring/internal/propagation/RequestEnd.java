@@ -10,14 +10,14 @@ import java.io.IOException;
 import java.util.function.IntConsumer;
 
 /** Invokes a callback once when a synchronous or asynchronous servlet request completes. This record is immutable. */
-public record RequestEnd(HttpServletResponse response, IntConsumer ended) implements AsyncListener {
+public record RequestEnd(HttpServletResponse response, IntConsumer callback) implements AsyncListener {
     /**
      * Runs the filter chain.
      *
-     * @param ended receives the response status when the request completes
+     * @param callback receives the response status when the request completes
      */
     public static void serve(
-            HttpServletRequest request, HttpServletResponse response, FilterChain chain, IntConsumer ended)
+            HttpServletRequest request, HttpServletResponse response, FilterChain chain, IntConsumer callback)
             throws ServletException, IOException {
         int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR;
         try {
@@ -25,9 +25,9 @@ public record RequestEnd(HttpServletResponse response, IntConsumer ended) implem
             status = response.getStatus();
         } finally {
             if (request.isAsyncStarted()) {
-                request.getAsyncContext().addListener(new RequestEnd(response, ended));
+                request.getAsyncContext().addListener(new RequestEnd(response, callback));
             } else {
-                ended.accept(status);
+                callback.accept(status);
             }
         }
     }
@@ -38,7 +38,7 @@ public record RequestEnd(HttpServletResponse response, IntConsumer ended) implem
      */
     @Override
     public void onComplete(AsyncEvent event) {
-        ended.accept(response.getStatus());
+        callback.accept(response.getStatus());
     }
 
     @Override

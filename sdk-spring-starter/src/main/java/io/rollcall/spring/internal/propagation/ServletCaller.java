@@ -25,10 +25,10 @@ public record ServletCaller(Thread thread, Deadline deadline, PropagatedHeaders 
         if (caller == null || caller.thread == Thread.currentThread()) {
             return () -> {};
         }
-        Deadline ownDeadline = Deadline.current();
-        PropagatedHeaders ownHeaders = PropagatedHeaders.current();
-        Deadline.Scope deadline = (ownDeadline == Deadline.none() ? caller.deadline : ownDeadline).open();
-        PropagatedHeaders.Scope headers = (ownHeaders.values().isEmpty() ? caller.headers : ownHeaders).open();
+        Deadline threadDeadline = Deadline.current();
+        PropagatedHeaders threadHeaders = PropagatedHeaders.current();
+        Deadline.Scope deadline = (threadDeadline == Deadline.none() ? caller.deadline : threadDeadline).open();
+        PropagatedHeaders.Scope headers = (threadHeaders.values().isEmpty() ? caller.headers : threadHeaders).open();
         return () -> {
             headers.close();
             deadline.close();
@@ -43,7 +43,7 @@ public record ServletCaller(Thread thread, Deadline deadline, PropagatedHeaders 
                                     instanceof ServletCaller caller
                     ? caller
                     : null;
-        } catch (IllegalStateException completed) { // A background task can outlive its request.
+        } catch (IllegalStateException e) { // A background task can outlive its request.
             return null;
         }
     }

@@ -17,12 +17,12 @@ public final class BuildMetadata {
     /** Returns the application's version and Git commit as metadata. Missing values are omitted. */
     public static Map<String, String> of(@Nullable BuildProperties build, @Nullable GitProperties git) {
         Map<String, String> metadata = new LinkedHashMap<>();
-        put(metadata, Metadata.VERSION, build == null ? null : build.getVersion());
-        put(metadata, GIT_COMMIT, git == null ? null : git.getShortCommitId());
+        putIfNotBlank(metadata, Metadata.VERSION, build == null ? null : build.getVersion());
+        putIfNotBlank(metadata, GIT_COMMIT, git == null ? null : git.getShortCommitId());
         return metadata;
     }
 
-    private static void put(Map<String, String> metadata, String key, @Nullable String value) {
+    private static void putIfNotBlank(Map<String, String> metadata, String key, @Nullable String value) {
         if (value != null && !value.isBlank()) {
             metadata.put(key, value);
         }

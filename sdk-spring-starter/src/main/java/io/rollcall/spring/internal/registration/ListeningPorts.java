@@ -9,7 +9,7 @@ public interface ListeningPorts {
     ListeningPorts NONE = new ListeningPorts() {};
 
     /** Returns the port that clients call, or 0 if the application has no such port. */
-    default int main() {
+    default int mainPort() {
         return 0;
     }
 
@@ -29,7 +29,7 @@ public interface ListeningPorts {
     /**
      * Returns instance metadata for additional ports. Also includes the Actuator path if it is not {@code /actuator}.
      */
-    default Map<String, String> actuator() {
+    default Map<String, String> metadata() {
         return Map.of();
     }
 

@@ -21,7 +21,7 @@ import org.springframework.util.ClassUtils;
  * <p>Backends and strategies need no hints, because native images include {@code ServiceLoader} providers.
  */
 final class RollcallRuntimeHints implements RuntimeHintsRegistrar {
-    private static final List<String> PROXIED = List.of(
+    private static final List<String> PROXIED_TYPES = List.of(
             "org.springframework.web.client.RestClient",
             "org.springframework.web.client.RestClient$Builder",
             "org.springframework.web.reactive.function.client.WebClient",
@@ -30,7 +30,7 @@ final class RollcallRuntimeHints implements RuntimeHintsRegistrar {
     @Override
     public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
         new BindingReflectionHintsRegistrar().registerReflectionHints(hints.reflection(), RollcallProperties.class);
-        for (String type : PROXIED) {
+        for (String type : PROXIED_TYPES) {
             if (ClassUtils.isPresent(type, classLoader)) {
                 hints.proxies().registerJdkProxy(TypeReference.of(type));
                 hints.reflection().registerType(TypeReference.of(type), MemberCategory.INVOKE_PUBLIC_METHODS);

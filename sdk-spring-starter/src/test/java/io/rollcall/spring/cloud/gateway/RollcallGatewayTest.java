@@ -50,8 +50,8 @@ class RollcallGatewayTest {
     }
 
     @Test
-    void filterOfTheApplicationsOwnWins() {
-        app.withUserConfiguration(Own.class)
+    void customFilterTakesPrecedence() {
+        app.withUserConfiguration(CustomFilterConfiguration.class)
                 .run(context -> assertThat(context)
                         .hasNotFailed()
                         .doesNotHaveBean(RollcallLoadBalancerClientFilter.class)
@@ -65,7 +65,7 @@ class RollcallGatewayTest {
                 "spring.cloud.gateway.server.webflux.enabled",
                 "spring.cloud.gateway.server.webflux.global-filter.reactive-load-balancer-client.enabled"
             })
-    void canBeTurnedOff(String property) {
+    void canBeDisabled(String property) {
         app.withPropertyValues(property + "=false")
                 .run(context ->
                         assertThat(context).hasNotFailed().doesNotHaveBean(RollcallLoadBalancerClientFilter.class));
@@ -86,7 +86,7 @@ class RollcallGatewayTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    static class Own {
+    static class CustomFilterConfiguration {
         @Bean
         ReactiveLoadBalancerClientFilter customFilter(
                 LoadBalancerClientFactory factory, GatewayLoadBalancerProperties properties) {

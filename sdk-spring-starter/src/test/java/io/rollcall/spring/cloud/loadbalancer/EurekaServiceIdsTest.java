@@ -23,7 +23,7 @@ import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfigurati
 /** Tests the service ids from which a gateway's discovery locator builds its routes. */
 class EurekaServiceIdsTest {
     private final MockRegistry registry = Fleet.registry();
-    private final String eureka = "eureka://127.0.0.1:" + registry.port();
+    private final String eurekaUrl = "eureka://127.0.0.1:" + registry.port();
     private final ApplicationContextRunner app = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     RollcallAutoConfiguration.class,
@@ -43,15 +43,15 @@ class EurekaServiceIdsTest {
 
     @Test
     void reportsUpperCaseIdsIfPrimaryRegistryIsEureka() {
-        app.withPropertyValues("rollcall.registry=" + eureka).run(context -> {
+        app.withPropertyValues("rollcall.registry=" + eurekaUrl).run(context -> {
             DiscoveryClient client = context.getBean(DiscoveryClient.class);
-            ReactiveDiscoveryClient reactive = context.getBean(ReactiveDiscoveryClient.class);
+            ReactiveDiscoveryClient reactiveClient = context.getBean(ReactiveDiscoveryClient.class);
 
             assertThat(client.getServices()).containsExactly("user-service");
             assertThat(client.getInstances("user-service"))
                     .extracting(ServiceInstance::getServiceId)
                     .containsExactly("USER-SERVICE");
-            assertThat(reactive.getInstances("user-service").toIterable())
+            assertThat(reactiveClient.getInstances("user-service").toIterable())
                     .extracting(ServiceInstance::getServiceId)
                     .containsExactly("USER-SERVICE");
         });
@@ -59,7 +59,7 @@ class EurekaServiceIdsTest {
 
     @Test
     void keepsIdsIfEurekaIsAnAdditionalRegistry() {
-        app.withPropertyValues("rollcall.registry=" + registry.uri(), "rollcall.also-discover-from=" + eureka)
+        app.withPropertyValues("rollcall.registry=" + registry.uri(), "rollcall.also-discover-from=" + eurekaUrl)
                 .run(context -> assertThat(
                                 context.getBean(DiscoveryClient.class).getInstances("user-service"))
                         .extracting(ServiceInstance::getServiceId)
@@ -69,14 +69,14 @@ class EurekaServiceIdsTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "static:user-service=127.0.0.1:10"})
     void routesUpperCaseIdToTheSameService(String additionalRegistry) {
-        app.withPropertyValues("rollcall.registry=" + eureka, "rollcall.also-discover-from=" + additionalRegistry)
+        app.withPropertyValues("rollcall.registry=" + eurekaUrl, "rollcall.also-discover-from=" + additionalRegistry)
                 .run(context -> {
                     Rollcall rollcall = context.getBean(Rollcall.class);
                     context.getBean(DiscoveryClient.class).getInstances("user-service");
 
                     assertThat(context.getBean(BalancedServices.class).find("USER-SERVICE"))
                             .hasValueSatisfying(
-                                    found -> assertThat(found.service()).isSameAs(rollcall.service("user-service")));
+                                    target -> assertThat(target.service()).isSameAs(rollcall.service("user-service")));
                     assertThat(rollcall.watchedServices()).containsExactly("user-service");
                 });
     }

@@ -65,7 +65,7 @@ class OldLoadBalancerSettingsTest {
                         PREFIX + "configurations=health-check",
                         PREFIX + "clients.users.configurations=default",
                         PREFIX + "retry.enabled=true")
-                .run(context -> assertThat(ignored(context))
+                .run(context -> assertThat(ignoredSettings(context))
                         .containsExactly(PREFIX + "configurations=health-check", PREFIX + "retry.enabled"));
     }
 
@@ -76,7 +76,7 @@ class OldLoadBalancerSettingsTest {
                     assertThat(policy(context, "users").preferred()).containsExactly(Subset.zone("a"));
                     assertThat(policy(context, "users").required()).containsExactly(Subset.env("prod"));
                     assertThat(policy(context, "stock").preferred()).containsExactly(Subset.zone("a"));
-                    assertThat(ignored(context)).isEmpty();
+                    assertThat(ignoredSettings(context)).isEmpty();
                 });
     }
 
@@ -110,7 +110,7 @@ class OldLoadBalancerSettingsTest {
     void policyOverridesZonePreference(String setting) {
         app.withPropertyValues(ZONE_PREFERENCE, setting).run(context -> {
             assertThat(policy(context, "users").preferred()).doesNotContain(Subset.zone("a"));
-            assertThat(ignored(context)).containsExactly(ZONE_PREFERENCE);
+            assertThat(ignoredSettings(context)).containsExactly(ZONE_PREFERENCE);
         });
     }
 
@@ -128,7 +128,7 @@ class OldLoadBalancerSettingsTest {
         return context.getBean(Rollcall.class).service(service).policy();
     }
 
-    private static List<String> ignored(ApplicationContext context) {
+    private static List<String> ignoredSettings(ApplicationContext context) {
         return context.getBean(IgnoredSettings.class).findIgnoredSettings();
     }
 }

@@ -42,19 +42,19 @@ class OtherDiscoveryClientsTest {
     void ignoresBuiltInClients(boolean lazy) {
         (lazy ? app.withBean(LazyInitializationBeanFactoryPostProcessor.class) : app)
                 .run(context -> assertThat(
-                                context.getBean(OtherDiscoveryClients.class).names())
+                                context.getBean(OtherDiscoveryClients.class).findBeanNames())
                         .isEmpty());
     }
 
     @Test
     void namesClientsOfTheApplicationWithoutALookup() {
-        app.withBean("inventory", DiscoveryClient.class, Unreachable::new)
+        app.withBean("inventory", DiscoveryClient.class, FailingDiscoveryClient::new)
                 .withBean(
                         "stubs",
                         DiscoveryClient.class,
                         () -> new SimpleDiscoveryClient(new SimpleDiscoveryProperties()))
                 .run(context -> assertThat(
-                                context.getBean(OtherDiscoveryClients.class).names())
+                                context.getBean(OtherDiscoveryClients.class).findBeanNames())
                         .containsExactly("inventory", "stubs"));
     }
 
@@ -63,17 +63,19 @@ class OtherDiscoveryClientsTest {
         BeanPostProcessor wrapper = new BeanPostProcessor() {
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
-                return bean instanceof DiscoveryClient && name.startsWith("rollcall") ? new Unreachable() : bean;
+                return bean instanceof DiscoveryClient && name.startsWith("rollcall")
+                        ? new FailingDiscoveryClient()
+                        : bean;
             }
         };
 
         app.withBean(BeanPostProcessor.class, () -> wrapper)
                 .run(context -> assertThat(
-                                context.getBean(OtherDiscoveryClients.class).names())
+                                context.getBean(OtherDiscoveryClients.class).findBeanNames())
                         .isEmpty());
     }
 
-    private static class Unreachable implements DiscoveryClient {
+    private static class FailingDiscoveryClient implements DiscoveryClient {
         @Override
         public String description() {
             return "unreachable";

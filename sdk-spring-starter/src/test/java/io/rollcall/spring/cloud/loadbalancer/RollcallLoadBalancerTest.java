@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -24,7 +25,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,6 @@ import org.springframework.http.HttpMethod;
 import org.springframework.util.LinkedMultiValueMap;
 
 class RollcallLoadBalancerTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = Fleet.registry();
     private final Fleet users = Fleet.start(registry, "user-service", "1.0.0", "1.1.0", "2.0.0");
@@ -85,7 +84,7 @@ class RollcallLoadBalancerTest {
     @Test
     void selectsInstanceByServicePolicy() {
         app.withPropertyValues("rollcall.services.user-service.require.version=2.x")
-                .run(context -> assertThat(chosen(context.getBean(LoadBalancerClient.class), request()))
+                .run(context -> assertThat(collectChosenIds(context.getBean(LoadBalancerClient.class), request()))
                         .containsOnly("u-3"));
     }
 
@@ -95,8 +94,9 @@ class RollcallLoadBalancerTest {
                 .run(context -> {
                     LoadBalancerClient client = context.getBean(LoadBalancerClient.class);
 
-                    assertThat(chosen(client, request("x-canary", "true"))).containsOnly("u-3");
-                    assertThat(chosen(client, request())).containsOnly("u-1", "u-2");
+                    assertThat(collectChosenIds(client, request("x-canary", "true")))
+                            .containsOnly("u-3");
+                    assertThat(collectChosenIds(client, request())).containsOnly("u-1", "u-2");
                 });
     }
 
@@ -105,7 +105,7 @@ class RollcallLoadBalancerTest {
         app.withPropertyValues(
                         "rollcall.services.user-service.routes[0].to.version.same-as=x-sc-lb-hint",
                         "spring.cloud.loadbalancer.hint.user-service=2.0.0")
-                .run(context -> assertThat(chosen(
+                .run(context -> assertThat(collectChosenIds(
                                 context.getBean(LoadBalancerClient.class),
                                 new RequestDataContext(data(new HttpHeaders()), "2.0.0")))
                         .containsOnly("u-3"));
@@ -115,12 +115,13 @@ class RollcallLoadBalancerTest {
     void appliesPushedUpdatesImmediately() {
         app.run(context -> {
             LoadBalancerClient client = context.getBean(LoadBalancerClient.class);
-            assertThat(chosen(client, request())).contains("u-1");
+            assertThat(collectChosenIds(client, request())).contains("u-1");
 
             registry.deregister("user-service", "u-1");
 
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(chosen(client, request())).doesNotContain("u-1"));
+            await().atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(collectChosenIds(client, request())).doesNotContain("u-1"));
         });
     }
 
@@ -138,9 +139,9 @@ class RollcallLoadBalancerTest {
             client.choose("user-service");
             assertThat(inFlight(rollcall)).isZero();
 
-            int during = client.execute("user-service", instance -> inFlight(rollcall));
+            int inFlightDuringCall = client.execute("user-service", instance -> inFlight(rollcall));
 
-            assertThat(during).isEqualTo(1);
+            assertThat(inFlightDuringCall).isEqualTo(1);
             assertThat(inFlight(rollcall)).isZero();
         });
     }
@@ -149,18 +150,20 @@ class RollcallLoadBalancerTest {
     void failedCallsCountAgainstTheirInstance() {
         app.run(context -> {
             LoadBalancerClient client = context.getBean(LoadBalancerClient.class);
-            List<String> failed = new ArrayList<>();
+            List<String> failedIds = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
-                ServiceInstance same = failed.isEmpty() ? client.choose("user-service") : choose(client, failed.get(0));
-                failed.add(same.getInstanceId());
-                assertThatThrownBy(() -> client.execute("user-service", same, instance -> {
+                ServiceInstance target =
+                        failedIds.isEmpty() ? client.choose("user-service") : choose(client, failedIds.get(0));
+                failedIds.add(target.getInstanceId());
+                assertThatThrownBy(() -> client.execute("user-service", target, instance -> {
                             throw new SocketException("on purpose");
                         }))
                         .isInstanceOf(IOException.class);
             }
 
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(chosen(client, request())).doesNotContain(failed.get(0)));
+            await().atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(collectChosenIds(client, request())).doesNotContain(failedIds.get(0)));
         });
     }
 
@@ -171,26 +174,29 @@ class RollcallLoadBalancerTest {
         users.kill(2);
         app.run(context -> {
             LoadBalancerClient client = context.getBean(LoadBalancerClient.class);
-            for (String dead : List.of("u-1", "u-2")) {
-                assertThatThrownBy(() -> client.execute("user-service", choose(client, dead), instance -> {
+            for (String deadId : List.of("u-1", "u-2")) {
+                assertThatThrownBy(() -> client.execute("user-service", choose(client, deadId), instance -> {
                             throw new ConnectException("Connection refused");
                         }))
                         .isInstanceOf(IOException.class);
             }
 
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(chosen(client, request())).containsOnly("u-3"));
+            await().atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(collectChosenIds(client, request())).containsOnly("u-3"));
         });
     }
 
     @Test
-    void callbacksReceiveWhatWasSelected() {
-        List<ServiceInstance> selected = new ArrayList<>();
-        app.withBean(SelectedInstanceCallback.class, () -> selected::add).run(context -> {
-            ServiceInstance chosen = context.getBean(LoadBalancerClient.class).choose("user-service");
+    void passesSelectedInstanceToCallbacks() {
+        List<ServiceInstance> selectedInstances = new ArrayList<>();
+        app.withBean(SelectedInstanceCallback.class, () -> selectedInstances::add)
+                .run(context -> {
+                    ServiceInstance instance =
+                            context.getBean(LoadBalancerClient.class).choose("user-service");
 
-            assertThat(selected).containsExactly(chosen);
-        });
+                    assertThat(selectedInstances).containsExactly(instance);
+                });
     }
 
     @Test
@@ -200,7 +206,7 @@ class RollcallLoadBalancerTest {
                     .getInstance("user-service", ServiceInstanceListSupplier.class);
 
             assertThat(supplier.getServiceId()).isEqualTo("user-service");
-            assertThat(supplier.get().next().block(SOON))
+            assertThat(supplier.get().next().block(AWAIT_TIMEOUT))
                     .extracting(ServiceInstance::getInstanceId)
                     .containsExactlyInAnyOrder("u-1", "u-2", "u-3");
         });
@@ -210,12 +216,12 @@ class RollcallLoadBalancerTest {
     void instanceHasNoSchemeSoRequestSchemeIsKept() {
         app.run(context -> {
             LoadBalancerClient client = context.getBean(LoadBalancerClient.class);
-            ServiceInstance chosen = client.choose("user-service");
+            ServiceInstance instance = client.choose("user-service");
 
-            assertThat(client.reconstructURI(chosen, URI.create("ws://user-service/x")))
+            assertThat(client.reconstructURI(instance, URI.create("ws://user-service/x")))
                     .hasScheme("ws")
                     .hasHost("127.0.0.1")
-                    .hasPort(chosen.getPort());
+                    .hasPort(instance.getPort());
         });
     }
 
@@ -279,7 +285,7 @@ class RollcallLoadBalancerTest {
     void customInstanceSupplierTakesPrecedence(Class<?> configuration) {
         app.withConfiguration(AutoConfigurations.of(RollcallDiscoveryClientAutoConfiguration.class))
                 .withUserConfiguration(configuration)
-                .run(context -> assertThat(chosen(context.getBean(LoadBalancerClient.class), request()))
+                .run(context -> assertThat(collectChosenIds(context.getBean(LoadBalancerClient.class), request()))
                         .containsOnly("u-3"));
     }
 
@@ -291,7 +297,7 @@ class RollcallLoadBalancerTest {
                 "spring.cloud.discovery.enabled",
                 "spring.cloud.loadbalancer.enabled"
             })
-    void canBeTurnedOff(String property) {
+    void canBeDisabled(String property) {
         app.withPropertyValues(property + "=false")
                 .run(context -> assertThat(context)
                         .hasNotFailed()
@@ -329,7 +335,7 @@ class RollcallLoadBalancerTest {
                 .orElseThrow();
     }
 
-    private static List<String> chosen(LoadBalancerClient client, RequestDataContext context) {
+    private static List<String> collectChosenIds(LoadBalancerClient client, RequestDataContext context) {
         Request<RequestDataContext> request = new DefaultRequest<>(context);
         return IntStream.range(0, 60)
                 .mapToObj(i -> client.choose("user-service", request).getInstanceId())

@@ -89,8 +89,8 @@ class SpringCloudTlsNameTest {
                 new MockClientHttpRequest(HttpMethod.GET, URI.create("http://" + service + "/"));
         List<String> urls = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            interceptor.intercept(request, new byte[0], (sent, body) -> {
-                urls.add(sent.getURI().toString());
+            interceptor.intercept(request, new byte[0], (sentRequest, body) -> {
+                urls.add(sentRequest.getURI().toString());
                 return new MockClientHttpResponse();
             });
         }

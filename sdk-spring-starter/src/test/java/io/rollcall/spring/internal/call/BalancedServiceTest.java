@@ -15,25 +15,25 @@ import org.junit.jupiter.api.Timeout;
 import reactor.util.context.Context;
 
 class BalancedServiceTest {
-    private static final Duration LIMIT = Duration.ofMillis(300);
+    private static final Duration CALL_TIMEOUT = Duration.ofMillis(300);
 
     @Test
     @Timeout(60)
     void reactiveCallHonorsTimeoutsIfRegistryIsUnresponsive() throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
+        try (ServerSocket unresponsiveServer = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
                 Rollcall rollcall = Rollcall.builder()
-                        .registry("http://127.0.0.1:" + silent.getLocalPort())
+                        .registry("http://127.0.0.1:" + unresponsiveServer.getLocalPort())
                         .registryTimeout(Duration.ofMinutes(5))
-                        .service("bounded", policy -> policy.timeout(LIMIT))
+                        .service("bounded", policy -> policy.timeout(CALL_TIMEOUT))
                         .build()) {
-            Context served = Context.of(ReactiveCaller.DEADLINE, Deadline.after(LIMIT));
+            Context deadlineContext = Context.of(ReactiveCaller.DEADLINE, Deadline.after(CALL_TIMEOUT));
 
             assertThatThrownBy(() ->
                             BalancedService.ready(rollcall.service("bounded")).block())
                     .isInstanceOf(RegistryException.class)
                     .hasMessageContaining("did not respond within 300ms, the timeout of the call");
             assertThatThrownBy(() -> BalancedService.ready(rollcall.service("orders"))
-                            .contextWrite(served)
+                            .contextWrite(deadlineContext)
                             .block())
                     .isInstanceOf(RegistryException.class)
                     .hasMessageContaining("the timeout of the call");

@@ -30,13 +30,13 @@ class ConnectionFailuresTest {
     @Test
     void treatsConnectionClosedBeforeRequestAsNotSent() {
         assertThat(ConnectionFailures.of(AbortedException.beforeSend())).isEqualTo(AttemptFailure.NOT_SENT);
-        assertThat(ConnectionFailures.of(ofWebClient(AbortedException.beforeSend())))
+        assertThat(ConnectionFailures.of(wrapLikeWebClient(AbortedException.beforeSend())))
                 .isEqualTo(AttemptFailure.NOT_SENT);
     }
 
     @Test
     void treatsConnectionClosedLaterAsPossiblySent() {
-        assertThat(ConnectionFailures.of(ofWebClient(new AbortedException(new ClosedChannelException()))))
+        assertThat(ConnectionFailures.of(wrapLikeWebClient(new AbortedException(new ClosedChannelException()))))
                 .isEqualTo(AttemptFailure.CONNECTION_LOST);
     }
 
@@ -109,7 +109,7 @@ class ConnectionFailuresTest {
         assertThat(ConnectionFailures.of(thrown)).isEqualTo(AttemptFailure.CANCELLED);
     }
 
-    private static WebClientRequestException ofWebClient(Throwable cause) {
+    private static WebClientRequestException wrapLikeWebClient(Throwable cause) {
         return new WebClientRequestException(
                 cause, HttpMethod.POST, URI.create("http://user-service/"), new HttpHeaders());
     }

@@ -31,21 +31,21 @@ class RequestContentTest {
     private static final URI URL = URI.create("http://archive/");
     private static final int LIMIT = BodyRecorder.MAX_BYTES;
 
-    private final List<MockClientHttpRequest> sent = new ArrayList<>();
+    private final List<MockClientHttpRequest> sentRequests = new ArrayList<>();
 
     @ParameterizedTest
     @ValueSource(ints = {1, LIMIT, LIMIT + 1, 3 * LIMIT + 17})
     void everyAttemptSendsWholeBodyThatOnlyClaimsToBeRepeatable(int size) throws IOException {
-        byte[] bytes = random(size);
+        byte[] bytes = randomBytes(size);
 
-        post(cursor(bytes), (request, content) -> {
-                    content.send(this::library, request).close();
+        post(iteratorBody(bytes), (request, content) -> {
+                    content.send(this::createRequest, request).close();
                     assertThat(content.isReplayable()).isTrue();
-                    return content.send(this::library, request);
+                    return content.send(this::createRequest, request);
                 })
                 .close();
 
-        assertThat(sent).hasSize(2).allSatisfy(request -> {
+        assertThat(sentRequests).hasSize(2).allSatisfy(request -> {
             assertThat(request.getBodyAsBytes()).isEqualTo(bytes);
             assertThat(request.getHeaders().getContentLength()).isEqualTo(size);
         });
@@ -54,37 +54,38 @@ class RequestContentTest {
     @Test
     void temporaryFileIsReadableUntilResponseIsClosed() throws IOException {
         List<RequestContent> contents = new ArrayList<>();
-        ClientHttpResponse response = post(cursor(random(2 * LIMIT)), (request, content) -> {
+        ClientHttpResponse response = post(iteratorBody(randomBytes(2 * LIMIT)), (request, content) -> {
             contents.add(content);
             return new MockClientHttpResponse();
         });
-        ClientHttpRequest late = library(URL, HttpMethod.POST);
+        ClientHttpRequest lateRequest = createRequest(URL, HttpMethod.POST);
 
-        contents.get(0).send(this::library, late).close();
+        contents.get(0).send(this::createRequest, lateRequest).close();
         response.close();
 
-        assertThatIOException().isThrownBy(() -> contents.get(0).send(this::library, late));
+        assertThatIOException().isThrownBy(() -> contents.get(0).send(this::createRequest, lateRequest));
     }
 
     @Test
     void largeArrayIsNotCopiedAsAWhole() throws IOException {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         byte[] bytes = new byte[16 * LIMIT];
-        long before = threads.getCurrentThreadAllocatedBytes();
+        long initialAllocatedBytes = threads.getCurrentThreadAllocatedBytes();
 
         SpooledBody.of(out -> out.write(bytes)).close();
 
         // Each piece is copied once on its way to the file. Buffering the whole array would be a second copy.
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(2L * bytes.length);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - initialAllocatedBytes)
+                .isLessThan(2L * bytes.length);
     }
 
     @Test
     void interruptDoesNotDestroyTemporaryFile() throws IOException {
-        byte[] bytes = random(2 * LIMIT);
+        byte[] bytes = randomBytes(2 * LIMIT);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
         Thread.currentThread().interrupt();
-        try (SpooledBody copy = SpooledBody.of(cursor(bytes))) {
+        try (SpooledBody copy = SpooledBody.of(iteratorBody(bytes))) {
             copy.writeTo(out);
         } finally {
             Thread.interrupted();
@@ -96,21 +97,22 @@ class RequestContentTest {
     @Test
     void writerOfFailedAttemptCannotConsumeStreamLater() throws IOException {
         List<Body> bodies = new ArrayList<>();
-        InputStream stream = new ByteArrayInputStream(random(10));
+        InputStream stream = new ByteArrayInputStream(randomBytes(10));
 
         post(stream::transferTo, (request, content) -> {
-                    assertThatIOException().isThrownBy(() -> content.send((url, method) -> refused(bodies), request));
+                    assertThatIOException()
+                            .isThrownBy(() -> content.send((url, method) -> refusedRequest(bodies), request));
                     assertThatIOException().isThrownBy(() -> bodies.get(0).writeTo(OutputStream.nullOutputStream()));
-                    return content.send(this::library, request);
+                    return content.send(this::createRequest, request);
                 })
                 .close();
 
-        assertThat(sent.get(0).getBodyAsBytes()).isEqualTo(random(10));
+        assertThat(sentRequests.get(0).getBodyAsBytes()).isEqualTo(randomBytes(10));
     }
 
     /** Returns a request that fails before it writes its body, and adds that body to {@code bodies}. */
-    private static ClientHttpRequest refused(List<Body> bodies) {
-        class Refused extends MockClientHttpRequest implements StreamingHttpOutputMessage {
+    private static ClientHttpRequest refusedRequest(List<Body> bodies) {
+        class RefusedRequest extends MockClientHttpRequest implements StreamingHttpOutputMessage {
             @Override
             public void setBody(Body body) {
                 bodies.add(body);
@@ -121,13 +123,13 @@ class RequestContentTest {
                 throw new ConnectException();
             }
         }
-        return new Refused();
+        return new RefusedRequest();
     }
 
-    private ClientHttpRequest library(URI url, HttpMethod method) {
+    private ClientHttpRequest createRequest(URI url, HttpMethod method) {
         MockClientHttpRequest request = new MockClientHttpRequest(method, url);
         request.setResponse(new MockClientHttpResponse());
-        sent.add(request);
+        sentRequests.add(request);
         return request;
     }
 
@@ -138,7 +140,7 @@ class RequestContentTest {
     }
 
     /** Returns a body that behaves like JSON from an Iterator. */
-    private static Body cursor(byte[] bytes) {
+    private static Body iteratorBody(byte[] bytes) {
         InputStream in = new ByteArrayInputStream(bytes);
         return new Body() {
             @Override
@@ -156,7 +158,7 @@ class RequestContentTest {
         };
     }
 
-    private static byte[] random(int size) {
+    private static byte[] randomBytes(int size) {
         byte[] bytes = new byte[size];
         new Random(size).nextBytes(bytes);
         return bytes;

@@ -1,5 +1,6 @@
 package io.rollcall.spring.internal.call;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.DiscoveredService;
@@ -38,13 +39,12 @@ import reactor.core.publisher.Sinks;
 import reactor.util.context.Context;
 
 class WebClientExchangeTest {
-    private static final Duration SOON = Duration.ofMinutes(1);
 
     /** An event loop can start to write a request just after another thread has cancelled that request. */
     @Test
     void attemptThatTimedOutDoesNotConsumeTheBodyOfTheRetry() {
         List<ClientRequest> attempts = new CopyOnWriteArrayList<>();
-        ExchangeFunction library = request -> {
+        ExchangeFunction transport = request -> {
             attempts.add(request);
             return attempts.size() == 1
                     ? Mono.never()
@@ -55,29 +55,29 @@ class WebClientExchangeTest {
                                     .body(body)
                                     .build());
         };
-        Iterator<String> once = List.of("the ", "body").iterator();
+        Iterator<String> oneShotParts = List.of("the ", "body").iterator();
         ClientRequest put = ClientRequest.create(HttpMethod.PUT, URI.create("http://users/"))
-                .body(Flux.fromIterable(() -> once), String.class)
+                .body(Flux.fromIterable(() -> oneShotParts), String.class)
                 .build();
 
-        assertThat(execute(put, library)).isEqualTo("the body");
+        assertThat(execute(put, transport)).isEqualTo("the body");
     }
 
     /** Reactor Netty releases the connection on that cancellation. With the JDK's client, the body stays readable. */
     @Test
     void cancellationAfterResponseReachesLibraryAndDoesNotDrainBody() {
         List<String> signals = new CopyOnWriteArrayList<>();
-        ClientResponse received = ClientResponse.create(HttpStatus.OK)
-                .body(Flux.<DataBuffer>never().doOnSubscribe(read -> signals.add("read")))
+        ClientResponse rawResponse = ClientResponse.create(HttpStatus.OK)
+                .body(Flux.<DataBuffer>never().doOnSubscribe(subscription -> signals.add("read")))
                 .build();
-        ExchangeFunction library = request -> Mono.just(received).doOnCancel(() -> signals.add("cancelled"));
+        ExchangeFunction transport = request -> Mono.just(rawResponse).doOnCancel(() -> signals.add("cancelled"));
         ClientRequest get = ClientRequest.create(HttpMethod.GET, URI.create("http://users/"))
                 .build();
 
         try (Rollcall rollcall = Rollcall.connect("static:users=127.0.0.1:1")) {
             DiscoveredService users = rollcall.service("users");
-            users.awaitInstances(1, SOON);
-            new WebClientExchange(BalancedService.of(users), (attempt, sent) -> sent, get, library)
+            users.awaitInstances(1, AWAIT_TIMEOUT);
+            new WebClientExchange(BalancedService.of(users), (attempt, sentRequest) -> sentRequest, get, transport)
                     .execute(Context.empty())
                     .doOnNext(response -> signals.add("response"))
                     .flatMap(response -> Mono.never())
@@ -93,23 +93,24 @@ class WebClientExchangeTest {
     @Test
     void releasesResponseThatCancellationKeepsFromApplication() {
         List<String> signals = new CopyOnWriteArrayList<>();
-        ClientResponse received = ClientResponse.create(HttpStatus.OK)
-                .body(Flux.<DataBuffer>empty().doOnSubscribe(read -> signals.add("released")))
+        ClientResponse rawResponse = ClientResponse.create(HttpStatus.OK)
+                .body(Flux.<DataBuffer>empty().doOnSubscribe(subscription -> signals.add("released")))
                 .build();
         Sinks.One<ClientResponse> arrival = Sinks.one();
         Disposable.Swap call = Disposables.swap();
-        ExchangeFunction library = request -> arrival.asMono().doOnNext(response -> call.dispose());
+        ExchangeFunction transport = request -> arrival.asMono().doOnNext(response -> call.dispose());
         ClientRequest get = ClientRequest.create(HttpMethod.GET, URI.create("http://users/"))
                 .build();
 
         try (Rollcall rollcall = Rollcall.connect("static:users=127.0.0.1:1")) {
             DiscoveredService users = rollcall.service("users");
-            users.awaitInstances(1, SOON);
-            call.update(new WebClientExchange(BalancedService.of(users), (attempt, sent) -> sent, get, library)
+            users.awaitInstances(1, AWAIT_TIMEOUT);
+            call.update(new WebClientExchange(
+                            BalancedService.of(users), (attempt, sentRequest) -> sentRequest, get, transport)
                     .execute(Context.empty())
                     .subscribe(response -> signals.add("response")));
 
-            arrival.tryEmitValue(received);
+            arrival.tryEmitValue(rawResponse);
 
             assertThat(signals).containsExactly("released");
         }
@@ -119,7 +120,7 @@ class WebClientExchangeTest {
     @Test
     void retriesEmptyBodyAfterRefusedConnection() {
         AtomicInteger attempts = new AtomicInteger();
-        ExchangeFunction library = request -> write(request)
+        ExchangeFunction transport = request -> write(request)
                 .then(Mono.defer(() -> attempts.incrementAndGet() == 1
                         ? Mono.error(new ConnectException("Connection refused"))
                         : Mono.just(
@@ -128,52 +129,56 @@ class WebClientExchangeTest {
                 .body(BodyInserters.fromDataBuffers(Mono.<DataBuffer>empty()))
                 .build();
 
-        assertThat(execute(put, library)).isEqualTo("ok");
+        assertThat(execute(put, transport)).isEqualTo("ok");
     }
 
     /** Jetty's connector has such headers with Spring Boot 3.5 and 4.1.0. */
     @ParameterizedTest
     @ValueSource(strings = {"X-Other", RollcallHeaders.REFUSED})
     void acceptsResponseWithImmutableHeaders(String header) {
-        MockClientHttpResponse received = new MockClientHttpResponse(HttpStatus.CREATED) {
+        MockClientHttpResponse rawResponse = new MockClientHttpResponse(HttpStatus.CREATED) {
             @Override
             public HttpHeaders getHeaders() {
                 return new HttpHeaders(
                         CollectionUtils.toMultiValueMap(Map.of(header, List.of("1"), "X-Kept", List.of("2"))));
             }
         };
-        received.setBody("stored");
-        ExchangeFunction library = ExchangeFunctions.create((method, url, writer) -> Mono.just(received));
+        rawResponse.setBody("stored");
+        ExchangeFunction transport = ExchangeFunctions.create((method, url, writer) -> Mono.just(rawResponse));
         ClientRequest post = ClientRequest.create(HttpMethod.POST, URI.create("http://users/"))
                 .build();
 
         try (Rollcall rollcall = Rollcall.connect("static:users=127.0.0.1:1")) {
             ResponseEntity<String> response = new WebClientExchange(
-                            BalancedService.of(rollcall.service("users")), (attempt, sent) -> sent, post, library)
+                            BalancedService.of(rollcall.service("users")),
+                            (attempt, sentRequest) -> sentRequest,
+                            post,
+                            transport)
                     .execute(Context.empty())
-                    .flatMap(balanced -> balanced.toEntity(String.class))
-                    .block(SOON);
+                    .flatMap(clientResponse -> clientResponse.toEntity(String.class))
+                    .block(AWAIT_TIMEOUT);
 
             assertThat(response.getBody()).isEqualTo("stored");
             assertThat(response.getHeaders().headerNames()).contains("X-Kept").doesNotContain(RollcallHeaders.REFUSED);
         }
     }
 
-    private static String execute(ClientRequest request, ExchangeFunction library) {
+    private static String execute(ClientRequest request, ExchangeFunction transport) {
         try (Rollcall rollcall = Rollcall.builder()
                 .registry("static:users=127.0.0.1:1,127.0.0.1:2")
                 .service("users", policy -> policy.attemptTimeout(Duration.ofSeconds(1)))
                 .build()) {
             BalancedService users = BalancedService.of(rollcall.service("users"));
-            return new WebClientExchange(users, (attempt, sent) -> sent, request, library)
+            return new WebClientExchange(users, (attempt, sentRequest) -> sentRequest, request, transport)
                     .execute(Context.empty())
                     .flatMap(response -> response.bodyToMono(String.class))
-                    .block(SOON);
+                    .block(AWAIT_TIMEOUT);
         }
     }
 
     private static Mono<String> write(ClientRequest request) {
-        MockClientHttpRequest sent = new MockClientHttpRequest(request.method(), request.url());
-        return request.writeTo(sent, ExchangeStrategies.withDefaults()).then(Mono.defer(sent::getBodyAsString));
+        MockClientHttpRequest sentRequest = new MockClientHttpRequest(request.method(), request.url());
+        return request.writeTo(sentRequest, ExchangeStrategies.withDefaults())
+                .then(Mono.defer(sentRequest::getBodyAsString));
     }
 }

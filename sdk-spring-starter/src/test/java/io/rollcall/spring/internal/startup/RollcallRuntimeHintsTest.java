@@ -40,9 +40,9 @@ class RollcallRuntimeHintsTest {
 
     @ParameterizedTest
     @ValueSource(classes = {RestClient.class, RestClient.Builder.class, WebClient.class, WebClient.Builder.class})
-    void coversTheProxiesOfBalancedBuilders(Class<?> proxied) {
-        assertThat(RuntimeHintsPredicates.proxies().forInterfaces(proxied)).accepts(hints);
-        assertThat(proxied.getMethods())
+    void coversTheProxiesOfBalancedBuilders(Class<?> type) {
+        assertThat(RuntimeHintsPredicates.proxies().forInterfaces(type)).accepts(hints);
+        assertThat(type.getMethods())
                 .allSatisfy(
                         method -> assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(method))
                                 .accepts(hints));

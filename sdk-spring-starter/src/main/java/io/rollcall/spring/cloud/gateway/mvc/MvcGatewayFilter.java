@@ -15,12 +15,12 @@ final class MvcGatewayFilter extends OncePerRequestFilter {
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        MvcGatewayRequest tracked = new MvcGatewayRequest(request, response);
+        MvcGatewayRequest gatewayRequest = new MvcGatewayRequest(request, response);
         try {
-            chain.doFilter(tracked, response);
-            tracked.requireCompleteResponse();
+            chain.doFilter(gatewayRequest, response);
+            gatewayRequest.requireCompleteResponse();
         } finally {
-            tracked.end();
+            gatewayRequest.onComplete();
         }
     }
 }

@@ -28,10 +28,10 @@ final class RollcallGatewayWebSocketAutoConfiguration {
     @Primary
     WebSocketProxyHandlerFunction rollcallWebSocketHandlerFunction(
             WebSocketProxyProperties properties, ObjectProvider<RequestHttpHeadersFilter> filters) {
-        int limit = (int) properties.getMaxMessageSize().toBytes();
+        int maxMessageBytes = (int) properties.getMaxMessageSize().toBytes();
         WebSocketContainer container = ContainerProvider.getWebSocketContainer();
-        container.setDefaultMaxTextMessageBufferSize(limit);
-        container.setDefaultMaxBinaryMessageBufferSize(limit);
+        container.setDefaultMaxTextMessageBufferSize(maxMessageBytes);
+        container.setDefaultMaxBinaryMessageBufferSize(maxMessageBytes);
         OriginHandshakeInterceptor origins = new OriginHandshakeInterceptor(properties.getAllowedOrigins());
         origins.setAllowedOriginPatterns(properties.getAllowedOriginPatterns());
         return new WebSocketProxyHandlerFunction(

@@ -31,40 +31,40 @@ import org.springframework.web.client.RestTemplate;
  * Requests for excluded services are passed to Spring Cloud. This class is thread-safe.
  */
 class BalancedRestTemplate implements ClientHttpRequestInterceptor {
-    private static final String FROM_TEMPLATE = BalancedRestTemplate.class.getName() + ".fromTemplate";
-    private static final String MARK = BalancedRestTemplate.class.getName();
+    private static final String FROM_TEMPLATE_ATTRIBUTE = BalancedRestTemplate.class.getName() + ".fromTemplate";
+    private static final String MARKER_ATTRIBUTE = BalancedRestTemplate.class.getName();
 
     private final RestTemplate template;
     private final Supplier<RollcallLoadBalancerInterceptor> balancer;
-    private final ClientHttpRequestFactory library;
-    private final ClientHttpRequestFactory balancing =
+    private final ClientHttpRequestFactory delegateFactory;
+    private final ClientHttpRequestFactory balancingFactory =
             (url, method) -> new CollectingRequest(url, method, this::execute);
 
     private BalancedRestTemplate(RestTemplate template, Supplier<RollcallLoadBalancerInterceptor> balancer) {
         this.template = template;
         this.balancer = balancer;
-        this.library = requestFactory();
+        this.delegateFactory = requestFactory();
     }
 
     /** Enables load balancing for {@code template}. Repeated calls have no effect. */
     static void balance(RestTemplate template, Supplier<RollcallLoadBalancerInterceptor> balancer) {
         List<ClientHttpRequestInterceptor> interceptors = new ArrayList<>(template.getInterceptors());
         if (interceptors.stream().noneMatch(BalancedRestTemplate.class::isInstance)) {
-            BalancedRestTemplate balanced = new BalancedRestTemplate(template, balancer);
+            BalancedRestTemplate interceptor = new BalancedRestTemplate(template, balancer);
             interceptors.removeIf(DeferringLoadBalancerInterceptor.class::isInstance);
-            interceptors.add(balanced);
-            template.setRequestFactory(balanced.balancing);
+            interceptors.add(interceptor);
+            template.setRequestFactory(interceptor.balancingFactory);
             template.setInterceptors(interceptors);
             template.getClientHttpRequestInitializers()
-                    .add(request -> request.getAttributes().put(FROM_TEMPLATE, true));
+                    .add(request -> request.getAttributes().put(FROM_TEMPLATE_ATTRIBUTE, true));
         }
     }
 
     /** Returns the template's underlying request factory, without the interceptors. */
     private ClientHttpRequestFactory requestFactory() {
         ClientHttpRequestFactory factory = template.getRequestFactory();
-        return !template.getInterceptors().isEmpty() && factory instanceof InterceptingClientHttpRequestFactory outer
-                ? outer.getDelegate()
+        return !template.getInterceptors().isEmpty() && factory instanceof InterceptingClientHttpRequestFactory wrapper
+                ? wrapper.getDelegate()
                 : factory;
     }
 
@@ -76,7 +76,7 @@ class BalancedRestTemplate implements ClientHttpRequestInterceptor {
         }
         // If an earlier interceptor executes the request again, Spring Framework 6 skips this interceptor. The mark
         // then makes the request factory balance the request.
-        request.getAttributes().put(MARK, true);
+        request.getAttributes().put(MARKER_ATTRIBUTE, true);
         return isBalancedByFactory(request)
                 ? execution.execute(request, body)
                 : balancer.get().intercept(request, body, execution);
@@ -84,25 +84,31 @@ class BalancedRestTemplate implements ClientHttpRequestInterceptor {
 
     private boolean isBalancedByFactory(HttpRequest request) {
         List<ClientHttpRequestInterceptor> interceptors = template.getInterceptors();
-        return request.getAttributes().containsKey(FROM_TEMPLATE)
+        return request.getAttributes().containsKey(FROM_TEMPLATE_ATTRIBUTE)
                 && interceptors.indexOf(this) < interceptors.size() - 1
-                && requestFactory() == balancing;
+                && requestFactory() == balancingFactory;
     }
 
     private ClientHttpResponse execute(HttpRequest request, RequestContent content) throws IOException {
-        if (request.getAttributes().get(RollcallLoadBalancerInterceptor.ATTEMPT) instanceof SpringAttempt attempt) {
-            return content.send(library, request, attempt);
+        if (request.getAttributes().get(RollcallLoadBalancerInterceptor.ATTEMPT_ATTRIBUTE)
+                instanceof SpringAttempt attempt) {
+            return content.send(delegateFactory, request, attempt);
         }
-        Optional<BalancedService> service =
-                request.getAttributes().containsKey(MARK) ? balancer.get().serviceOf(request) : Optional.empty();
+        Optional<BalancedService> service = request.getAttributes().containsKey(MARKER_ATTRIBUTE)
+                ? balancer.get().serviceOf(request)
+                : Optional.empty();
         if (service.isEmpty()) {
-            return content.send(library, request);
+            return content.send(delegateFactory, request);
         }
         return RestExchange.execute(
                 service.get(),
                 request,
                 content::isReplayable,
-                (own, attempt) -> balancer.get()
-                        .send(own, content.bytes(), attempt, (sent, bytes) -> content.send(library, sent, attempt)));
+                (attemptRequest, attempt) -> balancer.get()
+                        .send(
+                                attemptRequest,
+                                content.bytes(),
+                                attempt,
+                                (finalRequest, bytes) -> content.send(delegateFactory, finalRequest, attempt)));
     }
 }

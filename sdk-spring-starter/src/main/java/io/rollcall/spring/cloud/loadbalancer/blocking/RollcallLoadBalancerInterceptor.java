@@ -24,26 +24,27 @@ import org.springframework.http.client.ClientHttpResponse;
  */
 class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
     /** The request attribute that passes the running attempt to a {@link BalancedRestTemplate}'s request factory. */
-    static final String ATTEMPT = SpringAttempt.class.getName();
+    static final String ATTEMPT_ATTRIBUTE = SpringAttempt.class.getName();
 
     private final BalancedServices services;
-    private final LoadBalancerRequestFactory requests;
-    private final Supplier<@Nullable BlockingLoadBalancerInterceptor> retrying;
+    private final LoadBalancerRequestFactory requestFactory;
+    private final Supplier<@Nullable BlockingLoadBalancerInterceptor> retryInterceptor;
 
     /**
      * Creates the interceptor.
      *
-     * @param retrying supplies Spring Cloud's retrying interceptor for excluded services, or null if there is none
+     * @param retryInterceptor supplies Spring Cloud's retrying interceptor for excluded services, or null if there is
+     *     none
      */
     RollcallLoadBalancerInterceptor(
             BalancedServices services,
             LoadBalancerClient client,
-            LoadBalancerRequestFactory requests,
-            Supplier<@Nullable BlockingLoadBalancerInterceptor> retrying) {
-        super(client, requests);
+            LoadBalancerRequestFactory requestFactory,
+            Supplier<@Nullable BlockingLoadBalancerInterceptor> retryInterceptor) {
+        super(client, requestFactory);
         this.services = services;
-        this.requests = requests;
-        this.retrying = retrying;
+        this.requestFactory = requestFactory;
+        this.retryInterceptor = retryInterceptor;
     }
 
     @Override
@@ -52,10 +53,13 @@ class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
         Optional<BalancedService> service = serviceOf(request);
         if (service.isEmpty()) {
             RestExchange.addPropagatedHeaders(request);
-            return notBalanced(request, body, execution);
+            return delegateToSpringCloud(request, body, execution);
         }
         return RestExchange.execute(
-                service.get(), request, () -> true, (own, attempt) -> send(own, body, attempt, execution));
+                service.get(),
+                request,
+                () -> true,
+                (attemptRequest, attempt) -> send(attemptRequest, body, attempt, execution));
     }
 
     /**
@@ -69,24 +73,25 @@ class RollcallLoadBalancerInterceptor extends LoadBalancerInterceptor {
     ClientHttpResponse send(
             HttpRequest request, byte[] body, SpringAttempt attempt, ClientHttpRequestExecution execution)
             throws IOException {
-        ClientHttpRequestExecution limited =
-                (sent, bytes) -> AttemptInterrupter.send(attempt, () -> execution.execute(sent, bytes));
-        request.getAttributes().put(ATTEMPT, attempt);
+        ClientHttpRequestExecution timedExecution =
+                (finalRequest, bytes) -> AttemptInterrupter.send(attempt, () -> execution.execute(finalRequest, bytes));
+        request.getAttributes().put(ATTEMPT_ATTRIBUTE, attempt);
         try {
-            return requests.createRequest(request, body, limited)
+            return requestFactory
+                    .createRequest(request, body, timedExecution)
                     .apply(new BalancedInstance(attempt.instance(), services.format()));
         } catch (IOException | RuntimeException e) {
             throw e;
         } catch (Exception e) {
             throw new IllegalStateException(e);
         } finally {
-            request.getAttributes().remove(ATTEMPT);
+            request.getAttributes().remove(ATTEMPT_ATTRIBUTE);
         }
     }
 
-    private ClientHttpResponse notBalanced(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
-            throws IOException {
-        BlockingLoadBalancerInterceptor springDelegate = retrying.get();
+    private ClientHttpResponse delegateToSpringCloud(
+            HttpRequest request, byte[] body, ClientHttpRequestExecution execution) throws IOException {
+        BlockingLoadBalancerInterceptor springDelegate = retryInterceptor.get();
         return springDelegate == null
                 ? super.intercept(request, body, execution)
                 : springDelegate.intercept(request, body, execution);

@@ -23,13 +23,13 @@ record AttemptRequests(
         implements WebClientExchange.Requests {
 
     @Override
-    public ClientRequest to(SpringAttempt attempt, ClientRequest request) {
+    public ClientRequest prepareRequest(SpringAttempt attempt, ClientRequest request) {
         ServiceInstance instance = new BalancedInstance(attempt.instance(), format);
-        ClientRequest built = withCookie(instance, request);
+        ClientRequest result = withCookie(instance, request);
         for (LoadBalancerClientRequestTransformer transformer : transformers) {
-            built = transformer.transformRequest(built, instance);
+            result = transformer.transformRequest(result, instance);
         }
-        return built;
+        return result;
     }
 
     private ClientRequest withCookie(ServiceInstance instance, ClientRequest request) {
@@ -37,13 +37,13 @@ record AttemptRequests(
         if (properties == null) {
             return request;
         }
-        LoadBalancerProperties.StickySession sticky = properties.getStickySession();
+        LoadBalancerProperties.StickySession stickySession = properties.getStickySession();
         String id = instance.getInstanceId();
         if (id != null
-                && sticky.isAddServiceInstanceCookie()
-                && StringUtils.hasLength(sticky.getInstanceIdCookieName())) {
+                && stickySession.isAddServiceInstanceCookie()
+                && StringUtils.hasLength(stickySession.getInstanceIdCookieName())) {
             return ClientRequest.from(request)
-                    .cookie(sticky.getInstanceIdCookieName(), id)
+                    .cookie(stickySession.getInstanceIdCookieName(), id)
                     .build();
         }
         return request;

@@ -24,37 +24,38 @@ import reactor.core.publisher.Mono;
 class RollcallExchangeFilterFunction extends ReactorLoadBalancerExchangeFilterFunction {
     private final BalancedServices services;
     private final AttemptRequests requests;
-    private final Supplier<@Nullable LoadBalancedExchangeFilterFunction> retrying;
+    private final Supplier<@Nullable LoadBalancedExchangeFilterFunction> retryFilter;
 
     /**
      * Creates the filter.
      *
-     * @param retrying supplies Spring Cloud's retrying filter for excluded services, or null if there is none
+     * @param retryFilter supplies Spring Cloud's retrying filter for excluded services, or null if there is none
      */
     RollcallExchangeFilterFunction(
             BalancedServices services,
             ReactiveLoadBalancer.Factory<ServiceInstance> factory,
             List<LoadBalancerClientRequestTransformer> transformers,
-            Supplier<@Nullable LoadBalancedExchangeFilterFunction> retrying) {
+            Supplier<@Nullable LoadBalancedExchangeFilterFunction> retryFilter) {
         super(factory, transformers);
         this.services = services;
         this.requests = new AttemptRequests(factory, transformers, services.format());
-        this.retrying = retrying;
+        this.retryFilter = retryFilter;
     }
 
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
         return Mono.deferContextual(context -> {
-            ClientRequest sent = WebClientExchange.withHeaders(context, request);
-            Optional<BalancedService> service = services.find(sent.url().getHost());
+            ClientRequest outgoingRequest = WebClientExchange.withHeaders(context, request);
+            Optional<BalancedService> service =
+                    services.find(outgoingRequest.url().getHost());
             return service.isPresent()
-                    ? new WebClientExchange(service.get(), requests, sent, next).execute(context)
-                    : notBalanced(sent, next);
+                    ? new WebClientExchange(service.get(), requests, outgoingRequest, next).execute(context)
+                    : delegateToSpringCloud(outgoingRequest, next);
         });
     }
 
-    private Mono<ClientResponse> notBalanced(ClientRequest request, ExchangeFunction next) {
-        LoadBalancedExchangeFilterFunction springDelegate = retrying.get();
+    private Mono<ClientResponse> delegateToSpringCloud(ClientRequest request, ExchangeFunction next) {
+        LoadBalancedExchangeFilterFunction springDelegate = retryFilter.get();
         return springDelegate == null ? super.filter(request, next) : springDelegate.filter(request, next);
     }
 }

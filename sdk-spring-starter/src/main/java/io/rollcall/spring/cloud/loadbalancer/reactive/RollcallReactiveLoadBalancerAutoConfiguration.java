@@ -66,16 +66,16 @@ final class RollcallReactiveLoadBalancerAutoConfiguration {
                 beans,
                 builder -> BuilderProxy.of(WebClient.Builder.class, builder, new BuilderProxy.Hooks<>() {
                     @Override
-                    public WebClient.Builder beforeBuild(WebClient.Builder built) {
-                        return balanceLast(built.clone());
+                    public WebClient.Builder beforeBuild(WebClient.Builder delegate) {
+                        return moveBalancerToEnd(delegate.clone());
                     }
                 }));
     }
 
     /** Moves the load balancing filter to the end, so that the application's filters run once per call. */
-    private static WebClient.Builder balanceLast(WebClient.Builder builder) {
-        return builder.filters(
-                all -> all.sort(Comparator.comparing(DeferringLoadBalancerExchangeFilterFunction.class::isInstance)));
+    private static WebClient.Builder moveBalancerToEnd(WebClient.Builder builder) {
+        return builder.filters(filters ->
+                filters.sort(Comparator.comparing(DeferringLoadBalancerExchangeFilterFunction.class::isInstance)));
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -86,7 +86,7 @@ final class RollcallReactiveLoadBalancerAutoConfiguration {
             return new WebClientHttpServiceGroupConfigurer() {
                 @Override
                 public void configureGroups(Groups<WebClient.Builder> groups) {
-                    groups.forEachClient((group, builder) -> balanceLast(builder));
+                    groups.forEachClient((group, builder) -> moveBalancerToEnd(builder));
                 }
 
                 @Override

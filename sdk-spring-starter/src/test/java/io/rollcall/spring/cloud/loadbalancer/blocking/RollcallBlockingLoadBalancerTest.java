@@ -65,16 +65,16 @@ class RollcallBlockingLoadBalancerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "org.springframework.retry"})
-    void isUsedWithAndWithoutSpringRetry(String hidden) {
+    void isUsedWithAndWithoutSpringRetry(String hiddenPackage) {
         users.kill(1);
-        app.withClassLoader(new FilteredClassLoader(hidden.isEmpty() ? "nothing" : hidden))
+        app.withClassLoader(new FilteredClassLoader(hiddenPackage.isEmpty() ? "nothing" : hiddenPackage))
                 .run(context -> {
                     assertThat(context).hasNotFailed();
                     assertThat(context.getBeansOfType(RetryLoadBalancerInterceptor.class))
-                            .hasSize(hidden.isEmpty() ? 1 : 0);
+                            .hasSize(hiddenPackage.isEmpty() ? 1 : 0);
                     for (int i = 0; i < 5; i++) {
-                        assertThat(viaRestClient(context)).isEqualTo("u-2");
-                        assertThat(viaRestTemplate(context)).isEqualTo("u-2");
+                        assertThat(getWithRestClient(context)).isEqualTo("u-2");
+                        assertThat(getWithRestTemplate(context)).isEqualTo("u-2");
                     }
                 });
     }
@@ -113,10 +113,10 @@ class RollcallBlockingLoadBalancerTest {
         app.withBean(RecordedLifecycle.class).run(context -> {
             RecordedLifecycle lifecycle = context.getBean(RecordedLifecycle.class);
             while (!lifecycle.calls().contains("FAILED u-1")) {
-                viaRestClient(context);
+                getWithRestClient(context);
             }
 
-            assertThat(last(lifecycle, 6))
+            assertThat(lastCalls(lifecycle, 6))
                     .containsExactly(
                             "start", "request u-1", "FAILED u-1", "start", "request u-2", "SUCCESS u-2 200 OK");
         });
@@ -142,7 +142,7 @@ class RollcallBlockingLoadBalancerTest {
     void exceptionListsTheInstancesThatWereTried() {
         users.kill(1);
         users.kill(2);
-        app.run(context -> assertThatThrownBy(() -> viaRestClient(context))
+        app.run(context -> assertThatThrownBy(() -> getWithRestClient(context))
                 .isInstanceOf(ResourceAccessException.class)
                 .cause()
                 .isInstanceOf(ServiceCallException.class)
@@ -153,22 +153,22 @@ class RollcallBlockingLoadBalancerTest {
 
     @Test
     void transformersSeeEachAttemptOnce() {
-        List<String> received = new ArrayList<>();
+        List<String> receivedHosts = new ArrayList<>();
         users.add("2.0.0", exchange -> {
-            received.add(forwardedHosts(exchange));
-            HttpInstance.answer(exchange, 200, "u-3");
+            receivedHosts.add(forwardedHosts(exchange));
+            HttpInstance.sendResponse(exchange, 200, "u-3");
         });
         users.kill(1);
         users.kill(2);
-        List<String> transformed = new ArrayList<>();
+        List<String> instances = new ArrayList<>();
         app.withPropertyValues("spring.cloud.loadbalancer.x-forwarded.enabled=true")
-                .withBean(LoadBalancerRequestTransformer.class, () -> new Transformer(transformed))
+                .withBean(LoadBalancerRequestTransformer.class, () -> new Transformer(instances))
                 .run(context -> {
-                    while (transformed.size() < 2) {
-                        viaRestClient(context);
+                    while (instances.size() < 2) {
+                        getWithRestClient(context);
                     }
 
-                    assertThat(received).isNotEmpty().allMatch("[127.0.0.1]"::equals);
+                    assertThat(receivedHosts).isNotEmpty().allMatch("[127.0.0.1]"::equals);
                 });
     }
 
@@ -179,16 +179,16 @@ class RollcallBlockingLoadBalancerTest {
     @Test
     void callbacksReceiveEachInstance() {
         users.kill(1);
-        List<String> selected = new ArrayList<>();
+        List<String> selectedIds = new ArrayList<>();
         app.withBean(
                         SelectedInstanceCallback.class,
-                        () -> instance -> selected.add(String.valueOf(instance.getInstanceId())))
+                        () -> instance -> selectedIds.add(String.valueOf(instance.getInstanceId())))
                 .run(context -> {
-                    while (!selected.contains("u-1")) {
-                        viaRestClient(context);
+                    while (!selectedIds.contains("u-1")) {
+                        getWithRestClient(context);
                     }
 
-                    assertThat(selected).endsWith("u-1", "u-2");
+                    assertThat(selectedIds).endsWith("u-1", "u-2");
                 });
     }
 
@@ -198,7 +198,7 @@ class RollcallBlockingLoadBalancerTest {
                 .run(context -> {
                     RestClient client =
                             context.getBean(RestClient.Builder.class).build();
-                    List<String> served = Stream.of("a", "a", "a", "a", "a", "a")
+                    List<String> instanceIds = Stream.of("a", "a", "a", "a", "a", "a")
                             .map(key -> client.get()
                                     .uri("http://user-service/")
                                     .attribute(RequestContext.class.getName(), RequestContext.keyed(key))
@@ -207,16 +207,16 @@ class RollcallBlockingLoadBalancerTest {
                             .distinct()
                             .toList();
 
-                    assertThat(served).hasSize(1);
+                    assertThat(instanceIds).hasSize(1);
                 });
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "org.springframework.retry"})
-    void servicesThatAreLeftToSpringGoItsWay(String hidden) {
+    void delegatesExcludedServicesToSpring(String hiddenPackage) {
         int port = URI.create("http://" + users.instance(1).instance().build().authority())
                 .getPort();
-        app.withClassLoader(new FilteredClassLoader(hidden))
+        app.withClassLoader(new FilteredClassLoader(hiddenPackage))
                 .withConfiguration(AutoConfigurations.of(
                         org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration.class,
                         org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClientAutoConfiguration
@@ -235,10 +235,10 @@ class RollcallBlockingLoadBalancerTest {
 
     @Test
     void customInterceptorTakesPrecedence() {
-        BlockingLoadBalancerInterceptor own = (request, body, execution) -> {
+        BlockingLoadBalancerInterceptor customInterceptor = (request, body, execution) -> {
             throw new UnsupportedOperationException("the application's own");
         };
-        app.withBean("own", BlockingLoadBalancerInterceptor.class, () -> own)
+        app.withBean("own", BlockingLoadBalancerInterceptor.class, () -> customInterceptor)
                 .withClassLoader(new FilteredClassLoader("org.springframework.retry"))
                 .run(context -> assertThat(context).doesNotHaveBean(RollcallLoadBalancerInterceptor.class));
     }
@@ -257,7 +257,7 @@ class RollcallBlockingLoadBalancerTest {
     }
 
     @Test
-    void canBeTurnedOff() {
+    void canBeDisabled() {
         app.withPropertyValues("rollcall.loadbalancer.enabled=false")
                 .run(context ->
                         assertThat(context).hasNotFailed().doesNotHaveBean(RollcallLoadBalancerInterceptor.class));
@@ -271,12 +271,12 @@ class RollcallBlockingLoadBalancerTest {
                         .doesNotHaveBean(RollcallBlockingLoadBalancerAutoConfiguration.class));
     }
 
-    private static List<String> last(RecordedLifecycle lifecycle, int number) {
+    private static List<String> lastCalls(RecordedLifecycle lifecycle, int count) {
         List<String> calls = lifecycle.calls();
-        return calls.subList(calls.size() - number, calls.size());
+        return calls.subList(calls.size() - count, calls.size());
     }
 
-    private static @Nullable String viaRestClient(AssertableApplicationContext context) {
+    private static @Nullable String getWithRestClient(AssertableApplicationContext context) {
         return context.getBean(RestClient.Builder.class)
                 .build()
                 .get()
@@ -285,14 +285,14 @@ class RollcallBlockingLoadBalancerTest {
                 .body(String.class);
     }
 
-    private static @Nullable String viaRestTemplate(AssertableApplicationContext context) {
+    private static @Nullable String getWithRestTemplate(AssertableApplicationContext context) {
         return context.getBean(RestTemplate.class).getForObject("http://user-service/", String.class);
     }
 
-    private record Transformer(List<String> transformed) implements LoadBalancerRequestTransformer {
+    private record Transformer(List<String> instances) implements LoadBalancerRequestTransformer {
         @Override
         public HttpRequest transformRequest(HttpRequest request, @Nullable ServiceInstance instance) {
-            transformed.add(String.valueOf(instance));
+            instances.add(String.valueOf(instance));
             return request;
         }
     }

@@ -71,21 +71,21 @@ class RollcallFeignTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "org.springframework.retry"})
-    void isUsedWithAndWithoutSpringRetry(String hidden) {
+    void isUsedWithAndWithoutSpringRetry(String hiddenPackage) {
         users.kill(1);
-        app.withClassLoader(new FilteredClassLoader(hidden)).run(context -> {
+        app.withClassLoader(new FilteredClassLoader(hiddenPackage)).run(context -> {
             assertThat(context.getBean(Client.class)).isInstanceOf(RollcallFeignClient.class);
             for (int i = 0; i < 4; i++) {
-                assertThat(text(context.getBean(Users.class).get())).isEqualTo("u-2");
+                assertThat(readBody(context.getBean(Users.class).get())).isEqualTo("u-2");
             }
         });
     }
 
     @Test
     void aspectOnTheClientRunsOncePerCall() {
-        List<String> advised = new ArrayList<>();
+        List<String> advisedMethods = new ArrayList<>();
         NameMatchMethodPointcutAdvisor aspect = new NameMatchMethodPointcutAdvisor((MethodInterceptor) call -> {
-            advised.add(call.getMethod().getName());
+            advisedMethods.add(call.getMethod().getName());
             return call.proceed();
         });
         aspect.setClassFilter(new RootClassFilter(Client.class));
@@ -94,10 +94,10 @@ class RollcallFeignTest {
         app.withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
                 .withBean(Advisor.class, () -> aspect, bean -> bean.setRole(BeanDefinition.ROLE_INFRASTRUCTURE))
                 .run(context -> {
-                    assertThat(text(context.getBean(Users.class).get())).isEqualTo("u-2");
-                    assertThat(text(context.getBean(Users.class).get())).isEqualTo("u-2");
+                    assertThat(readBody(context.getBean(Users.class).get())).isEqualTo("u-2");
+                    assertThat(readBody(context.getBean(Users.class).get())).isEqualTo("u-2");
 
-                    assertThat(advised).hasSize(2);
+                    assertThat(advisedMethods).hasSize(2);
                 });
     }
 
@@ -107,7 +107,7 @@ class RollcallFeignTest {
         app.withBean(RecordedLifecycle.class).run(context -> {
             RecordedLifecycle lifecycle = context.getBean(RecordedLifecycle.class);
             while (!lifecycle.calls().contains("FAILED u-1")) {
-                text(context.getBean(Users.class).get());
+                readBody(context.getBean(Users.class).get());
             }
 
             List<String> calls = lifecycle.calls();
@@ -118,11 +118,11 @@ class RollcallFeignTest {
     }
 
     @Test
-    void whereThereIsNoInstanceTheResponseIsA503() {
+    void returns503IfServiceHasNoInstance() {
         app.run(context -> {
-            try (Response response = context.getBean(Nobody.class).get()) {
+            try (Response response = context.getBean(MissingService.class).get()) {
                 assertThat(response.status()).isEqualTo(503);
-                assertThat(text(response)).contains("no instance of no-such-service may take this request");
+                assertThat(readBody(response)).contains("no instance of no-such-service may take this request");
             }
         });
     }
@@ -132,7 +132,7 @@ class RollcallFeignTest {
         users.kill(1);
         users.kill(2);
         app.run(context -> assertThatThrownBy(
-                        () -> text(context.getBean(Users.class).get()))
+                        () -> readBody(context.getBean(Users.class).get()))
                 .isInstanceOf(RetryableException.class)
                 .cause()
                 .isInstanceOf(ServiceCallException.class)
@@ -142,45 +142,46 @@ class RollcallFeignTest {
 
     @Test
     void transformersSeeTheRequestThatGoesToTheInstance() {
-        List<String> transformed = new ArrayList<>();
+        List<String> urls = new ArrayList<>();
         app.withBean(LoadBalancerFeignRequestTransformer.class, () -> (request, instance) -> {
-                    transformed.add(request.url());
+                    urls.add(request.url());
                     return request;
                 })
                 .run(context -> {
-                    text(context.getBean(Users.class).get());
+                    readBody(context.getBean(Users.class).get());
 
-                    assertThat(transformed).singleElement().asString().startsWith("http://127.0.0.1:");
+                    assertThat(urls).singleElement().asString().startsWith("http://127.0.0.1:");
                 });
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "org.springframework.retry"})
-    void servicesThatAreLeftToSpringGoItsWay(String hidden) {
-        app.withClassLoader(new FilteredClassLoader(hidden))
-                .run(context ->
-                        assertThat(text(context.getBean(Legacy.class).get())).isEqualTo("u-2"));
+    void delegatesExcludedServicesToSpring(String hiddenPackage) {
+        app.withClassLoader(new FilteredClassLoader(hiddenPackage))
+                .run(context -> assertThat(
+                                readBody(context.getBean(Legacy.class).get()))
+                        .isEqualTo("u-2"));
     }
 
     @Test
     void clientsWithAFixedUrlAreNotBalanced() {
         users.kill(1);
         app.withBean(RecordedLifecycle.class).run(context -> {
-            assertThat(text(context.getBean(Fixed.class).get())).isEqualTo("u-2");
+            assertThat(readBody(context.getBean(Fixed.class).get())).isEqualTo("u-2");
             assertThat(context.getBean(RecordedLifecycle.class).calls()).isEmpty();
         });
     }
 
     @Test
     void leavesCustomClientUnchanged() {
-        Client own = (request, options) ->
+        Client customClient = (request, options) ->
                 Response.builder().request(request).status(204).build();
-        app.withBean("own", Client.class, () -> own)
-                .run(context -> assertThat(context.getBean(Client.class)).isSameAs(own));
+        app.withBean("own", Client.class, () -> customClient)
+                .run(context -> assertThat(context.getBean(Client.class)).isSameAs(customClient));
     }
 
     @Test
-    void canBeTurnedOff() {
+    void canBeDisabled() {
         app.withPropertyValues("rollcall.loadbalancer.enabled=false")
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(RollcallFeignClient.class));
     }
@@ -198,14 +199,14 @@ class RollcallFeignTest {
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
-    private static String text(Response response) throws IOException {
+    private static String readBody(Response response) throws IOException {
         try (response) {
             return new String(response.body().asInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
     @Configuration(proxyBeanMethods = false)
-    @EnableFeignClients(clients = {Users.class, Nobody.class, Legacy.class, Fixed.class})
+    @EnableFeignClients(clients = {Users.class, MissingService.class, Legacy.class, Fixed.class})
     static class Clients {}
 
     @FeignClient("user-service")
@@ -215,7 +216,7 @@ class RollcallFeignTest {
     }
 
     @FeignClient("no-such-service")
-    interface Nobody {
+    interface MissingService {
         @GetMapping("/")
         Response get();
     }

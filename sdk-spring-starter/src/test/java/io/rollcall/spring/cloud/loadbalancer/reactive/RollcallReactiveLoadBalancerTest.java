@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.reactive;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -58,11 +59,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
 class RollcallReactiveLoadBalancerTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = Fleet.registry();
     private final Fleet users = Fleet.start(registry, "user-service", "1.0.0", "1.0.0");
-    private final CountDownLatch end = new CountDownLatch(1);
+    private final CountDownLatch testFinished = new CountDownLatch(1);
     private final ApplicationContextRunner app = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     RollcallAutoConfiguration.class,
@@ -76,7 +76,7 @@ class RollcallReactiveLoadBalancerTest {
 
     @AfterEach
     void stop() {
-        end.countDown();
+        testFinished.countDown();
         users.close();
         registry.close();
     }
@@ -98,7 +98,7 @@ class RollcallReactiveLoadBalancerTest {
     }
 
     @Test
-    void whereThereIsNoInstanceTheResponseIsA503() {
+    void returns503IfServiceHasNoInstance() {
         app.withBean(RecordedLifecycle.class).run(context -> {
             assertThatThrownBy(() -> get(context, "no-such-service"))
                     .isInstanceOf(WebClientResponseException.ServiceUnavailable.class);
@@ -120,21 +120,21 @@ class RollcallReactiveLoadBalancerTest {
 
     @Test
     void streamedBodyIsSentOnce() {
-        Fleet breaking = Fleet.start(registry, "breaking");
-        breaking.add("1.0.0", HttpInstance::breakOff);
-        breaking.add("1.0.0", HttpInstance::breakOff);
+        Fleet fleet = Fleet.start(registry, "breaking");
+        fleet.add("1.0.0", HttpInstance::dropConnection);
+        fleet.add("1.0.0", HttpInstance::dropConnection);
         app.run(context -> {
             assertThatThrownBy(() -> put(context, Flux.just("a", "b"))).isInstanceOf(WebClientRequestException.class);
-            assertThat(breaking.requests()).isEqualTo(1);
+            assertThat(fleet.requests()).isEqualTo(1);
         });
-        breaking.close();
+        fleet.close();
     }
 
     @Test
     void replaysValueBodyOnRetry() {
-        Fleet breaking = Fleet.start(registry, "breaking");
-        breaking.add("1.0.0", HttpInstance::breakOff);
-        breaking.add("1.0.0", HttpInstance::breakOff);
+        Fleet fleet = Fleet.start(registry, "breaking");
+        fleet.add("1.0.0", HttpInstance::dropConnection);
+        fleet.add("1.0.0", HttpInstance::dropConnection);
         app.run(context -> {
             assertThatThrownBy(() -> context.getBean(WebClient.Builder.class)
                             .build()
@@ -143,38 +143,38 @@ class RollcallReactiveLoadBalancerTest {
                             .bodyValue("ab")
                             .retrieve()
                             .toBodilessEntity()
-                            .block(SOON))
+                            .block(AWAIT_TIMEOUT))
                     .isInstanceOf(WebClientRequestException.class)
                     .hasCauseInstanceOf(ServiceCallException.class);
-            assertThat(breaking.requests()).isEqualTo(3); // The third attempt returns to the second instance.
+            assertThat(fleet.requests()).isEqualTo(3); // The third attempt returns to the second instance.
         });
-        breaking.close();
+        fleet.close();
     }
 
     @Test
     void retriesUnconsumedStreamedBodyOnAnotherInstance() {
         users.kill(1);
         app.run(context -> {
-            List<String> served = new ArrayList<>();
+            List<String> instanceIds = new ArrayList<>();
             for (int i = 0; i < 6; i++) {
-                served.add(context.getBean(WebClient.Builder.class)
+                instanceIds.add(context.getBean(WebClient.Builder.class)
                         .build()
                         .put()
                         .uri("http://user-service/")
-                        .body(once("a", "b"))
+                        .body(oneShotBody("a", "b"))
                         .retrieve()
                         .bodyToMono(String.class)
-                        .block(SOON));
+                        .block(AWAIT_TIMEOUT));
             }
-            assertThat(served).containsOnly("u-2");
+            assertThat(instanceIds).containsOnly("u-2");
         });
     }
 
     @Test
     void leavesNothingInFlightIfCancelledBetweenAttempts() {
-        Fleet full = Fleet.start(registry, "full");
-        full.add("1.0.0", exchange -> HttpInstance.answer(exchange, 503, "busy"));
-        full.add("1.0.0", exchange -> HttpInstance.answer(exchange, 503, "busy"));
+        Fleet fleet = Fleet.start(registry, "full");
+        fleet.add("1.0.0", exchange -> HttpInstance.sendResponse(exchange, 503, "busy"));
+        fleet.add("1.0.0", exchange -> HttpInstance.sendResponse(exchange, 503, "busy"));
         List<CallAttemptEvent> attempts = new CopyOnWriteArrayList<>();
         app.withBean(
                         RollcallBuilderCustomizer.class,
@@ -193,22 +193,22 @@ class RollcallReactiveLoadBalancerTest {
                             .retrieve()
                             .toBodilessEntity()
                             .subscribe();
-                    await().atMost(SOON).until(() -> attempts.size() == 1 && inFlight(context, "full") == 1);
+                    await().atMost(AWAIT_TIMEOUT).until(() -> attempts.size() == 1 && inFlight(context, "full") == 1);
                     call.dispose();
 
                     // Another thread may still be completing the first attempt or starting the backoff.
-                    await().atMost(SOON).until(() -> inFlight(context, "full") == 0);
+                    await().atMost(AWAIT_TIMEOUT).until(() -> inFlight(context, "full") == 0);
                 });
-        full.close();
+        fleet.close();
     }
 
     @Test
     void doesNotCountCancelledCall() {
-        CountDownLatch begun = new CountDownLatch(1);
-        Fleet slow = Fleet.start(registry, "slow");
-        slow.add("1.0.0", exchange -> {
-            begun.countDown();
-            awaitEnd();
+        CountDownLatch requestReceived = new CountDownLatch(1);
+        Fleet fleet = Fleet.start(registry, "slow");
+        fleet.add("1.0.0", exchange -> {
+            requestReceived.countDown();
+            awaitTestEnd();
         });
         app.withBean(RecordedLifecycle.class).run(context -> {
             Disposable call = context.getBean(WebClient.Builder.class)
@@ -218,23 +218,23 @@ class RollcallReactiveLoadBalancerTest {
                     .retrieve()
                     .bodyToMono(String.class)
                     .subscribe();
-            begun.await();
+            requestReceived.await();
             call.dispose();
 
-            await().atMost(SOON)
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(
                                     context.getBean(RecordedLifecycle.class).calls())
                             .containsExactly("start", "request u-1", "FAILED u-1"));
             assertThat(inFlight(context, "slow")).isZero();
         });
-        slow.close();
+        fleet.close();
     }
 
     @Test
     void retriesOnAnotherInstanceAfterAttemptTimeout() {
-        Fleet slow = Fleet.start(registry, "slow");
-        slow.add("1.0.0", exchange -> awaitEnd());
-        slow.add("1.0.0");
+        Fleet fleet = Fleet.start(registry, "slow");
+        fleet.add("1.0.0", exchange -> awaitTestEnd());
+        fleet.add("1.0.0");
         app.run(context -> {
             get(context, "user-service"); // Warms up the client.
             context.getBean(Rollcall.class)
@@ -244,17 +244,17 @@ class RollcallReactiveLoadBalancerTest {
                             .attemptTimeout(Duration.ofSeconds(2))
                             .build());
             for (int call = 0; call < 2; call++) { // On a busy machine, the fast instance may time out too.
-                await().atMost(SOON).ignoreExceptions().until(() -> "u-2".equals(get(context, "slow")));
+                await().atMost(AWAIT_TIMEOUT).ignoreExceptions().until(() -> "u-2".equals(get(context, "slow")));
             }
         });
-        slow.close();
+        fleet.close();
     }
 
     @Test
     void doesNotBlockEventLoopOnRegistry() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0)) {
+        try (ServerSocket unresponsiveServer = new ServerSocket(0)) {
             app.withPropertyValues(
-                            "rollcall.registry=http://127.0.0.1:" + silent.getLocalPort(),
+                            "rollcall.registry=http://127.0.0.1:" + unresponsiveServer.getLocalPort(),
                             "rollcall.request-timeout=5m",
                             "rollcall.discovery.lookup-timeout=5m")
                     .run(context -> {
@@ -277,15 +277,15 @@ class RollcallReactiveLoadBalancerTest {
 
     @Test
     void transformersSeeTheRequestThatGoesToTheInstance() {
-        List<ClientRequest> transformed = new ArrayList<>();
+        List<ClientRequest> requests = new ArrayList<>();
         app.withBean(LoadBalancerClientRequestTransformer.class, () -> (request, instance) -> {
-                    transformed.add(request);
+                    requests.add(request);
                     return request;
                 })
                 .run(context -> {
                     get(context, "user-service");
 
-                    assertThat(transformed)
+                    assertThat(requests)
                             .singleElement()
                             .satisfies(request -> assertThat(request.url()).hasHost("127.0.0.1"));
                 });
@@ -293,16 +293,16 @@ class RollcallReactiveLoadBalancerTest {
 
     @Test
     void addsStickySessionCookieIfConfigured() {
-        Fleet one = Fleet.start(registry, "one");
-        one.add(
+        Fleet fleet = Fleet.start(registry, "one");
+        fleet.add(
                 "1.0.0",
-                exchange -> HttpInstance.answer(
+                exchange -> HttpInstance.sendResponse(
                         exchange,
                         200,
                         String.valueOf(exchange.getRequestHeaders().getFirst("Cookie"))));
         app.withPropertyValues("spring.cloud.loadbalancer.sticky-session.add-service-instance-cookie=true")
                 .run(context -> assertThat(get(context, "one")).isEqualTo("sc-lb-instance-id=u-1"));
-        one.close();
+        fleet.close();
     }
 
     @ParameterizedTest
@@ -321,7 +321,7 @@ class RollcallReactiveLoadBalancerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void servicesThatAreLeftToSpringGoItsWay(boolean retry) {
+    void delegatesExcludedServicesToSpring(boolean retry) {
         int port = users.instance(1).instance().build().port();
         app.withConfiguration(AutoConfigurations.of(
                         UtilAutoConfiguration.class, SimpleReactiveDiscoveryClientAutoConfiguration.class))
@@ -338,13 +338,13 @@ class RollcallReactiveLoadBalancerTest {
     }
 
     @Test
-    void filterOfTheApplicationsOwnWins() {
+    void customFilterTakesPrecedence() {
         app.withBean("own", LoadBalancedExchangeFilterFunction.class, () -> (request, next) -> next.exchange(request))
                 .run(context -> assertThat(context).doesNotHaveBean(RollcallExchangeFilterFunction.class));
     }
 
     @Test
-    void canBeTurnedOff() {
+    void canBeDisabled() {
         app.withPropertyValues("rollcall.loadbalancer.enabled=false")
                 .run(context ->
                         assertThat(context).hasNotFailed().doesNotHaveBean(RollcallExchangeFilterFunction.class));
@@ -358,16 +358,16 @@ class RollcallReactiveLoadBalancerTest {
                         .doesNotHaveBean(RollcallReactiveLoadBalancerAutoConfiguration.class));
     }
 
-    private void awaitEnd() {
+    private void awaitTestEnd() {
         try {
-            end.await();
+            testFinished.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
     /** Returns a body that allows only one subscription. */
-    private static BodyInserter<?, ClientHttpRequest> once(String... parts) {
+    private static BodyInserter<?, ClientHttpRequest> oneShotBody(String... parts) {
         AtomicBoolean subscribed = new AtomicBoolean();
         Flux<DataBuffer> body = Flux.fromArray(parts)
                 .<DataBuffer>map(
@@ -388,7 +388,7 @@ class RollcallReactiveLoadBalancerTest {
                 .body(body, String.class)
                 .retrieve()
                 .toBodilessEntity()
-                .block(SOON);
+                .block(AWAIT_TIMEOUT);
     }
 
     private static @Nullable String get(AssertableApplicationContext context, String service) {
@@ -398,7 +398,7 @@ class RollcallReactiveLoadBalancerTest {
                 .uri("http://" + service + "/")
                 .retrieve()
                 .bodyToMono(String.class)
-                .block(SOON);
+                .block(AWAIT_TIMEOUT);
     }
 
     private static int inFlight(AssertableApplicationContext context, String service) {
