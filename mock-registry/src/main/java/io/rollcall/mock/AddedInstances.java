@@ -51,14 +51,14 @@ final class AddedInstances {
 
     /** Changes the status of an added instance. Returns false if no such instance was added. */
     boolean setStatus(InstanceStore store, String service, String id, RegisteredStatus status) {
-        Optional<RegisteredInstance> found =
+        Optional<RegisteredInstance> addedInstance =
                 keys.contains(new Key(service, id)) ? store.find(service, id) : Optional.empty();
-        found.ifPresent(instance -> add(store, RegistrationRequest.from(instance.withStatus(status))));
-        return found.isPresent();
+        addedInstance.ifPresent(instance -> add(store, RegistrationRequest.from(instance.withStatus(status))));
+        return addedInstance.isPresent();
     }
 
     /** Returns the added instances that are still in the store. */
-    List<RegisteredInstance> in(InstanceStore store) {
+    List<RegisteredInstance> listIn(InstanceStore store) {
         return keys.stream()
                 .flatMap(key -> store.find(key.service, key.id).stream())
                 .toList();
@@ -72,7 +72,7 @@ final class AddedInstances {
         keys.removeIf(key -> store.find(key.service, key.id).isEmpty());
         store.hold(
                 service,
-                in(store).stream()
+                listIn(store).stream()
                         .filter(instance -> instance.serviceName().equals(service))
                         .map(instance -> instance.status() == RegisteredStatus.DRAINING
                                 ? instance.withStatus(RegisteredStatus.UP)

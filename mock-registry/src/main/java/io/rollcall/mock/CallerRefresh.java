@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * reflection because the mock registry does not depend on the SDK (see ADR 7). Thread-safe.
  */
 final class CallerRefresh {
-    private static final @Nullable Method REFRESH_ALL = find();
+    private static final @Nullable Method REFRESH_ALL = findRefreshMethod();
 
     private CallerRefresh() {}
 
-    private static @Nullable Method find() {
+    private static @Nullable Method findRefreshMethod() {
         try {
             return Class.forName("io.rollcall.internal.refresh.LocalCaller")
                     .getMethod("refreshAll", Set.class, Function.class, boolean.class);

@@ -33,9 +33,9 @@ public final class MockRegistryBuilder {
     }
 
     /** Sets the port to listen on, from 0 to 65535. The default is 0, which selects a free port. */
-    public MockRegistryBuilder port(int number) {
-        Require.that(number >= 0 && number <= 65_535, "port", number, "0 to 65535");
-        config.port = number;
+    public MockRegistryBuilder port(int port) {
+        Require.that(port >= 0 && port <= 65_535, "port", port, "0 to 65535");
+        config.port = port;
         return this;
     }
 
@@ -90,7 +90,7 @@ public final class MockRegistryBuilder {
      * are available only if the registry listens on a loopback address. The default is true.
      */
     public MockRegistryBuilder webUiControls(boolean allowed) {
-        config.pageControls = allowed;
+        config.webUiControls = allowed;
         return this;
     }
 
@@ -121,7 +121,7 @@ public final class MockRegistryBuilder {
 
     /** Sets how often the registry removes expired instances and notifies subscribers. The default is 1 second. */
     public MockRegistryBuilder sweepInterval(Duration duration) {
-        config.sweep = Objects.requireNonNull(duration, "sweepInterval");
+        config.sweepInterval = Objects.requireNonNull(duration, "sweepInterval");
         return this;
     }
 
@@ -137,14 +137,14 @@ public final class MockRegistryBuilder {
      * <p>The default is {@link Duration#ZERO}, which disables self-preservation. {@code ./rollcall registry} and relays
      * use 5 minutes.
      */
-    public MockRegistryBuilder selfPreservation(Duration atMost) {
-        config.preservation = Objects.requireNonNull(atMost, "selfPreservation");
+    public MockRegistryBuilder selfPreservation(Duration maxDuration) {
+        config.selfPreservation = Objects.requireNonNull(maxDuration, "selfPreservation");
         return this;
     }
 
     /** Sets the interval between keep-alive comments on an event stream. The default is 5 seconds. */
     public MockRegistryBuilder streamKeepAlive(Duration duration) {
-        config.streamBeat = positive("streamKeepAlive", duration);
+        config.streamKeepAlive = requirePositive("streamKeepAlive", duration);
         return this;
     }
 
@@ -153,19 +153,19 @@ public final class MockRegistryBuilder {
      * timeout each time a keep-alive comment is due. The default is 30 seconds.
      */
     public MockRegistryBuilder streamStallTimeout(Duration duration) {
-        config.streamStallTimeout = positive("streamStallTimeout", duration);
+        config.streamStallTimeout = requirePositive("streamStallTimeout", duration);
         return this;
     }
 
     /** Sets the maximum total number of instances. The default is 100,000. */
-    public MockRegistryBuilder maxInstances(int number) {
-        config.maxInstances = atLeastOne("maxInstances", number);
+    public MockRegistryBuilder maxInstances(int limit) {
+        config.maxInstances = requireAtLeastOne("maxInstances", limit);
         return this;
     }
 
     /** Sets the maximum number of concurrent event streams. The default is 10,000. */
-    public MockRegistryBuilder maxSubscribers(int number) {
-        config.maxSubscribers = atLeastOne("maxSubscribers", number);
+    public MockRegistryBuilder maxSubscribers(int limit) {
+        config.maxSubscribers = requireAtLeastOne("maxSubscribers", limit);
         return this;
     }
 
@@ -177,8 +177,8 @@ public final class MockRegistryBuilder {
      * while the registry is waiting for a complete request on it. If there are too many idle connections, the registry
      * closes the connection that has been idle longest.
      */
-    public MockRegistryBuilder maxConnections(int number) {
-        config.maxConnections = atLeastOne("maxConnections", number);
+    public MockRegistryBuilder maxConnections(int limit) {
+        config.maxConnections = requireAtLeastOne("maxConnections", limit);
         return this;
     }
 
@@ -187,8 +187,8 @@ public final class MockRegistryBuilder {
      * the registry closes that client's connection that has been idle longest. If the client has no idle connection,
      * the registry closes the new connection. The default is 50% of {@link #maxConnections}, but at least 64.
      */
-    public MockRegistryBuilder maxConnectionsPerAddress(int number) {
-        config.maxConnectionsPerAddress = atLeastOne("maxConnectionsPerAddress", number);
+    public MockRegistryBuilder maxConnectionsPerAddress(int limit) {
+        config.maxConnectionsPerAddress = requireAtLeastOne("maxConnectionsPerAddress", limit);
         return this;
     }
 
@@ -213,8 +213,8 @@ public final class MockRegistryBuilder {
      * Sets how long {@link MockRegistry#stop()} waits for responses and event streams to complete. During this time,
      * the registry rejects new requests with status 503. The default is 500 milliseconds.
      */
-    public MockRegistryBuilder stopTimeout(Duration atMost) {
-        config.stopTimeout = positive("stopTimeout", atMost);
+    public MockRegistryBuilder stopTimeout(Duration timeout) {
+        config.stopTimeout = requirePositive("stopTimeout", timeout);
         return this;
     }
 
@@ -222,8 +222,8 @@ public final class MockRegistryBuilder {
      * Sets the registry's clock, for example a {@link io.rollcall.mock.clock.VirtualClock}. The default clock follows
      * the system time, and tests can advance it through {@link MockRegistry#clock()}.
      */
-    public MockRegistryBuilder clock(RegistryClock newClock) {
-        this.clock = Objects.requireNonNull(newClock, "clock");
+    public MockRegistryBuilder clock(RegistryClock clock) {
+        this.clock = Objects.requireNonNull(clock, "clock");
         return this;
     }
 
@@ -281,8 +281,8 @@ public final class MockRegistryBuilder {
 
     /** Sets an external source of additional instances. By default, the registry lists only its own registrations. */
     @Experimental
-    public MockRegistryBuilder source(InstanceSource newSource) {
-        config.source = Objects.requireNonNull(newSource, "source");
+    public MockRegistryBuilder source(InstanceSource source) {
+        config.source = Objects.requireNonNull(source, "source");
         return this;
     }
 
@@ -297,13 +297,13 @@ public final class MockRegistryBuilder {
         return new MockRegistry(config.copy(clock == null ? RegistryClock.system() : clock));
     }
 
-    private static Duration positive(String name, Duration duration) {
+    private static Duration requirePositive(String name, Duration duration) {
         Objects.requireNonNull(duration, name);
         Require.that(!duration.isNegative() && !duration.isZero(), name, duration, "longer than 0");
         return duration;
     }
 
-    private static <N extends Number> N atLeastOne(String name, N number) {
+    private static <N extends Number> N requireAtLeastOne(String name, N number) {
         Require.that(number.longValue() >= 1, name, number, "at least 1");
         return number;
     }

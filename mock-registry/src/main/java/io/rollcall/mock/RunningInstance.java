@@ -42,17 +42,17 @@ final class RunningInstance implements UpstreamInstance {
     private boolean running = true;
 
     /** Starts the server. The first call to {@link #renew} registers the instance. */
-    RunningInstance(String threads, UpstreamBuilder from, SplittableRandom random) throws IOException {
-        this.registry = from.registry;
-        this.service = from.service;
-        this.metadata = Map.copyOf(from.metadata);
-        this.errorShare = from.errorShare;
-        this.errorStatus = from.errorStatus;
+    RunningInstance(String threadPrefix, UpstreamBuilder builder, SplittableRandom random) throws IOException {
+        this.registry = builder.registry;
+        this.service = builder.service;
+        this.metadata = Map.copyOf(builder.metadata);
+        this.errorShare = builder.errorShare;
+        this.errorStatus = builder.errorStatus;
         this.random = random;
-        this.response = new Response(from.status, from.body, from.minLatency, from.maxLatency);
+        this.response = new Response(builder.status, builder.body, builder.minLatency, builder.maxLatency);
         this.listener = HttpListener.start(
                 new HttpListener.Config(
-                        threads, HOST, 0, 1, MAX_CONNECTIONS, REQUEST_TIMEOUT, HttpListener.IDLE_TIMEOUT),
+                        threadPrefix, HOST, 0, 1, MAX_CONNECTIONS, REQUEST_TIMEOUT, HttpListener.IDLE_TIMEOUT),
                 this::respond);
         this.port = listener.address().getPort();
         this.id = registration().instance().id();
@@ -87,26 +87,27 @@ final class RunningInstance implements UpstreamInstance {
 
     private void respond(HttpServerExchange exchange) {
         requests.increment();
-        Response current = response;
-        long range = current.maxLatency.minus(current.minLatency).toNanos();
-        long latency;
+        Response currentResponse = response;
+        long rangeNanos =
+                currentResponse.maxLatency.minus(currentResponse.minLatency).toNanos();
+        long latencyNanos;
         boolean isError;
         synchronized (random) {
-            latency = current.minLatency.toNanos() + random.nextLong(range + 1);
+            latencyNanos = currentResponse.minLatency.toNanos() + random.nextLong(rangeNanos + 1);
             isError = random.nextDouble() < errorShare;
         }
-        Runnable send = () -> send(exchange, isError ? errorStatus : current.status, current.body);
-        if (latency == 0) {
+        Runnable send = () -> send(exchange, isError ? errorStatus : currentResponse.status, currentResponse.body);
+        if (latencyNanos == 0) {
             send.run();
         } else {
             exchange.dispatch(
                     exchange.getIoThread(),
-                    () -> exchange.getIoThread().executeAfter(send, latency, TimeUnit.NANOSECONDS));
+                    () -> exchange.getIoThread().executeAfter(send, latencyNanos, TimeUnit.NANOSECONDS));
         }
     }
 
-    private void send(HttpServerExchange exchange, int withStatus, String body) {
-        exchange.setStatusCode(withStatus);
+    private void send(HttpServerExchange exchange, int statusCode, String body) {
+        exchange.setStatusCode(statusCode);
         exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, "text/plain; charset=utf-8");
         exchange.getResponseSender().send(body.replace("{instance}", id));
     }

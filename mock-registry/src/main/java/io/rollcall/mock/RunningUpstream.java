@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A group of stub servers, with a periodic task that renews their leases. Thread-safe. */
 final class RunningUpstream implements Upstream {
-    private static final AtomicInteger STARTS = new AtomicInteger();
+    private static final AtomicInteger START_COUNT = new AtomicInteger();
 
     private final List<RunningInstance> instances;
     private final Repeating renewal;
@@ -26,24 +26,26 @@ final class RunningUpstream implements Upstream {
     /**
      * Starts and registers the instances.
      *
-     * @param heartbeat the interval between lease renewals
+     * @param heartbeatInterval the interval between lease renewals
      */
-    static RunningUpstream start(UpstreamBuilder from, Duration heartbeat) {
-        String threads = "rollcall-upstream-" + STARTS.incrementAndGet();
-        SplittableRandom seeds = new SplittableRandom(from.seed);
-        List<RunningInstance> started = new ArrayList<>();
+    static RunningUpstream start(UpstreamBuilder builder, Duration heartbeatInterval) {
+        String threadPrefix = "rollcall-upstream-" + START_COUNT.incrementAndGet();
+        SplittableRandom seeds = new SplittableRandom(builder.seed);
+        List<RunningInstance> startedInstances = new ArrayList<>();
         try {
-            for (int i = 0; i < from.instances; i++) {
-                started.add(new RunningInstance(threads + "-" + i, from, seeds.split()));
+            for (int i = 0; i < builder.instances; i++) {
+                startedInstances.add(new RunningInstance(threadPrefix + "-" + i, builder, seeds.split()));
             }
-        } catch (IOException cannotListen) {
-            started.forEach(RunningInstance::stop);
-            throw new UncheckedIOException("Failed to bind a port for an upstream instance", cannotListen);
+        } catch (IOException e) {
+            startedInstances.forEach(RunningInstance::stop);
+            throw new UncheckedIOException("Failed to bind a port for an upstream instance", e);
         }
-        List<RunningInstance> all = List.copyOf(started);
-        all.forEach(RunningInstance::renew);
-        Repeating renewal = from.registry.clock().every(threads, heartbeat, () -> all.forEach(RunningInstance::renew));
-        return new RunningUpstream(all, renewal);
+        List<RunningInstance> instances = List.copyOf(startedInstances);
+        instances.forEach(RunningInstance::renew);
+        Repeating renewal = builder.registry
+                .clock()
+                .every(threadPrefix, heartbeatInterval, () -> instances.forEach(RunningInstance::renew));
+        return new RunningUpstream(instances, renewal);
     }
 
     @Override

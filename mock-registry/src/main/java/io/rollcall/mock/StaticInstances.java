@@ -20,9 +20,9 @@ record StaticInstances(InstanceStore store, List<RegistrationRequest> requests) 
     boolean contains(RegisteredInstance instance) {
         return requests.stream()
                 .map(RegistrationRequest::instance)
-                .anyMatch(own -> own.serviceName().equals(instance.serviceName())
-                        && own.id().equals(instance.id())
-                        && own.generation() == instance.generation());
+                .anyMatch(staticInstance -> staticInstance.serviceName().equals(instance.serviceName())
+                        && staticInstance.id().equals(instance.id())
+                        && staticInstance.generation() == instance.generation());
     }
 
     /** Renews the leases of the instances that are still registered. */

@@ -38,8 +38,8 @@ public final class UpstreamBuilder {
     }
 
     /** Sets the number of instances, from 1 to 1,000. The default is 1. */
-    public UpstreamBuilder instances(int number) {
-        this.instances = number;
+    public UpstreamBuilder instances(int count) {
+        this.instances = count;
         return this;
     }
 
@@ -50,17 +50,17 @@ public final class UpstreamBuilder {
     }
 
     /** Sets the weight of each instance. This is a shortcut for {@code metadata("weight", …)}. */
-    public UpstreamBuilder weight(int number) {
-        return metadata("weight", String.valueOf(number));
+    public UpstreamBuilder weight(int weight) {
+        return metadata("weight", String.valueOf(weight));
     }
 
     /**
      * Sets the status and plain-text body of every response. The placeholder <code>{instance}</code> in the body is
      * replaced with the instance ID. By default, each instance responds with status 200 and its ID.
      */
-    public UpstreamBuilder respond(int newStatus, String newBody) {
-        this.status = newStatus;
-        this.body = newBody;
+    public UpstreamBuilder respond(int status, String body) {
+        this.status = status;
+        this.body = body;
         return this;
     }
 
@@ -70,9 +70,9 @@ public final class UpstreamBuilder {
     }
 
     /** Sets a random delay for each response, uniformly distributed between the given bounds. */
-    public UpstreamBuilder latency(Duration shortest, Duration longest) {
-        this.minLatency = shortest;
-        this.maxLatency = longest;
+    public UpstreamBuilder latency(Duration min, Duration max) {
+        this.minLatency = min;
+        this.maxLatency = max;
         return this;
     }
 
@@ -80,15 +80,15 @@ public final class UpstreamBuilder {
      * Makes a random fraction of the responses use the given error status. The fraction ranges from 0 to 1, and the
      * default is 0.
      */
-    public UpstreamBuilder errors(double share, int withStatus) {
+    public UpstreamBuilder errors(double share, int statusCode) {
         this.errorShare = share;
-        this.errorStatus = withStatus;
+        this.errorStatus = statusCode;
         return this;
     }
 
     /** Sets the random seed for delays and errors. The default is 0. */
-    public UpstreamBuilder seed(long number) {
-        this.seed = number;
+    public UpstreamBuilder seed(long seed) {
+        this.seed = seed;
         return this;
     }
 
@@ -111,7 +111,7 @@ public final class UpstreamBuilder {
         return registry.start(this);
     }
 
-    private static boolean isStatus(int number) {
-        return number >= 200 && number <= 599;
+    private static boolean isStatus(int status) {
+        return status >= 200 && status <= 599;
     }
 }

@@ -27,11 +27,11 @@ class AddedInstancesTest {
         "https://localhost, localhost, 443, true"
     })
     void readsAddressFromUrl(String url, String host, int port, boolean secure) {
-        RegisteredInstance added = registry.add("users", url, instance -> instance.version("2.0.0"));
+        RegisteredInstance addedInstance = registry.add("users", url, instance -> instance.version("2.0.0"));
 
-        assertThat(added).extracting("ip", "port", "secure").containsExactly(host, port, secure);
-        assertThat(added.metadata()).containsEntry("version", "2.0.0");
-        assertThat(registry.instances("users")).containsExactly(added);
+        assertThat(addedInstance).extracting("ip", "port", "secure").containsExactly(host, port, secure);
+        assertThat(addedInstance.metadata()).containsEntry("version", "2.0.0");
+        assertThat(registry.instances("users")).containsExactly(addedInstance);
     }
 
     @ParameterizedTest
@@ -60,14 +60,14 @@ class AddedInstancesTest {
 
     @Test
     void keepsMatchingInstancesOnReset() {
-        RegisteredInstance kept = registry.add("users", "http://localhost:1");
+        RegisteredInstance keptInstance = registry.add("users", "http://localhost:1");
         registry.add("users", "http://localhost:2");
-        registry.drain("users", kept.id(), true);
+        registry.drain("users", keptInstance.id(), true);
 
         registry.reset(instance -> instance.port() == 1);
         registry.clock().advance(Duration.ofMinutes(5));
 
-        assertThat(registry.instances("users")).containsExactly(kept);
-        assertThat(registry.deregister("users", kept.id())).isTrue();
+        assertThat(registry.instances("users")).containsExactly(keptInstance);
+        assertThat(registry.deregister("users", keptInstance.id())).isTrue();
     }
 }

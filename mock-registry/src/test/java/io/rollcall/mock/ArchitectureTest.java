@@ -49,7 +49,7 @@ class ArchitectureTest {
             .resideOutsideOfPackage("..internal..")
             .and()
             .arePublic()
-            .should(new NameNoInternalType());
+            .should(new ExposeNoInternalType());
 
     @ArchTest
     static final ArchRule packagesPointOneWay = layeredArchitecture()
@@ -110,7 +110,7 @@ class ArchitectureTest {
             .callMethod(Thread.class, "sleep", long.class);
 
     @ArchTest
-    static final ArchRule theStoreKnowsNothingOfHttpOrJson = noClasses()
+    static final ArchRule storeDoesNotDependOnHttpOrJson = noClasses()
             .that()
             .resideInAnyPackage(
                     "io.rollcall.mock.internal.store", "io.rollcall.mock.instance", "io.rollcall.mock.clock")
@@ -133,8 +133,8 @@ class ArchitectureTest {
     }
 
     /** Checks the supertypes of a class and the signatures of its stable public and protected members. */
-    private static final class NameNoInternalType extends ArchCondition<JavaClass> {
-        NameNoInternalType() {
+    private static final class ExposeNoInternalType extends ArchCondition<JavaClass> {
+        ExposeNoInternalType() {
             super("name no internal type");
         }
 
@@ -154,11 +154,11 @@ class ArchitectureTest {
                     || member.getModifiers().contains(JavaModifier.PROTECTED);
         }
 
-        private static void report(HasDescription where, Collection<JavaClass> named, ConditionEvents events) {
-            named.stream()
+        private static void report(HasDescription location, Collection<JavaClass> types, ConditionEvents events) {
+            types.stream()
                     .filter(type -> type.getPackageName().contains(".internal"))
-                    .forEach(type -> events.add(
-                            SimpleConditionEvent.violated(where, where.getDescription() + " names " + type.getName())));
+                    .forEach(type -> events.add(SimpleConditionEvent.violated(
+                            location, location.getDescription() + " names " + type.getName())));
         }
     }
 }

@@ -43,15 +43,15 @@ class DataDirectoryTest {
 
     @Test
     void restoresInstancesAfterRestart() {
-        RegisteredInstance before;
+        RegisteredInstance instance;
         try (MockRegistry registry = start()) {
-            before = register(registry, "o-1");
+            instance = register(registry, "o-1");
             register(registry, "o-2");
             registry.deregister("orders", "o-2");
         }
 
         try (MockRegistry registry = start()) {
-            assertThat(registry.instances()).containsExactly(before);
+            assertThat(registry.instances()).containsExactly(instance);
         }
     }
 
@@ -79,13 +79,13 @@ class DataDirectoryTest {
         try (MockRegistry registry = start(instance("10.0.0.1", "1.5.0"))) {
             assertThat(registry.instances())
                     .singleElement()
-                    .satisfies(only -> assertThat(only.metadata()).containsEntry("version", "1.5.0"));
+                    .satisfies(instance -> assertThat(instance.metadata()).containsEntry("version", "1.5.0"));
         }
     }
 
-    private MockRegistry start(RegistrationRequest... standing) {
+    private MockRegistry start(RegistrationRequest... staticInstances) {
         MockRegistryBuilder builder = MockRegistry.builder().dataDirectory(directory.resolve("data"));
-        Stream.of(standing).forEach(builder::staticInstance);
+        Stream.of(staticInstances).forEach(builder::staticInstance);
         return builder.start();
     }
 
@@ -97,21 +97,21 @@ class DataDirectoryTest {
 
     @Test
     @Tag("F63")
-    void anInterruptedStopSavesAll() {
-        MockRegistry stopped = start();
-        RegisteredInstance before = register(stopped, "o-1");
+    void savesInstancesIfStopIsInterrupted() {
+        MockRegistry firstRegistry = start();
+        RegisteredInstance instance = register(firstRegistry, "o-1");
 
         Thread.currentThread().interrupt();
-        stopped.close();
+        firstRegistry.close();
 
         assertThat(Thread.interrupted()).isTrue();
         try (MockRegistry registry = start()) {
-            assertThat(registry.instances()).containsExactly(before);
+            assertThat(registry.instances()).containsExactly(instance);
         }
     }
 
     @Test
-    void changesAreSavedWhileItRuns() {
+    void savesChangesWhileRunning() {
         try (MockRegistry registry = start()) {
             register(registry, "o-1");
 
@@ -123,12 +123,12 @@ class DataDirectoryTest {
 
     @Test
     void logsFailedSaveOnceAndRetries() throws IOException {
-        List<String> logged = new CopyOnWriteArrayList<>();
+        List<String> messages = new CopyOnWriteArrayList<>();
         Logger logger = Logger.getLogger("io.rollcall.mock.internal.data.DataDirectory");
         Handler handler = new Handler() {
             @Override
             public void publish(LogRecord line) {
-                logged.add(new SimpleFormatter().formatMessage(line));
+                messages.add(new SimpleFormatter().formatMessage(line));
                 assertThat(line.getThrown()).isNull();
             }
 
@@ -139,16 +139,16 @@ class DataDirectoryTest {
             public void close() {}
         };
         logger.addHandler(handler);
-        Path inTheWay = Files.createDirectories(file().resolveSibling("registrations.json.next"));
+        Path obstacle = Files.createDirectories(file().resolveSibling("registrations.json.next"));
         try (MockRegistry registry = start()) {
             register(registry, "o-1");
             registry.clock().advance(Duration.ofSeconds(5));
-            assertThat(logged).singleElement().asString().startsWith(file() + " cannot be written");
+            assertThat(messages).singleElement().asString().startsWith(file() + " cannot be written");
 
-            Files.delete(inTheWay);
+            Files.delete(obstacle);
             registry.clock().advance(Duration.ofSeconds(1));
 
-            assertThat(logged).hasSize(2).last().isEqualTo(file() + " is up to date again.");
+            assertThat(messages).hasSize(2).last().isEqualTo(file() + " is up to date again.");
             assertThat(file()).content().contains("o-1");
         } finally {
             logger.removeHandler(handler);
@@ -160,18 +160,19 @@ class DataDirectoryTest {
         try (MockRegistry registry = start()) {
             register(registry, "o-1");
         }
-        String whole = Files.readString(file());
-        String torn = whole.substring(0, whole.length() / 2);
-        Files.writeString(file(), torn);
+        String content = Files.readString(file());
+        String truncatedContent = content.substring(0, content.length() / 2);
+        Files.writeString(file(), truncatedContent);
 
         try (MockRegistry registry = start()) {
             assertThat(registry.instances()).isEmpty();
             register(registry, "o-2");
         }
 
-        assertThat(damaged())
+        assertThat(damagedFiles())
                 .singleElement()
-                .satisfies(kept -> assertThat(Files.readString(kept)).isEqualTo(torn));
+                .satisfies(
+                        damagedFile -> assertThat(Files.readString(damagedFile)).isEqualTo(truncatedContent));
         try (MockRegistry registry = start()) {
             assertThat(registry.instances()).extracting(RegisteredInstance::id).containsExactly("o-2");
         }
@@ -179,7 +180,7 @@ class DataDirectoryTest {
 
     @Test
     @Tag("F71")
-    void otherDamageIsKeptAsideToo() throws IOException {
+    void renamesFileThatIsNullOrDirectory() throws IOException {
         start().close();
         Files.writeString(file(), "null");
         start().close();
@@ -191,13 +192,13 @@ class DataDirectoryTest {
             register(registry, "o-1");
         }
 
-        assertThat(damaged()).hasSize(2);
+        assertThat(damagedFiles()).hasSize(2);
         assertThat(file()).isRegularFile();
     }
 
-    private List<Path> damaged() throws IOException {
+    private List<Path> damagedFiles() throws IOException {
         try (Stream<Path> files = Files.list(file().getParent())) {
-            return files.filter(found -> found.getFileName().toString().startsWith("registrations.damaged-"))
+            return files.filter(path -> path.getFileName().toString().startsWith("registrations.damaged-"))
                     .toList();
         }
     }

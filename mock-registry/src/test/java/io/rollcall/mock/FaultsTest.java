@@ -37,7 +37,7 @@ class FaultsTest {
     private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
     private final Faults faults = registry.faults();
     private final Api api = Api.of(registry);
-    private final HttpClient plain =
+    private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     FaultsTest() {
@@ -53,13 +53,13 @@ class FaultsTest {
     void excludesFaultedInstanceFromBatchedHeartbeat() {
         api.register("{'serviceName':'users','ip':'10.0.0.1','port':2,'instanceId':'u-1'}");
         String group = "/services/heartbeats?group=both";
-        String both = "{'heartbeats':[{'serviceName':'orders','instanceId':'o-1','generation':0},"
+        String batch = "{'heartbeats':[{'serviceName':'orders','instanceId':'o-1','generation':0},"
                 + "{'serviceName':'users','instanceId':'u-1','generation':0}]}";
         faults.on(HEARTBEAT).instance("o-1").respond(404).once();
 
-        Api.Answer common = api.send("PUT", group, both, "Content-Type", "application/json");
+        Api.Response batchResponse = api.send("PUT", group, batch, "Content-Type", "application/json");
 
-        assertThat(common.json().get("refused").findValuesAsString("instanceId"))
+        assertThat(batchResponse.json().get("refused").findValuesAsString("instanceId"))
                 .containsExactly("o-1");
         assertThat(heartbeat()).isEqualTo(404);
         assertThat(api.send("PUT", group, "", "Content-Type", "application/json")
@@ -91,7 +91,7 @@ class FaultsTest {
     }
 
     @Test
-    void aFaultLastsForItsTimeByTheRegistrysClock() {
+    void expiresFaultOnRegistryClock() {
         faults.on(HEARTBEAT).respond(503).lasting(Duration.ofSeconds(10));
 
         assertThat(heartbeat()).isEqualTo(503);
@@ -128,7 +128,7 @@ class FaultsTest {
     }
 
     @Test
-    void theSameSeedAffectsTheSameRequests() {
+    void affectsSameRequestsWithSameSeed() {
         List<Integer> first = statusesOfHalf(42);
 
         assertThat(first).contains(204, 503);
@@ -137,10 +137,11 @@ class FaultsTest {
     }
 
     private static List<Integer> statusesOfHalf(long seed) {
-        try (MockRegistry seeded = MockRegistry.builder().faultSeed(seed).start()) {
-            Api client = Api.of(seeded);
+        try (MockRegistry seededRegistry =
+                MockRegistry.builder().faultSeed(seed).start()) {
+            Api client = Api.of(seededRegistry);
             client.register("{'serviceName':'orders','ip':'10.0.0.1','port':1,'instanceId':'o-1'}");
-            seeded.faults().on(HEARTBEAT).share(0.5).respond(503).untilCleared();
+            seededRegistry.faults().on(HEARTBEAT).share(0.5).respond(503).untilCleared();
             List<Integer> statuses = new ArrayList<>();
             for (int i = 0; i < 40; i++) {
                 statuses.add(client.heartbeat("orders", "o-1", "").status());
@@ -163,7 +164,7 @@ class FaultsTest {
     }
 
     @Test
-    void aDelayedRequestIsHandledAfterwards() {
+    void handlesRequestAfterDelay() {
         faults.on(INSTANCES).delay(Duration.ofMillis(150)).once();
 
         long start = System.nanoTime();
@@ -172,7 +173,7 @@ class FaultsTest {
     }
 
     @Test
-    void aConnectionIsClosedWithoutAResponse() {
+    void closesConnectionWithoutResponse() {
         // The HTTP client may retry automatically on a reused connection.
         Fault fault = faults.on(INSTANCES).reset().untilCleared();
 
@@ -182,11 +183,11 @@ class FaultsTest {
     }
 
     @Test
-    void aRequestHangsUntilTheFaultIsCleared() {
+    void hangsRequestUntilFaultIsCleared() {
         Fault fault = faults.on(INSTANCES).hang().untilCleared();
 
         CompletableFuture<HttpResponse<String>> response =
-                plain.sendAsync(request(ORDERS).build(), BodyHandlers.ofString());
+                http.sendAsync(request(ORDERS).build(), BodyHandlers.ofString());
         await().until(() -> fault.hits() == 1);
         assertThat(response).isNotDone();
         fault.clear();
@@ -196,7 +197,7 @@ class FaultsTest {
     }
 
     @Test
-    void aResponseIsCutOffInItsBody() {
+    void truncatesResponseBody() {
         faults.on(INSTANCES).truncate().once();
 
         assertThatThrownBy(() -> get(ORDERS)).isInstanceOf(IOException.class).hasMessageContaining("bytes");
@@ -204,7 +205,7 @@ class FaultsTest {
     }
 
     @Test
-    void aResponseIsGarbage() throws Exception {
+    void respondsWithMalformedJson() throws Exception {
         faults.on(INSTANCES, EVENTS).garbage().times(2);
 
         HttpResponse<String> list = get(ORDERS);
@@ -217,22 +218,22 @@ class FaultsTest {
     }
 
     @Test
-    void aListIsEmptyOrStale() {
+    void returnsEmptyOrStaleList() {
         long revision = api.get(ORDERS).json().get("revision").longValue();
         faults.on(INSTANCES).emptyList().once();
-        Api.Answer empty = api.get(ORDERS);
+        Api.Response emptyResponse = api.get(ORDERS);
         faults.on(INSTANCES).staleRevision().once();
-        Api.Answer stale = api.get(ORDERS);
+        Api.Response staleResponse = api.get(ORDERS);
 
-        assertThat(empty.json().get("instances")).isEmpty();
-        assertThat(empty.json().get("revision").longValue()).isEqualTo(revision);
-        assertThat(stale.json().get("instances")).hasSize(1);
-        assertThat(stale.json().get("revision").longValue()).isZero();
+        assertThat(emptyResponse.json().get("instances")).isEmpty();
+        assertThat(emptyResponse.json().get("revision").longValue()).isEqualTo(revision);
+        assertThat(staleResponse.json().get("instances")).hasSize(1);
+        assertThat(staleResponse.json().get("revision").longValue()).isZero();
         assertThat(registry.instances("orders")).hasSize(1);
     }
 
     @Test
-    void anEmptyListIsSentEvenToAClientThatHasTheRevision() {
+    void sendsEmptyListDespiteMatchingEtag() {
         String tag = api.get(ORDERS).header("ETag");
         faults.on(INSTANCES).emptyList().once();
 
@@ -241,7 +242,7 @@ class FaultsTest {
     }
 
     @Test
-    void anIgnoredRequestReportsSuccessAndChangesNothing() {
+    void reportsSuccessForIgnoredRequest() {
         faults.on(HEARTBEAT, REGISTER, DEREGISTER).ignore().untilCleared();
 
         clock.advance(Duration.ofSeconds(20));
@@ -257,7 +258,7 @@ class FaultsTest {
     }
 
     @Test
-    void aLeaseIsLostJustBeforeItsHeartbeat() {
+    void expiresLeaseBeforeHeartbeat() {
         faults.on(HEARTBEAT).loseLease().once();
 
         assertThat(heartbeat()).isEqualTo(404);
@@ -269,33 +270,33 @@ class FaultsTest {
     void sendsMissedPushesAfterFreezeIsCleared() throws Exception {
         try (EventStream stream = EventStream.open(registry.uri(), "service=orders")) {
             assertThat(stream.next().instanceIds()).containsExactly("o-1");
-            try (Fault frozen = faults.freezePushes()) {
+            try (Fault freeze = faults.freezePushes()) {
                 registry.deregister("orders", "o-1");
                 clock.advance(Duration.ofSeconds(5));
 
                 assertThat(stream.nextComment()).isEqualTo(": beat");
-                assertThat(faults.active()).containsExactly(frozen);
+                assertThat(faults.active()).containsExactly(freeze);
             }
             assertThat(stream.next().instanceIds()).isEmpty();
         }
     }
 
     @Test
-    void faultsOutlastARestart() {
+    void keepsFaultsAfterRestart() {
         faults.on(HEARTBEAT).respond(503).untilCleared();
-        Fault frozen = faults.freezePushes();
+        Fault freeze = faults.freezePushes();
 
         registry.restart();
 
         assertThat(heartbeat()).isEqualTo(503);
-        assertThat(frozen.active()).isTrue();
+        assertThat(freeze.active()).isTrue();
     }
 
     @Test
-    void theRegistryStopsWhileRequestsHang() {
+    void stopsWhileRequestsHang() {
         Fault fault = faults.on(INSTANCES).hang().untilCleared();
         CompletableFuture<HttpResponse<String>> response =
-                plain.sendAsync(request(ORDERS).build(), BodyHandlers.ofString());
+                http.sendAsync(request(ORDERS).build(), BodyHandlers.ofString());
         await().until(() -> fault.hits() == 1);
 
         registry.stop();
@@ -335,7 +336,7 @@ class FaultsTest {
     }
 
     @Test
-    void anInstanceExpiresOnCommand() {
+    void expiresInstanceOnRequest() {
         assertThat(registry.expire("orders", "o-1")).isTrue();
         assertThat(registry.expire("orders", "o-1")).isFalse();
         assertThat(registry.expire("users", "o-1")).isFalse();
@@ -347,7 +348,7 @@ class FaultsTest {
     }
 
     private HttpResponse<String> get(String path) throws IOException, InterruptedException {
-        return plain.send(request(path).build(), BodyHandlers.ofString());
+        return http.send(request(path).build(), BodyHandlers.ofString());
     }
 
     private HttpRequest.Builder request(String path) {

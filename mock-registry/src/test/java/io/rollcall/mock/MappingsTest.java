@@ -41,7 +41,7 @@ class MappingsTest {
     private static final RegistryContract CONTRACT = new RegistryContract();
     private static final JsonMapper JSON = new JsonMapper();
     /** The fields whose values vary between registries or over time. */
-    private static final Set<String> OWN =
+    private static final Set<String> VARYING_FIELDS =
             Set.of("revision", "incarnation", "timestamp", "silentMillis", "leftMillis", "detail");
 
     static {
@@ -69,26 +69,27 @@ class MappingsTest {
     void respondsAsTheRegistryDoes(StubMapping mapping) throws Exception {
         JsonNode example = JSON.valueToTree(mapping.getMetadata()).get("example");
         assertThat(example).as("metadata.example of %s", mapping.getName()).isNotNull();
-        registerWhatTheMappingsList(example.get("path").stringValue());
+        registerMappedInstances(example.get("path").stringValue());
 
-        Answer stubbed = send(URI.create(STUBS.baseUrl()), example);
-        Answer real = send(registry.uri(), example);
+        Response stubResponse = send(URI.create(STUBS.baseUrl()), example);
+        Response realResponse = send(registry.uri(), example);
 
-        assertThat(stubbed.headers().firstValue("Matched-Stub-Name"))
+        assertThat(stubResponse.headers().firstValue("Matched-Stub-Name"))
                 .as("the mapping that responds to its example")
                 .hasValue(mapping.getName());
-        assertThat(stubbed.status()).isEqualTo(real.status());
-        assertThat(headers(stubbed)).isEqualTo(headers(real));
-        assertThat(comparable(stubbed.body())).isEqualTo(comparable(real.body()));
+        assertThat(stubResponse.status()).isEqualTo(realResponse.status());
+        assertThat(headers(stubResponse)).isEqualTo(headers(realResponse));
+        assertThat(normalizeBody(stubResponse.body())).isEqualTo(normalizeBody(realResponse.body()));
         assertThat(CONTRACT.responseFaults(
                         example.get("method").stringValue(),
                         example.get("path").stringValue(),
-                        stubbed.status(),
-                        stubbed.headers().firstValue("Content-Type").orElse(""),
-                        stubbed.body()))
+                        stubResponse.status(),
+                        stubResponse.headers().firstValue("Content-Type").orElse(""),
+                        stubResponse.body()))
                 .isEmpty();
         if (example.get("path").stringValue().contains("/events")) {
-            assertThat(CONTRACT.faultsBySchema("Instances", stubbed.body())).isEmpty();
+            assertThat(CONTRACT.faultsBySchema("Instances", stubResponse.body()))
+                    .isEmpty();
         }
     }
 
@@ -108,7 +109,7 @@ class MappingsTest {
                                 assertThat(paths).contains(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
     }
 
-    private void registerWhatTheMappingsList(String path) throws Exception {
+    private void registerMappedInstances(String path) throws Exception {
         JsonNode list = JSON.readTree(send(
                         URI.create(STUBS.baseUrl()),
                         JSON.createObjectNode().put("method", "GET").put("path", "/services/user-service/instances"))
@@ -128,15 +129,15 @@ class MappingsTest {
         assertThat(send(registry.uri(), request.set("body", instance)).status()).isEqualTo(201);
     }
 
-    private static Answer send(URI server, JsonNode example) throws Exception {
+    private static Response send(URI server, JsonNode example) throws Exception {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(server.resolve(example.get("path").stringValue()));
         if (example.has("ifNoneMatch")) {
-            ObjectNode first = ((ObjectNode) example.deepCopy());
-            first.remove("ifNoneMatch");
+            ObjectNode initialRequest = ((ObjectNode) example.deepCopy());
+            initialRequest.remove("ifNoneMatch");
             request.header(
                     "If-None-Match",
-                    send(server, first).headers().firstValue("ETag").orElseThrow());
+                    send(server, initialRequest).headers().firstValue("ETag").orElseThrow());
         }
         if (example.has("body")) {
             request.header("Content-Type", "application/json");
@@ -150,41 +151,41 @@ class MappingsTest {
             return firstEvent(request.build());
         }
         HttpResponse<String> response = HTTP.send(request.build(), BodyHandlers.ofString());
-        return new Answer(response.statusCode(), response.headers(), response.body());
+        return new Response(response.statusCode(), response.headers(), response.body());
     }
 
     /** Reads only the first event, because the registry's streams never complete. */
-    private static Answer firstEvent(HttpRequest request) throws IOException, InterruptedException {
+    private static Response firstEvent(HttpRequest request) throws IOException, InterruptedException {
         HttpResponse<Stream<String>> response = HTTP.send(request, BodyHandlers.ofLines());
         try (Stream<String> lines = response.body()) {
             String data =
                     lines.filter(line -> line.startsWith("data: ")).findFirst().orElseThrow();
-            return new Answer(response.statusCode(), response.headers(), data.substring("data: ".length()));
+            return new Response(response.statusCode(), response.headers(), data.substring("data: ".length()));
         }
     }
 
-    private record Answer(int status, HttpHeaders headers, String body) {}
+    private record Response(int status, HttpHeaders headers, String body) {}
 
-    private static Map<String, String> headers(Answer response) {
-        Map<String, String> compared = new TreeMap<>();
+    private static Map<String, String> headers(Response response) {
+        Map<String, String> headers = new TreeMap<>();
         for (String name : Set.of("Content-Type", "Cache-Control")) {
-            compared.put(name, response.headers().firstValue(name).orElse(""));
+            headers.put(name, response.headers().firstValue(name).orElse(""));
         }
         for (String name : Set.of("ETag", "X-Rollcall-Incarnation")) {
-            compared.put(name, response.headers().firstValue(name).isPresent() ? "any" : "");
+            headers.put(name, response.headers().firstValue(name).isPresent() ? "any" : "");
         }
-        return compared;
+        return headers;
     }
 
-    private static Object comparable(String body) {
-        return body.startsWith("{") ? withoutOwn(JSON.readTree(body)) : body;
+    private static Object normalizeBody(String body) {
+        return body.startsWith("{") ? maskVaryingFields(JSON.readTree(body)) : body;
     }
 
-    private static JsonNode withoutOwn(JsonNode node) {
+    private static JsonNode maskVaryingFields(JsonNode node) {
         if (node instanceof ObjectNode object) {
-            OWN.stream().filter(object::has).forEach(name -> object.put(name, "its own"));
+            VARYING_FIELDS.stream().filter(object::has).forEach(name -> object.put(name, "its own"));
         }
-        node.forEach(MappingsTest::withoutOwn);
+        node.forEach(MappingsTest::maskVaryingFields);
         return node;
     }
 }

@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
 class MockRegistryTest {
 
     @Test
-    void startsInOneLineOnALoopbackPort() {
+    void startsOnLoopbackPort() {
         try (MockRegistry registry = MockRegistry.start()) {
             assertThat(registry.uri()).hasScheme("http").hasHost("127.0.0.1").hasPort(registry.port());
             assertThat(registry.running()).isTrue();
@@ -42,23 +42,23 @@ class MockRegistryTest {
 
     @Test
     @Tag("F24")
-    void closeEndsEveryThreadAndConnection() throws IOException {
-        List<String> before = ownThreads();
+    void closeStopsThreadsAndClosesConnections() throws IOException {
+        List<String> initialThreads = registryThreads();
         MockRegistry registry = MockRegistry.start();
         Api.of(registry).register("{'serviceName':'orders','ip':'10.0.0.1','port':1}");
         try (EventStream stream = EventStream.open(registry.uri(), "service=orders");
-                Socket idle = new Socket("127.0.0.1", registry.port())) {
+                Socket idleSocket = new Socket("127.0.0.1", registry.port())) {
             stream.next();
-            assertThat(ownThreads())
-                    .hasSizeGreaterThan(before.size())
+            assertThat(registryThreads())
+                    .hasSizeGreaterThan(initialThreads.size())
                     .allMatch(name -> name.startsWith("rollcall-mock-"));
 
             registry.close();
             registry.close();
 
-            assertThat(stream.ends()).isTrue();
-            assertThat(idle.getInputStream().read()).isEqualTo(-1);
-            await().untilAsserted(() -> assertThat(ownThreads()).isSubsetOf(before));
+            assertThat(stream.closesGracefully()).isTrue();
+            assertThat(idleSocket.getInputStream().read()).isEqualTo(-1);
+            await().untilAsserted(() -> assertThat(registryThreads()).isSubsetOf(initialThreads));
             assertThatThrownBy(() -> new Socket("127.0.0.1", registry.port())).isInstanceOf(ConnectException.class);
         }
     }
@@ -68,15 +68,15 @@ class MockRegistryTest {
         try (MockRegistry registry = MockRegistry.start()) {
             Api api = Api.of(registry);
             api.register("{'serviceName':'orders','ip':'10.0.0.1','port':1,'instanceId':'o-1','generation':4}");
-            List<RegisteredInstance> held = registry.instances();
-            String earlier = registry.incarnation();
+            List<RegisteredInstance> instances = registry.instances();
+            String previousIncarnation = registry.incarnation();
             int port = registry.port();
 
             registry.restart();
 
             assertThat(registry.port()).isEqualTo(port);
-            assertThat(registry.instances()).isEqualTo(held);
-            assertThat(registry.incarnation()).isNotEqualTo(earlier);
+            assertThat(registry.instances()).isEqualTo(instances);
+            assertThat(registry.incarnation()).isNotEqualTo(previousIncarnation);
             assertThat(api.heartbeat("orders", "o-1", "{'generation':4}").status())
                     .isEqualTo(204);
         }
@@ -84,7 +84,7 @@ class MockRegistryTest {
 
     @Test
     @Tag("F08")
-    void restartEmptyForgetsEverything() {
+    void restartEmptyDiscardsAllState() {
         try (MockRegistry registry = MockRegistry.start()) {
             Api api = Api.of(registry);
             api.register("{'serviceName':'orders','ip':'10.0.0.1','port':1,'instanceId':'o-1'}");
@@ -151,10 +151,10 @@ class MockRegistryTest {
     @Test
     void keepsAddressWhileStopped() {
         try (MockRegistry registry = MockRegistry.start()) {
-            URI before = registry.uri();
+            URI uri = registry.uri();
             registry.stop();
 
-            assertThat(registry.uri()).isEqualTo(before);
+            assertThat(registry.uri()).isEqualTo(uri);
         }
     }
 
@@ -205,7 +205,7 @@ class MockRegistryTest {
 
     @Test
     @Tag("F15")
-    void leasesRunOutInRealTime() throws IOException {
+    void expiresLeasesInRealTime() throws IOException {
         try (MockRegistry registry = MockRegistry.builder()
                         .ttl(Duration.ofMillis(400))
                         .heartbeat(Duration.ofMillis(100))
@@ -239,17 +239,17 @@ class MockRegistryTest {
     @Test
     void registersAndRemovesInProcess() {
         try (MockRegistry registry = MockRegistry.start()) {
-            RegisteredInstance held = registry.register(RegistrationRequest.of("orders", "::1", 8080)
+            RegisteredInstance instance = registry.register(RegistrationRequest.of("orders", "::1", 8080)
                     .metadata("zone", "eu-1a")
                     .build());
 
-            assertThat(held.id()).matches("orders---1-8080-[0-9a-f]{8}");
-            assertThat(registry.instances("orders")).containsExactly(held);
+            assertThat(instance.id()).matches("orders---1-8080-[0-9a-f]{8}");
+            assertThat(registry.instances("orders")).containsExactly(instance);
             assertThat(registry.services())
                     .singleElement()
                     .matches(service -> service.name().equals("orders"));
-            assertThat(registry.deregister("orders", held.id())).isTrue();
-            assertThat(registry.deregister("orders", held.id())).isFalse();
+            assertThat(registry.deregister("orders", instance.id())).isTrue();
+            assertThat(registry.deregister("orders", instance.id())).isFalse();
             assertThatThrownBy(() -> RegistrationRequest.of("orders", "fe80::1%eth0", 8080)
                             .build())
                     .isInstanceOf(RejectedRequestException.class)
@@ -259,15 +259,15 @@ class MockRegistryTest {
 
     @Test
     void reportsPortInUse() throws IOException {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            List<String> before = ownThreads();
+        try (ServerSocket blocker = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            List<String> initialThreads = registryThreads();
             assertThatThrownBy(() ->
-                            MockRegistry.builder().port(taken.getLocalPort()).start())
+                            MockRegistry.builder().port(blocker.getLocalPort()).start())
                     .isInstanceOfSatisfying(
                             PortUnavailableException.class,
-                            failure -> assertThat(failure.port()).isEqualTo(taken.getLocalPort()))
-                    .hasMessageStartingWith("port: " + taken.getLocalPort() + " on 127.0.0.1 cannot be used");
-            await().untilAsserted(() -> assertThat(ownThreads()).isSubsetOf(before));
+                            failure -> assertThat(failure.port()).isEqualTo(blocker.getLocalPort()))
+                    .hasMessageStartingWith("port: " + blocker.getLocalPort() + " on 127.0.0.1 cannot be used");
+            await().untilAsserted(() -> assertThat(registryThreads()).isSubsetOf(initialThreads));
         }
     }
 
@@ -299,7 +299,7 @@ class MockRegistryTest {
     }
 
     @Test
-    void aShorterLeaseIsRenewedMoreOften() {
+    void shortensHeartbeatIntervalForShortTtl() {
         try (MockRegistry registry =
                 MockRegistry.builder().ttl(Duration.ofSeconds(6)).start()) {
             String lease = Api.of(registry)
@@ -324,7 +324,7 @@ class MockRegistryTest {
         assertThatThrownBy(() -> MockRegistry.builder().maxSubscribers(0)).hasMessageContaining("maxSubscribers: 0");
     }
 
-    private static List<String> ownThreads() {
+    private static List<String> registryThreads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(Thread::isAlive)
                 .map(Thread::getName)

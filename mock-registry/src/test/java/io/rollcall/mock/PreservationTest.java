@@ -39,9 +39,9 @@ class PreservationTest {
 
     @Test
     @Tag("F36")
-    void aFleetThatIsNotHeardIsKept() throws IOException {
+    void preservesInstancesWhenAllHeartbeatsAreLost() throws IOException {
         register("orders", 6);
-        live("orders", 6, 5);
+        advanceWithHeartbeats("orders", 6, 5);
         try (EventStream stream = EventStream.open(registry.uri(), "service=orders")) {
             assertThat(stream.next().instanceIds()).hasSize(6);
 
@@ -49,7 +49,7 @@ class PreservationTest {
 
             assertThat(registry.instances("orders")).hasSize(6);
             assertThat(suspects("orders")).isEqualTo(6);
-            live("orders", 6, 3);
+            advanceWithHeartbeats("orders", 6, 3);
             assertThat(registry.instances("orders")).hasSize(6);
             assertThat(suspects("orders")).isZero();
         }
@@ -79,10 +79,10 @@ class PreservationTest {
 
     @Test
     @Tag("F36")
-    void aSingleDeathIsBelieved() {
+    void expiresSingleDeadInstance() {
         register("orders", 6);
 
-        live("orders", 5, 7);
+        advanceWithHeartbeats("orders", 5, 7);
 
         assertThat(ids("orders")).containsExactly("i-0", "i-1", "i-2", "i-3", "i-4");
         assertThat(departures("orders")).containsExactly("i-5 ended");
@@ -95,7 +95,7 @@ class PreservationTest {
         clock.advance(Duration.ofSeconds(16));
         assertThat(registry.instances("orders")).hasSize(6);
 
-        live("orders", 5, 4);
+        advanceWithHeartbeats("orders", 5, 4);
 
         assertThat(ids("orders")).containsExactly("i-0", "i-1", "i-2", "i-3", "i-4");
     }
@@ -105,17 +105,17 @@ class PreservationTest {
     void preservesServiceWhenMostHeartbeatsAreLost() {
         register("orders", 3);
         register("users", 100);
-        live("users", 100, 8);
+        advanceWithHeartbeats("users", 100, 8);
 
         assertThat(registry.instances("orders")).hasSize(3);
         assertThat(suspects("orders")).isEqualTo(3);
-        live("users", 99, 7);
+        advanceWithHeartbeats("users", 99, 7);
         assertThat(registry.instances("users")).hasSize(99);
     }
 
     @Test
     @Tag("F36")
-    void theBoundIsHard() {
+    void stopsPreservingAfterMaxDuration() {
         register("orders", 6);
 
         clock.advance(Duration.ofMinutes(5));
@@ -132,7 +132,7 @@ class PreservationTest {
         register("bills", 2);
         register("users", 40);
 
-        live("users", 40, 7);
+        advanceWithHeartbeats("users", 40, 7);
 
         assertThat(registry.instances("orders")).isEmpty();
         assertThat(registry.instances("bills")).isEmpty();
@@ -144,7 +144,7 @@ class PreservationTest {
         register("orders", 6);
         register("users", 40);
 
-        live(Map.of("users", 40, "orders", 4), 7);
+        advanceWithHeartbeats(Map.of("users", 40, "orders", 4), 7);
 
         assertThat(registry.instances("orders")).hasSize(4);
     }
@@ -152,25 +152,25 @@ class PreservationTest {
     @Test
     @Tag("F36")
     @Tag("extended")
-    void leasesOfAServiceThatRunOutOneByOneArePreserved() {
+    void preservesServiceWhoseLeasesExpireGradually() {
         register("orders", 3);
         register("users", 40);
 
-        for (int left = 3; left > 0; left--) {
-            live(Map.of("users", 40, "orders", left), 4);
+        for (int survivors = 3; survivors > 0; survivors--) {
+            advanceWithHeartbeats(Map.of("users", 40, "orders", survivors), 4);
         }
-        live("users", 40, 10);
+        advanceWithHeartbeats("users", 40, 10);
 
         assertThat(ids("orders")).containsExactly("i-0", "i-1");
     }
 
     @Test
     @Tag("F36")
-    void leasesThatRunOutOneByOneArePreserved() {
+    void preservesLeasesThatExpireGradually() {
         register("orders", 6);
 
-        for (int left = 6; left > 0; left--) {
-            live("orders", left, 4);
+        for (int survivors = 6; survivors > 0; survivors--) {
+            advanceWithHeartbeats("orders", survivors, 4);
         }
         clock.advance(Duration.ofSeconds(10));
 
@@ -183,9 +183,9 @@ class PreservationTest {
     void expiresEachIsolatedFailure() {
         register("orders", 6);
 
-        for (int left = 5; left > 2; left--) {
-            live("orders", left, 14);
-            assertThat(registry.instances("orders")).hasSize(left);
+        for (int survivors = 5; survivors > 2; survivors--) {
+            advanceWithHeartbeats("orders", survivors, 14);
+            assertThat(registry.instances("orders")).hasSize(survivors);
         }
     }
 
@@ -196,12 +196,12 @@ class PreservationTest {
         registry = builder().selfPreservation(Duration.ofSeconds(20)).start();
         register("users", 40);
         register("orders", 10);
-        live(Map.of("users", 40, "orders", 4), 24);
+        advanceWithHeartbeats(Map.of("users", 40, "orders", 4), 24);
         assertThat(registry.instances("orders")).hasSize(10);
-        live(Map.of("users", 40, "orders", 4), 2);
+        advanceWithHeartbeats(Map.of("users", 40, "orders", 4), 2);
         assertThat(registry.instances("orders")).hasSize(4);
 
-        live(Map.of("users", 40, "orders", 3), 7);
+        advanceWithHeartbeats(Map.of("users", 40, "orders", 3), 7);
 
         assertThat(registry.instances("orders")).hasSize(3);
     }
@@ -211,14 +211,14 @@ class PreservationTest {
     void expiresNormallyAfterGlobalPreservationEnds() {
         registry.close();
         registry = builder().selfPreservation(Duration.ofSeconds(20)).start();
-        List<String> pairs = List.of("a", "b", "c", "d", "e");
-        pairs.forEach(service -> register(service, 2));
-        live(Map.of("d", 2, "e", 2), 24);
+        List<String> services = List.of("a", "b", "c", "d", "e");
+        services.forEach(service -> register(service, 2));
+        advanceWithHeartbeats(Map.of("d", 2, "e", 2), 24);
         assertThat(registry.instances()).hasSize(10);
-        live(Map.of("d", 2, "e", 2), 2);
+        advanceWithHeartbeats(Map.of("d", 2, "e", 2), 2);
         assertThat(registry.instances()).hasSize(4);
 
-        live(Map.of("d", 2, "e", 1), 7);
+        advanceWithHeartbeats(Map.of("d", 2, "e", 1), 7);
 
         assertThat(registry.instances()).hasSize(3);
     }
@@ -267,11 +267,11 @@ class PreservationTest {
                 .startsWith("i-10 deregistered")
                 .endsWith("i-41 deregistered");
 
-        live("orders", 2, 11);
+        advanceWithHeartbeats("orders", 2, 11);
         register("users", 1);
         registry.deregister("orders", "i-1");
         assertThat(departures("orders")).hasSize(32);
-        live("orders", 1, 2);
+        advanceWithHeartbeats("orders", 1, 2);
         register("orders", 3);
 
         assertThat(departures("orders")).isEmpty();
@@ -285,17 +285,17 @@ class PreservationTest {
         }
     }
 
-    private void live(String service, int count, int seconds) {
-        live(Map.of(service, count), seconds);
+    private void advanceWithHeartbeats(String service, int count, int seconds) {
+        advanceWithHeartbeats(Map.of(service, count), seconds);
     }
 
     /** Advances the clock while the first instances of each service send a heartbeat every 2 s. */
-    private void live(Map<String, Integer> counts, int seconds) {
+    private void advanceWithHeartbeats(Map<String, Integer> counts, int seconds) {
         Api api = Api.of(registry);
         for (int step = 0; step < seconds; step++) {
-            int first = step % 2;
+            int firstIndex = step % 2;
             counts.forEach((service, count) -> {
-                for (int i = first; i < count; i += 2) {
+                for (int i = firstIndex; i < count; i += 2) {
                     api.heartbeat(service, "i-" + i, "{}");
                 }
             });

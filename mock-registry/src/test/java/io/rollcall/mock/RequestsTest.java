@@ -33,7 +33,7 @@ class RequestsTest {
         api.heartbeat("orders", "o-2", "");
         api.get("/services");
 
-        List<RecordedRequest> requests = ended(3);
+        List<RecordedRequest> requests = awaitRequests(3);
 
         assertThat(requests)
                 .extracting(recorded -> recorded.request().operation())
@@ -47,35 +47,35 @@ class RequestsTest {
     }
 
     @Test
-    void aRequestThatIsRefusedIsRecordedWithoutItsService() {
+    void recordsRejectedRequestWithoutService() {
         api.register("{'serviceName':'orders','port':1}");
 
-        RecordedRequest refused = ended(1).get(0);
-        assertThat(refused.status()).isEqualTo(400);
-        assertThat(refused.request().services()).isEmpty();
+        RecordedRequest rejectedRequest = awaitRequests(1).get(0);
+        assertThat(rejectedRequest.status()).isEqualTo(400);
+        assertThat(rejectedRequest.request().services()).isEmpty();
     }
 
     @Test
-    void theFaultIsRecorded() {
+    void recordsInjectedFault() {
         registry.faults().on(Operation.SERVICES).respond(503).once();
         registry.faults().on(Operation.LEASES).reset().untilCleared();
         api.get("/services");
-        HttpRequest reset = HttpRequest.newBuilder(URI.create(registry.uri() + "/services/leases?service=orders"))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(registry.uri() + "/services/leases?service=orders"))
                 .build();
-        HttpClient.newHttpClient().sendAsync(reset, BodyHandlers.ofString());
+        HttpClient.newHttpClient().sendAsync(request, BodyHandlers.ofString());
 
         RequestPattern leases = RequestPattern.of(Operation.LEASES);
         await().until(() -> !registry.requests(leases).isEmpty());
-        RecordedRequest responded = registry.requests().get(0);
-        RecordedRequest unanswered = registry.requests(leases).get(0);
-        assertThat(responded.fault()).isEqualTo("services: respond 503");
-        assertThat(responded.status()).isEqualTo(503);
-        assertThat(unanswered.fault()).isEqualTo("leases: reset");
-        assertThat(unanswered.status()).isZero();
+        RecordedRequest servicesRequest = registry.requests().get(0);
+        RecordedRequest leasesRequest = registry.requests(leases).get(0);
+        assertThat(servicesRequest.fault()).isEqualTo("services: respond 503");
+        assertThat(servicesRequest.status()).isEqualTo(503);
+        assertThat(leasesRequest.fault()).isEqualTo("leases: reset");
+        assertThat(leasesRequest.status()).isZero();
     }
 
     @Test
-    void anOpenStreamIsRecordedBeforeItEnds() throws IOException {
+    void recordsStreamWhileOpen() throws IOException {
         try (EventStream stream = EventStream.open(registry.uri(), "service=orders&service=users")) {
             stream.next();
 
@@ -101,7 +101,7 @@ class RequestsTest {
             api.get("/services/s" + i + "/instances");
         }
 
-        assertThat(ended(5))
+        assertThat(awaitRequests(5))
                 .extracting(recorded -> recorded.request().services().get(0))
                 .containsExactly("s2", "s3", "s4", "s5", "s6");
         assertThat(registry.requests(RequestPattern.query("s3"))).hasSize(1);
@@ -110,30 +110,30 @@ class RequestsTest {
 
     @Test
     void recordsNothingIfJournalIsDisabled() {
-        try (MockRegistry silent = MockRegistry.builder().journalSize(0).start()) {
-            Api.of(silent).get("/services");
+        try (MockRegistry noJournalRegistry =
+                MockRegistry.builder().journalSize(0).start()) {
+            Api.of(noJournalRegistry).get("/services");
 
-            assertThat(silent.requests()).isEmpty();
+            assertThat(noJournalRegistry.requests()).isEmpty();
         }
     }
 
     @Test
-    void theRegistrysClockIsMovedByATest() {
-        try (MockRegistry patient =
+    void expiresLeaseWhenClockIsAdvanced() {
+        try (MockRegistry longTtlRegistry =
                 MockRegistry.builder().ttl(Duration.ofMinutes(10)).start()) {
-            Api.of(patient).register("{'serviceName':'orders','ip':'10.0.0.1','port':1}");
-            patient.clock().advance(Duration.ofMinutes(9));
-            assertThat(patient.instances("orders")).hasSize(1);
+            Api.of(longTtlRegistry).register("{'serviceName':'orders','ip':'10.0.0.1','port':1}");
+            longTtlRegistry.clock().advance(Duration.ofMinutes(9));
+            assertThat(longTtlRegistry.instances("orders")).hasSize(1);
 
-            patient.clock().advance(Duration.ofMinutes(2));
+            longTtlRegistry.clock().advance(Duration.ofMinutes(2));
 
-            assertThat(patient.instances("orders")).isEmpty();
+            assertThat(longTtlRegistry.instances("orders")).isEmpty();
         }
     }
 
-    /** Returns the recorded requests after the registry has responded to all of them. */
-    private List<RecordedRequest> ended(int number) {
-        await().until(() -> registry.requests().size() == number);
+    private List<RecordedRequest> awaitRequests(int count) {
+        await().until(() -> registry.requests().size() == count);
         return registry.requests();
     }
 }

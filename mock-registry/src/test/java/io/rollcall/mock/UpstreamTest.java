@@ -82,7 +82,7 @@ class UpstreamTest {
     }
 
     @Test
-    void aStoppedInstanceIsDeregistered() {
+    void deregistersStoppedInstance() {
         Upstream users = registry.upstream("users").instances(2).start();
         users.instance(0).status(RegisteredStatus.DRAINING);
         assertThat(registry.instances("users"))
@@ -120,7 +120,7 @@ class UpstreamTest {
     }
 
     @Test
-    void theSameSeedFailsTheSameRequests() throws Exception {
+    void failsSameRequestsWithSameSeed() throws Exception {
         List<Integer> first = statuses(7);
 
         assertThat(first).contains(200, 503);
@@ -140,7 +140,7 @@ class UpstreamTest {
     }
 
     @Test
-    void anInstanceChangesItsResponse() throws Exception {
+    void changesResponseOfRunningInstance() throws Exception {
         Upstream users = registry.upstream("users").start();
         users.instance(0).respond(500, "broken");
         users.instance(0).latency(Duration.ofMillis(1));

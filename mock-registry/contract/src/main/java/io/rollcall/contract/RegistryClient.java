@@ -33,7 +33,7 @@ record RegistryClient(URI registry, Map<String, String> headers) {
     private static final JsonMapper JSON = new JsonMapper();
 
     /** A fully read HTTP response. */
-    record Answer(int status, HttpHeaders headers, String body) {
+    record Response(int status, HttpHeaders headers, String body) {
         JsonNode json() {
             return JSON.readTree(body);
         }
@@ -71,45 +71,46 @@ record RegistryClient(URI registry, Map<String, String> headers) {
         return text.replace('\'', '"');
     }
 
-    Answer register(String instance) {
+    Response register(String instance) {
         return send("POST", "/services/register", toDoubleQuotes(instance));
     }
 
-    Answer get(String path, String... further) {
-        return send("GET", path, "", further);
+    Response get(String path, String... extraHeaders) {
+        return send("GET", path, "", extraHeaders);
     }
 
-    Answer put(String path, String body) {
+    Response put(String path, String body) {
         return send("PUT", path, toDoubleQuotes(body));
     }
 
-    Answer delete(String path) {
+    Response delete(String path) {
         return send("DELETE", path, "");
     }
 
-    private Answer send(String method, String path, String body, String... further) {
-        HttpRequest.Builder request = request(path, further)
+    private Response send(String method, String path, String body, String... extraHeaders) {
+        HttpRequest.Builder request = request(path, extraHeaders)
                 .timeout(TIMEOUT)
                 .method(method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
         if (!body.isEmpty()) {
             request.header("Content-Type", "application/json");
         }
-        HttpResponse<String> response = exchange(request.build(), BodyHandlers.ofString());
-        Answer answer = new Answer(response.statusCode(), response.headers(), response.body());
-        assertThat(CONTRACT.responseFaults(method, path, answer.status, answer.header("Content-Type"), answer.body))
-                .as("%s %s → %s", method, path, answer)
+        HttpResponse<String> httpResponse = exchange(request.build(), BodyHandlers.ofString());
+        Response response = new Response(httpResponse.statusCode(), httpResponse.headers(), httpResponse.body());
+        assertThat(CONTRACT.responseFaults(
+                        method, path, response.status, response.header("Content-Type"), response.body))
+                .as("%s %s → %s", method, path, response)
                 .isEmpty();
-        assertThat(answer.header("X-Rollcall-Incarnation"))
+        assertThat(response.header("X-Rollcall-Incarnation"))
                 .as("X-Rollcall-Incarnation of %s %s", method, path)
                 .isNotEmpty();
-        return answer;
+        return response;
     }
 
-    private HttpRequest.Builder request(String path, String... further) {
+    private HttpRequest.Builder request(String path, String... extraHeaders) {
         HttpRequest.Builder request = HttpRequest.newBuilder(registry.resolve(path));
         headers.forEach(request::header);
-        for (int i = 0; i < further.length; i += 2) {
-            request.header(further[i], further[i + 1]);
+        for (int i = 0; i < extraHeaders.length; i += 2) {
+            request.header(extraHeaders[i], extraHeaders[i + 1]);
         }
         return request;
     }
@@ -125,9 +126,9 @@ record RegistryClient(URI registry, Map<String, String> headers) {
     }
 
     /** Opens an event stream. */
-    Events events(String query, String... further) {
+    Events openEvents(String query, String... extraHeaders) {
         HttpResponse<InputStream> response =
-                exchange(request("/services/events?" + query, further).build(), BodyHandlers.ofInputStream());
+                exchange(request("/services/events?" + query, extraHeaders).build(), BodyHandlers.ofInputStream());
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.headers().firstValue("Content-Type"))
                 .hasValueSatisfying(type -> assertThat(type).startsWith("text/event-stream"));
@@ -137,11 +138,11 @@ record RegistryClient(URI registry, Map<String, String> headers) {
     /** A server-sent event that contains either a full snapshot or the changes since the previous event. */
     record Event(String type, long id, JsonNode json) {
         /** Applies this event to a set of instance IDs and returns the result. */
-        Set<String> idsAfter(Set<String> before) {
+        Set<String> idsAfter(Set<String> previousIds) {
             if (type.equals("snapshot")) {
                 return new TreeSet<>(ids());
             }
-            Set<String> ids = new TreeSet<>(before);
+            Set<String> ids = new TreeSet<>(previousIds);
             ids.addAll(json.path("changed").findValuesAsString("instanceId"));
             json.path("removed").findValuesAsString("instanceId").forEach(ids::remove);
             return ids;
@@ -194,9 +195,9 @@ record RegistryClient(URI registry, Map<String, String> headers) {
         }
 
         /** Skips events until an event matches the predicate, and returns that event. */
-        Event until(Predicate<Event> wanted) {
+        Event skipUntil(Predicate<Event> condition) {
             Event event = next();
-            while (!wanted.test(event)) {
+            while (!condition.test(event)) {
                 event = next();
             }
             return event;

@@ -3,9 +3,9 @@ package io.rollcall.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.rollcall.contract.RegistryClient.Answer;
 import io.rollcall.contract.RegistryClient.Event;
 import io.rollcall.contract.RegistryClient.Events;
+import io.rollcall.contract.RegistryClient.Response;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +37,7 @@ import tools.jackson.databind.JsonNode;
  */
 @Timeout(120)
 public abstract class RegistryCompatibility {
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     private final String service = "compatibility-" + UUID.randomUUID();
 
@@ -58,7 +58,7 @@ public abstract class RegistryCompatibility {
      * the expiry test.
      */
     protected void pass(Duration ttl) {
-        assumeTrue(ttl.compareTo(LONGEST_WAIT) <= 0, "leases last " + ttl + ", longer than " + LONGEST_WAIT);
+        assumeTrue(ttl.compareTo(MAX_WAIT) <= 0, "leases last " + ttl + ", longer than " + MAX_WAIT);
     }
 
     private RegistryClient client() {
@@ -66,18 +66,18 @@ public abstract class RegistryCompatibility {
     }
 
     /** Registers an instance of this test's service. The additional JSON fields may use single quotes. */
-    private Answer register(String id, String further) {
-        Answer answer = client().register("{'serviceName':'" + service + "','instanceId':'" + id
-                + "','ip':'10.0.0.5','port':8080" + (further.isEmpty() ? "" : "," + further) + "}");
-        assertThat(answer.status()).as("%s", answer).isEqualTo(201);
-        return answer;
+    private Response register(String id, String extraFields) {
+        Response response = client().register("{'serviceName':'" + service + "','instanceId':'" + id
+                + "','ip':'10.0.0.5','port':8080" + (extraFields.isEmpty() ? "" : "," + extraFields) + "}");
+        assertThat(response.status()).as("%s", response).isEqualTo(201);
+        return response;
     }
 
-    private Answer list(String query, String... headers) {
+    private Response list(String query, String... headers) {
         return client().get("/services/" + service + "/instances" + query, headers);
     }
 
-    private String instance(String id) {
+    private String instancePath(String id) {
         return "/services/" + service + "/instances/" + id;
     }
 
@@ -89,18 +89,19 @@ public abstract class RegistryCompatibility {
                         + "'metadata':{'version':'1.10','weight':70,'flag':true,'note':'ü'}");
 
         assertThat(list("").ids()).containsExactly("a");
-        JsonNode listed = list("").json().at("/instances/0");
+        JsonNode instance = list("").json().at("/instances/0");
         RegistryClient.json("{'serviceName':'" + service + "','ip':'10.0.0.5','port':8080,'secure':true,"
                         + "'status':'STARTING','generation':3,'timestamp':1700000000000,"
                         + "'metadata':{'flag':'true','note':'ü','version':'1.10','weight':'70'}}")
                 .properties()
-                .forEach(sent ->
-                        assertThat(listed.get(sent.getKey())).as(sent.getKey()).isEqualTo(sent.getValue()));
+                .forEach(field -> assertThat(instance.get(field.getKey()))
+                        .as(field.getKey())
+                        .isEqualTo(field.getValue()));
     }
 
     @Test
-    void theLeaseIsLongerThanTheTimeBetweenHeartbeats() {
-        Answer lease = register("a", "");
+    void grantsTtlLongerThanHeartbeatInterval() {
+        Response lease = register("a", "");
 
         assertThat(lease.number("/heartbeatMillis")).isPositive().isLessThan(lease.number("/ttlMillis"));
         assertThat(lease.text("/instanceId")).isEqualTo("a");
@@ -108,14 +109,14 @@ public abstract class RegistryCompatibility {
 
     @Test
     void derivesSameIdFromSameAddress() {
-        String plain = "{'serviceName':'" + service + "','ip':'10.0.0.5','port':8080}";
+        String registration = "{'serviceName':'" + service + "','ip':'10.0.0.5','port':8080}";
 
-        String first = client().register(plain).text("/instanceId");
-        String second = client().register(plain).text("/instanceId");
-        String other = client().register(plain.replace("8080", "8081")).text("/instanceId");
+        String firstId = client().register(registration).text("/instanceId");
+        String secondId = client().register(registration).text("/instanceId");
+        String otherId = client().register(registration.replace("8080", "8081")).text("/instanceId");
 
-        assertThat(second).isEqualTo(first).isNotEqualTo(other);
-        assertThat(list("").ids()).containsExactlyInAnyOrder(first, other);
+        assertThat(secondId).isEqualTo(firstId).isNotEqualTo(otherId);
+        assertThat(list("").ids()).containsExactlyInAnyOrder(firstId, otherId);
     }
 
     @Test
@@ -126,36 +127,36 @@ public abstract class RegistryCompatibility {
     }
 
     @Test
-    void onlyAChangeRaisesTheRevision() {
+    void raisesRevisionOnlyOnChange() {
         register("a", "'timestamp':1");
-        long first = list("").number("/revision");
+        long firstRevision = list("").number("/revision");
 
         register("a", "'timestamp':1");
-        client().put(instance("a") + "/heartbeat", "{'status':'UP'}");
-        assertThat(list("").number("/revision")).isEqualTo(first);
+        client().put(instancePath("a") + "/heartbeat", "{'status':'UP'}");
+        assertThat(list("").number("/revision")).isEqualTo(firstRevision);
 
         register("a", "'timestamp':1,'metadata':{'version':'2'}");
-        assertThat(list("").number("/revision")).isGreaterThan(first);
+        assertThat(list("").number("/revision")).isGreaterThan(firstRevision);
     }
 
     @Test
-    void aHeartbeatMayChangeTheStatus() {
+    void updatesStatusFromHeartbeat() {
         register("a", "");
 
-        assertThat(client().put(instance("a") + "/heartbeat", "{'status':'DRAINING'}")
+        assertThat(client().put(instancePath("a") + "/heartbeat", "{'status':'DRAINING'}")
                         .status())
                 .isEqualTo(204);
-        assertThat(client().put(instance("a") + "/heartbeat", "").status()).isEqualTo(204);
+        assertThat(client().put(instancePath("a") + "/heartbeat", "").status()).isEqualTo(204);
 
         assertThat(list("").text("/instances/0/status")).isEqualTo("DRAINING");
     }
 
     @Test
     void heartbeatOfUnknownInstanceReturns404() {
-        assertThat(client().put(instance("a") + "/heartbeat", "").status()).isEqualTo(404);
+        assertThat(client().put(instancePath("a") + "/heartbeat", "").status()).isEqualTo(404);
 
         register("a", "'generation':1");
-        assertThat(client().put(instance("a") + "/heartbeat", "{'generation':2}")
+        assertThat(client().put(instancePath("a") + "/heartbeat", "{'generation':2}")
                         .status())
                 .isEqualTo(404);
     }
@@ -165,13 +166,14 @@ public abstract class RegistryCompatibility {
         register("a", "'generation':1");
         register("a", "'generation':2,'metadata':{'version':'2'}");
 
-        Answer older = client().register("{'serviceName':'" + service
+        Response olderResponse = client().register("{'serviceName':'" + service
                 + "','instanceId':'a','ip':'10.0.0.5','port':8080,'generation':1}");
-        assertThat(older.status()).isEqualTo(409);
-        assertThat(client().put(instance("a") + "/heartbeat", "{'generation':1}")
+        assertThat(olderResponse.status()).isEqualTo(409);
+        assertThat(client().put(instancePath("a") + "/heartbeat", "{'generation':1}")
                         .status())
                 .isEqualTo(409);
-        assertThat(client().delete(instance("a") + "?generation=1").status()).isEqualTo(409);
+        assertThat(client().delete(instancePath("a") + "?generation=1").status())
+                .isEqualTo(409);
 
         assertThat(list("").text("/instances/0/metadata/version")).isEqualTo("2");
     }
@@ -180,21 +182,21 @@ public abstract class RegistryCompatibility {
     void reportsDepartureReasonAfterDeregistration() {
         register("a", "");
         register("b", "");
-        client().put(instance("b") + "/heartbeat", "{'status':'DRAINING'}");
+        client().put(instancePath("b") + "/heartbeat", "{'status':'DRAINING'}");
 
-        assertThat(client().delete(instance("a")).status()).isEqualTo(204);
-        assertThat(client().delete(instance("b")).status()).isEqualTo(204);
-        assertThat(client().delete(instance("a")).status()).isEqualTo(404);
+        assertThat(client().delete(instancePath("a")).status()).isEqualTo(204);
+        assertThat(client().delete(instancePath("b")).status()).isEqualTo(204);
+        assertThat(client().delete(instancePath("a")).status()).isEqualTo(404);
 
-        Answer list = list("");
+        Response list = list("");
         assertThat(list.ids()).isEmpty();
         assertThat(list.json().at("/departures").findValuesAsString("reason"))
                 .containsExactly("deregistered", "drained");
     }
 
     @Test
-    void anUnknownServiceIsAnEmptyList() {
-        Answer list = list("");
+    void returnsEmptyListForUnknownService() {
+        Response list = list("");
 
         assertThat(list.status()).isEqualTo(200);
         assertThat(list.ids()).isEmpty();
@@ -231,7 +233,7 @@ public abstract class RegistryCompatibility {
         register("a", "");
         assertThat(services()).contains(service);
 
-        client().delete(instance("a"));
+        client().delete(instancePath("a"));
         assertThat(services()).doesNotContain(service);
     }
 
@@ -259,7 +261,7 @@ public abstract class RegistryCompatibility {
     @Test
     void streamSendsSnapshotThenEachChange() {
         register("a", "");
-        try (Events events = client().events("service=" + service)) {
+        try (Events events = client().openEvents("service=" + service)) {
             Event first = events.next();
             assertThat(first.ids()).containsExactly("a");
 
@@ -268,9 +270,9 @@ public abstract class RegistryCompatibility {
             assertThat(second.ids()).containsExactly("a", "b");
             assertThat(second.id()).isGreaterThan(first.id());
 
-            client().delete(instance("a"));
-            client().delete(instance("b"));
-            assertThat(events.until(event -> event.ids().isEmpty()).id()).isGreaterThan(second.id());
+            client().delete(instancePath("a"));
+            client().delete(instancePath("b"));
+            assertThat(events.skipUntil(event -> event.ids().isEmpty()).id()).isGreaterThan(second.id());
         }
     }
 
@@ -278,19 +280,20 @@ public abstract class RegistryCompatibility {
     void leasesOfManyInstancesAreRenewedTogether() {
         register("a", "'generation':3");
         register("b", "'generation':3");
-        String group = "/services/heartbeats?group=" + UUID.randomUUID();
-        Answer unknown = client().put(group, "");
-        assertThat(unknown.status()).isEqualTo(404);
+        String groupPath = "/services/heartbeats?group=" + UUID.randomUUID();
+        Response unknownGroupResponse = client().put(groupPath, "");
+        assertThat(unknownGroupResponse.status()).isEqualTo(404);
 
-        Answer renewed = client().put(group, "{'heartbeats':[" + renewal("a", 3) + "," + renewal("b", 3) + "]}");
+        Response renewalResponse =
+                client().put(groupPath, "{'heartbeats':[" + renewal("a", 3) + "," + renewal("b", 3) + "]}");
 
-        assumeTrue(renewed.status() != 404, "the registry implements only version 1.0 of the contract");
-        assertThat(renewed.status()).isEqualTo(204);
-        assertThat(client().put(group, "").status()).isEqualTo(204);
-        client().delete(instance("a"));
-        Answer rejected = client().put(group, "");
-        assertThat(rejected.status()).isEqualTo(200);
-        assertThat(rejected.json().path("refused").findValuesAsString("instanceId"))
+        assumeTrue(renewalResponse.status() != 404, "the registry implements only version 1.0 of the contract");
+        assertThat(renewalResponse.status()).isEqualTo(204);
+        assertThat(client().put(groupPath, "").status()).isEqualTo(204);
+        client().delete(instancePath("a"));
+        Response rejectionResponse = client().put(groupPath, "");
+        assertThat(rejectionResponse.status()).isEqualTo(200);
+        assertThat(rejectionResponse.json().path("refused").findValuesAsString("instanceId"))
                 .containsExactly("a");
     }
 
@@ -302,20 +305,20 @@ public abstract class RegistryCompatibility {
     @Test
     void incrementalChangesProduceCurrentState() {
         List.of("a", "b", "c", "d", "e").forEach(id -> register(id, ""));
-        try (Events events = client().events("changes=true&service=" + service)) {
-            Event last = events.next();
-            assertThat(last.type()).isEqualTo("snapshot");
-            Set<String> ids = last.idsAfter(Set.of());
+        try (Events events = client().openEvents("changes=true&service=" + service)) {
+            Event lastEvent = events.next();
+            assertThat(lastEvent.type()).isEqualTo("snapshot");
+            Set<String> ids = lastEvent.idsAfter(Set.of());
 
             register("f", "");
-            client().delete(instance("a"));
+            client().delete(instancePath("a"));
             while (!ids.equals(Set.of("b", "c", "d", "e", "f"))) {
                 Event event = events.next();
                 if (event.type().equals("changes")) {
-                    assertThat(event.json().path("since").longValue()).isEqualTo(last.id());
+                    assertThat(event.json().path("since").longValue()).isEqualTo(lastEvent.id());
                 }
                 ids = event.idsAfter(ids);
-                last = event;
+                lastEvent = event;
             }
         }
     }
@@ -323,24 +326,24 @@ public abstract class RegistryCompatibility {
     @Test
     void streamResumesFromLastEventId() {
         register("a", "");
-        Event last;
-        try (Events events = client().events("service=" + service)) {
-            last = events.next();
+        Event lastEvent;
+        try (Events events = client().openEvents("service=" + service)) {
+            lastEvent = events.next();
         }
 
-        try (Events events = client().events(
+        try (Events events = client().openEvents(
                         "service=" + service,
                         "Last-Event-ID",
-                        Long.toString(last.id()),
+                        Long.toString(lastEvent.id()),
                         "X-Rollcall-Incarnation",
-                        last.incarnation())) {
+                        lastEvent.incarnation())) {
             register("b", "");
             assertThat(events.next().ids()).containsExactly("a", "b");
         }
-        try (Events events = client().events(
+        try (Events events = client().openEvents(
                         "service=" + service,
                         "Last-Event-ID",
-                        Long.toString(last.id() + 1_000),
+                        Long.toString(lastEvent.id() + 1_000),
                         "X-Rollcall-Incarnation",
                         "another")) {
             assertThat(events.next().ids()).containsExactly("a", "b");
@@ -348,13 +351,13 @@ public abstract class RegistryCompatibility {
     }
 
     @Test
-    void anInstanceThatSendsNoHeartbeatsExpires() {
+    void expiresInstanceWithoutHeartbeats() {
         Duration ttl = Duration.ofMillis(register("a", "").number("/ttlMillis"));
-        try (Events events = client().events("service=" + service)) {
+        try (Events events = client().openEvents("service=" + service)) {
             pass(ttl);
-            Event gone = events.until(event -> event.ids().isEmpty());
+            Event expiryEvent = events.skipUntil(event -> event.ids().isEmpty());
 
-            assertThat(gone.json().at("/departures").findValuesAsString("reason"))
+            assertThat(expiryEvent.json().at("/departures").findValuesAsString("reason"))
                     .containsAnyOf("expired", "ended");
         }
     }

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class SystemClock implements RegistryClock {
     private static final Logger LOG = System.getLogger(SystemClock.class.getName());
-    private static final Duration LAST_RUN = Duration.ofSeconds(2);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
     private final List<Task> tasks = new CopyOnWriteArrayList<>();
     private volatile long offsetNanos;
@@ -37,13 +37,13 @@ final class SystemClock implements RegistryClock {
     @Override
     public synchronized void advance(Duration duration) {
         Require.that(!duration.isNegative(), "duration", duration, "not negative");
-        long target = nanos() + duration.toNanos();
-        for (Optional<Task> next = dueBy(target); next.isPresent(); next = dueBy(target)) {
+        long targetNanos = nanos() + duration.toNanos();
+        for (Optional<Task> next = nextTaskDueBy(targetNanos); next.isPresent(); next = nextTaskDueBy(targetNanos)) {
             Task task = next.get();
-            moveTo(task.due);
+            moveTo(task.dueNanos);
             task.run();
         }
-        moveTo(target);
+        moveTo(targetNanos);
     }
 
     @Override
@@ -51,18 +51,20 @@ final class SystemClock implements RegistryClock {
         return offsetNanos > 0;
     }
 
-    private void moveTo(long moment) {
-        offsetNanos = Math.max(offsetNanos, moment - System.nanoTime());
+    private void moveTo(long targetNanos) {
+        offsetNanos = Math.max(offsetNanos, targetNanos - System.nanoTime());
     }
 
-    private Optional<Task> dueBy(long moment) {
-        return tasks.stream().filter(task -> task.due - moment <= 0).min(Comparator.comparingLong(task -> task.due));
+    private Optional<Task> nextTaskDueBy(long targetNanos) {
+        return tasks.stream()
+                .filter(task -> task.dueNanos - targetNanos <= 0)
+                .min(Comparator.comparingLong(task -> task.dueNanos));
     }
 
     @Override
     public Repeating every(String name, Duration period, Runnable work) {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, run -> {
-            Thread thread = new Thread(run, name);
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, runnable -> {
+            Thread thread = new Thread(runnable, name);
             thread.setDaemon(true);
             return thread;
         });
@@ -71,14 +73,14 @@ final class SystemClock implements RegistryClock {
         timer.scheduleWithFixedDelay(task::run, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
         return () -> {
             tasks.remove(task);
-            end(timer);
+            shutDown(timer);
         };
     }
 
-    private static void end(ScheduledThreadPoolExecutor timer) {
+    private static void shutDown(ScheduledThreadPoolExecutor timer) {
         timer.shutdownNow();
         try {
-            timer.awaitTermination(LAST_RUN.toNanos(), TimeUnit.NANOSECONDS);
+            timer.awaitTermination(SHUTDOWN_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -89,13 +91,13 @@ final class SystemClock implements RegistryClock {
         private final Runnable work;
         private final long periodNanos;
         /** The time of the next run, in this clock's nanoseconds. */
-        private volatile long due;
+        private volatile long dueNanos;
 
         private Task(String name, Runnable work, long periodNanos) {
             this.name = name;
             this.work = work;
             this.periodNanos = periodNanos;
-            this.due = nanos() + periodNanos;
+            this.dueNanos = nanos() + periodNanos;
         }
 
         private synchronized void run() {
@@ -104,7 +106,7 @@ final class SystemClock implements RegistryClock {
             } catch (RuntimeException | Error failure) {
                 LOG.log(Level.ERROR, name + " failed and will run again at the next interval", failure);
             } finally {
-                due = nanos() + periodNanos;
+                dueNanos = nanos() + periodNanos;
             }
         }
     }

@@ -19,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class VirtualClock implements RegistryClock {
     private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
-    private final Object movement = new Object();
+    private final Object advanceLock = new Object();
     private final List<Task> tasks = new CopyOnWriteArrayList<>();
     private volatile long nanos;
 
@@ -43,15 +43,17 @@ public final class VirtualClock implements RegistryClock {
     @Override
     public void advance(Duration duration) {
         Require.that(!duration.isNegative(), "duration", duration, "not negative");
-        synchronized (movement) {
-            long target = nanos + duration.toNanos();
-            for (Optional<Task> next = dueBy(target); next.isPresent(); next = dueBy(target)) {
+        synchronized (advanceLock) {
+            long targetNanos = nanos + duration.toNanos();
+            for (Optional<Task> next = nextTaskDueBy(targetNanos);
+                    next.isPresent();
+                    next = nextTaskDueBy(targetNanos)) {
                 Task task = next.get();
-                nanos = Math.max(nanos, task.due);
-                task.due = nanos + task.period;
+                nanos = Math.max(nanos, task.dueNanos);
+                task.dueNanos = nanos + task.periodNanos;
                 task.work.run();
             }
-            nanos = target;
+            nanos = targetNanos;
         }
     }
 
@@ -63,7 +65,7 @@ public final class VirtualClock implements RegistryClock {
      */
     public void pause(Duration duration) {
         Require.that(!duration.isNegative(), "duration", duration, "not negative");
-        synchronized (movement) {
+        synchronized (advanceLock) {
             nanos += duration.toNanos();
             advance(Duration.ZERO);
         }
@@ -71,24 +73,26 @@ public final class VirtualClock implements RegistryClock {
 
     @Override
     public Repeating every(String name, Duration period, Runnable task) {
-        Task added = new Task(task, period.toNanos(), nanos + period.toNanos());
-        tasks.add(added);
-        return () -> tasks.remove(added);
+        Task scheduledTask = new Task(task, period.toNanos(), nanos + period.toNanos());
+        tasks.add(scheduledTask);
+        return () -> tasks.remove(scheduledTask);
     }
 
-    private Optional<Task> dueBy(long moment) {
-        return tasks.stream().filter(task -> task.due <= moment).min(Comparator.comparingLong(task -> task.due));
+    private Optional<Task> nextTaskDueBy(long targetNanos) {
+        return tasks.stream()
+                .filter(task -> task.dueNanos <= targetNanos)
+                .min(Comparator.comparingLong(task -> task.dueNanos));
     }
 
     private static final class Task {
         final Runnable work;
-        final long period;
-        long due;
+        final long periodNanos;
+        long dueNanos;
 
-        Task(Runnable work, long period, long due) {
+        Task(Runnable work, long periodNanos, long dueNanos) {
             this.work = work;
-            this.period = period;
-            this.due = due;
+            this.periodNanos = periodNanos;
+            this.dueNanos = dueNanos;
         }
     }
 }

@@ -44,8 +44,8 @@ public final class FaultBuilder {
      * Restricts the fault to a random fraction of the matching requests. The fraction must be greater than 0 and at
      * most 1. The default is 1.
      */
-    public FaultBuilder share(double ofRequests) {
-        return new FaultBuilder(faults, pattern, ofRequests);
+    public FaultBuilder share(double fraction) {
+        return new FaultBuilder(faults, pattern, fraction);
     }
 
     /** Responds with the given status and an RFC 9457 problem body, without processing the request. */
@@ -58,7 +58,7 @@ public final class FaultBuilder {
 
     /** Responds with the given status and JSON body, without processing the request. */
     public FaultSchedule respond(int status, String body) {
-        return order(new FaultEffect(FaultEffect.Kind.RESPOND, status, body));
+        return withEffect(new FaultEffect(FaultEffect.Kind.RESPOND, status, body));
     }
 
     /** Processes the request after a fixed delay. */
@@ -67,48 +67,48 @@ public final class FaultBuilder {
     }
 
     /** Processes the request after a random delay, uniformly distributed between the given bounds. */
-    public FaultSchedule delay(Duration shortest, Duration longest) {
-        return order(FaultEffect.of(FaultEffect.Kind.DELAY)).after(shortest, longest);
+    public FaultSchedule delay(Duration min, Duration max) {
+        return withEffect(FaultEffect.of(FaultEffect.Kind.DELAY)).after(min, max);
     }
 
     /** Closes the connection without processing the request or sending a response. */
     public FaultSchedule reset() {
-        return order(FaultEffect.of(FaultEffect.Kind.RESET));
+        return withEffect(FaultEffect.of(FaultEffect.Kind.RESET));
     }
 
     /** Leaves the request unprocessed and sends no response. The connection is closed when the fault is cleared. */
     public FaultSchedule hang() {
-        return order(FaultEffect.of(FaultEffect.Kind.HANG));
+        return withEffect(FaultEffect.of(FaultEffect.Kind.HANG));
     }
 
     /** Processes the request, but closes the connection after sending half of the response body. */
     public FaultSchedule truncate() {
-        return order(FaultEffect.of(FaultEffect.Kind.TRUNCATE));
+        return withEffect(FaultEffect.of(FaultEffect.Kind.TRUNCATE));
     }
 
     /** Responds with status 200 and malformed JSON, without processing the request. */
     public FaultSchedule garbage() {
-        return order(FaultEffect.of(FaultEffect.Kind.GARBAGE));
+        return withEffect(FaultEffect.of(FaultEffect.Kind.GARBAGE));
     }
 
     /** Responds with an empty instance list at the current revision, to simulate data loss. */
     public FaultSchedule emptyList() {
-        return order(FaultEffect.of(FaultEffect.Kind.EMPTY_LIST));
+        return withEffect(FaultEffect.of(FaultEffect.Kind.EMPTY_LIST));
     }
 
     /** Responds with revision 0, to simulate a registry with stale data. */
     public FaultSchedule staleRevision() {
-        return order(FaultEffect.of(FaultEffect.Kind.STALE_REVISION));
+        return withEffect(FaultEffect.of(FaultEffect.Kind.STALE_REVISION));
     }
 
     /** Responds with success but ignores the request. For example, a heartbeat does not renew the lease. */
     public FaultSchedule ignore() {
-        return order(FaultEffect.of(FaultEffect.Kind.IGNORE));
+        return withEffect(FaultEffect.of(FaultEffect.Kind.IGNORE));
     }
 
     /** Expires the lease just before processing the heartbeat, so that the registry responds with status 404. */
     public FaultSchedule loseLease() {
-        return order(FaultEffect.of(FaultEffect.Kind.LOSE_LEASE));
+        return withEffect(FaultEffect.of(FaultEffect.Kind.LOSE_LEASE));
     }
 
     /**
@@ -117,10 +117,10 @@ public final class FaultBuilder {
      * @throws IllegalArgumentException if the kind is {@link FaultEffect.Kind#RESPOND}, which needs a status
      */
     public FaultSchedule effect(FaultEffect.Kind kind) {
-        return order(FaultEffect.of(kind));
+        return withEffect(FaultEffect.of(kind));
     }
 
-    private FaultSchedule order(FaultEffect effect) {
+    private FaultSchedule withEffect(FaultEffect effect) {
         return new FaultSchedule(
                 faults,
                 new FaultSpec(

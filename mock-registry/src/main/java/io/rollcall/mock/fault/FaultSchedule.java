@@ -24,8 +24,8 @@ public final class FaultSchedule {
     }
 
     /** Delays the effect by a random duration, uniformly distributed between the given bounds. */
-    public FaultSchedule after(Duration shortest, Duration longest) {
-        return new FaultSchedule(faults, with(shortest, longest, spec.times(), spec.lasting()));
+    public FaultSchedule after(Duration min, Duration max) {
+        return new FaultSchedule(faults, copySpec(min, max, spec.times(), spec.lasting()));
     }
 
     /** Injects the fault into the next matching request. */
@@ -35,12 +35,12 @@ public final class FaultSchedule {
 
     /** Injects the fault into the given number of matching requests. */
     public Fault times(int requests) {
-        return faults.order(with(spec.minDelay(), spec.maxDelay(), requests, Optional.empty()));
+        return faults.order(copySpec(spec.minDelay(), spec.maxDelay(), requests, Optional.empty()));
     }
 
     /** Injects the fault into all matching requests for the given duration, measured on the registry's clock. */
     public Fault lasting(Duration duration) {
-        return faults.order(with(spec.minDelay(), spec.maxDelay(), Integer.MAX_VALUE, Optional.of(duration)));
+        return faults.order(copySpec(spec.minDelay(), spec.maxDelay(), Integer.MAX_VALUE, Optional.of(duration)));
     }
 
     /** Injects the fault into all matching requests until you call {@link Fault#clear()} or {@link Faults#clear()}. */
@@ -48,7 +48,7 @@ public final class FaultSchedule {
         return faults.order(spec);
     }
 
-    private FaultSpec with(Duration shortest, Duration longest, int times, Optional<Duration> lasting) {
-        return new FaultSpec(spec.pattern(), spec.share(), spec.effect(), shortest, longest, times, lasting);
+    private FaultSpec copySpec(Duration minDelay, Duration maxDelay, int times, Optional<Duration> duration) {
+        return new FaultSpec(spec.pattern(), spec.share(), spec.effect(), minDelay, maxDelay, times, duration);
     }
 }

@@ -45,16 +45,17 @@ public record FaultSpec(
                 "at least the shortest delay, " + Require.formatValue(minDelay));
         Require.that(times >= 1, "times", times, "at least 1");
         Require.that(lasting.isEmpty() || !lasting.get().isNegative(), "lasting", lasting, "at least 0");
-        Set<Operation> others = EnumSet.copyOf(pattern.operations());
-        others.removeAll(effect.kind().operations());
-        Require.that(others.isEmpty(), "effect", effect, "one that applies to " + others);
+        Set<Operation> unsupportedOperations = EnumSet.copyOf(pattern.operations());
+        unsupportedOperations.removeAll(effect.kind().operations());
+        Require.that(unsupportedOperations.isEmpty(), "effect", effect, "one that applies to " + unsupportedOperations);
     }
 
     /** Returns a description such as {@code heartbeat of order-service: respond 503}. */
     @Override
     public String toString() {
-        String delay = maxDelay.isZero() ? "" : " after " + minDelay.toMillis() + " to " + maxDelay.toMillis() + " ms";
-        String partly = share < 1 ? " for a share of " + share : "";
-        return pattern + ": " + effect + delay + partly;
+        String delaySuffix =
+                maxDelay.isZero() ? "" : " after " + minDelay.toMillis() + " to " + maxDelay.toMillis() + " ms";
+        String shareSuffix = share < 1 ? " for a share of " + share : "";
+        return pattern + ": " + effect + delaySuffix + shareSuffix;
     }
 }

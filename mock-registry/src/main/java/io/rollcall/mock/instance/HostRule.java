@@ -25,13 +25,13 @@ final class HostRule {
     private static final Pattern ADDRESS =
             Pattern.compile(IPV4 + "|([0-9A-Fa-f]{0,4}:){2,8}([0-9A-Fa-f]{0,4}|" + IPV4 + ")");
     /** Matches unspecified and broadcast IPv4 addresses in hexadecimal notation. */
-    private static final Pattern UNUSABLE = Pattern.compile("00.{6}|f{8}");
+    private static final Pattern UNUSABLE_IPV4 = Pattern.compile("00.{6}|f{8}");
     /** Matches IPv6 addresses that embed an IPv4 address: 6to4 (RFC 3056), IPv4-compatible and NAT64. */
-    private static final Pattern EMBEDDING = Pattern.compile("(2002|0{24}|0064ff9b0{16})(?<ipv4>.{8}).*");
+    private static final Pattern EMBEDDED_IPV4 = Pattern.compile("(2002|0{24}|0064ff9b0{16})(?<ipv4>.{8}).*");
 
     private HostRule() {}
 
-    static boolean isLegal(String host) {
+    static boolean isValid(String host) {
         if (host.isEmpty() || host.length() > MAX_LENGTH) {
             return false;
         }
@@ -43,7 +43,7 @@ final class HostRule {
         try {
             // The string is an IP address, so no DNS lookup occurs.
             return ADDRESS.matcher(text).matches() && isUsable(InetAddress.getByName(text));
-        } catch (UnknownHostException noAddress) {
+        } catch (UnknownHostException e) {
             return false;
         }
     }
@@ -52,12 +52,12 @@ final class HostRule {
         String hex = HexFormat.of().formatHex(address.getAddress());
         if (address.isLinkLocalAddress()
                 || address.isMulticastAddress()
-                || UNUSABLE.matcher(hex).matches()) {
+                || UNUSABLE_IPV4.matcher(hex).matches()) {
             return false;
         }
-        Matcher embedding = EMBEDDING.matcher(hex);
+        Matcher matcher = EMBEDDED_IPV4.matcher(hex);
         return address.isLoopbackAddress()
-                || !embedding.matches()
-                || isUsable(InetAddress.getByAddress(HexFormat.of().parseHex(embedding.group("ipv4"))));
+                || !matcher.matches()
+                || isUsable(InetAddress.getByAddress(HexFormat.of().parseHex(matcher.group("ipv4"))));
     }
 }

@@ -23,11 +23,11 @@ public final class InstanceValidator {
     /** The maximum weight of an instance. An instance with the minimum weight, 0, receives no new traffic. */
     public static final int MAX_WEIGHT = 10_000;
 
-    private static final String NO_CONTROL = " characters, none a control character or half a surrogate pair";
+    private static final String CHARACTER_RULE = " characters, none a control character or half a surrogate pair";
     private static final int MAX_PORT = 65_535;
-    private static final String ID_SIGNS = "._-";
+    private static final String ID_PUNCTUATION = "._-";
     /** Dubbo service names contain colons, and Nacos separates the group from the name with {@code @@}. */
-    private static final String SERVICE_SIGNS = "._-:@";
+    private static final String SERVICE_PUNCTUATION = "._-:@";
 
     private static final String HOST_RULE = "a host name or an IP address, without brackets or scope;"
             + " no unspecified, link-local, multicast or broadcast address";
@@ -43,7 +43,7 @@ public final class InstanceValidator {
      * @throws RejectedRequestException if the name is invalid
      */
     public static String service(String field, @Nullable String name) {
-        return name(field, name, SERVICE_SIGNS);
+        return requireValidName(field, name, SERVICE_PUNCTUATION);
     }
 
     /**
@@ -54,14 +54,14 @@ public final class InstanceValidator {
      * @throws RejectedRequestException if the ID is invalid
      */
     public static String id(String field, @Nullable String id) {
-        return name(field, id, ID_SIGNS);
+        return requireValidName(field, id, ID_PUNCTUATION);
     }
 
-    private static String name(String field, @Nullable String name, String signs) {
-        if (name == null || !isName(name, signs)) {
-            String shown = signs.replace("", " ").strip();
+    private static String requireValidName(String field, @Nullable String name, String punctuation) {
+        if (name == null || !isName(name, punctuation)) {
+            String spacedPunctuation = punctuation.replace("", " ").strip();
             throw RejectedRequestException.invalid(
-                    field, name, "1 to 128 characters of A-Z a-z 0-9 " + shown + ", not . or ..");
+                    field, name, "1 to 128 characters of A-Z a-z 0-9 " + spacedPunctuation + ", not . or ..");
         }
         return name;
     }
@@ -71,14 +71,14 @@ public final class InstanceValidator {
      * truncates the string, replaces invalid characters with {@code -}, and appends a checksum to avoid collisions.
      */
     public static String legalId(String text) {
-        if (isName(text, ID_SIGNS)) {
+        if (isName(text, ID_PUNCTUATION)) {
             return text;
         }
-        CRC32 sum = new CRC32();
-        sum.update(text.getBytes(StandardCharsets.UTF_8));
-        String end = String.format("-%08x", sum.getValue());
-        int room = Math.min(MAX_NAME_LENGTH - end.length(), text.length());
-        return text.substring(0, room).replaceAll("[^A-Za-z0-9._-]", "-") + end;
+        CRC32 checksum = new CRC32();
+        checksum.update(text.getBytes(StandardCharsets.UTF_8));
+        String suffix = String.format("-%08x", checksum.getValue());
+        int prefixLength = Math.min(MAX_NAME_LENGTH - suffix.length(), text.length());
+        return text.substring(0, prefixLength).replaceAll("[^A-Za-z0-9._-]", "-") + suffix;
     }
 
     /**
@@ -89,7 +89,7 @@ public final class InstanceValidator {
      *     broadcast address
      */
     public static String host(@Nullable String host) {
-        if (host == null || !HostRule.isLegal(host)) {
+        if (host == null || !HostRule.isValid(host)) {
             throw RejectedRequestException.invalid("ip", host, HOST_RULE);
         }
         return host;
@@ -142,7 +142,7 @@ public final class InstanceValidator {
             throw RejectedRequestException.invalid(
                     "metadata", copy.size() + " entries", "at most " + MAX_METADATA_ENTRIES + " entries");
         }
-        copy.forEach(InstanceValidator::entry);
+        copy.forEach(InstanceValidator::requireValidEntry);
         return copy;
     }
 
@@ -153,17 +153,17 @@ public final class InstanceValidator {
      *     character or unpaired surrogate
      */
     public static String metadataKey(String key) {
-        if (key.isEmpty() || key.length() > MAX_KEY_LENGTH || isNotText(key)) {
-            throw RejectedRequestException.invalid("metadata", key, "keys of 1 to " + MAX_KEY_LENGTH + NO_CONTROL);
+        if (key.isEmpty() || key.length() > MAX_KEY_LENGTH || hasInvalidCharacter(key)) {
+            throw RejectedRequestException.invalid("metadata", key, "keys of 1 to " + MAX_KEY_LENGTH + CHARACTER_RULE);
         }
         return key;
     }
 
-    private static void entry(String key, String value) {
+    private static void requireValidEntry(String key, String value) {
         metadataKey(key);
-        if (value.length() > MAX_VALUE_LENGTH || isNotText(value)) {
+        if (value.length() > MAX_VALUE_LENGTH || hasInvalidCharacter(value)) {
             throw RejectedRequestException.invalid(
-                    "metadata." + key, value, "at most " + MAX_VALUE_LENGTH + NO_CONTROL);
+                    "metadata." + key, value, "at most " + MAX_VALUE_LENGTH + CHARACTER_RULE);
         }
         if (key.equals("weight") && !isWeight(value)) {
             throw RejectedRequestException.invalid("metadata.weight", value, "a whole number from 0 to " + MAX_WEIGHT);
@@ -179,16 +179,16 @@ public final class InstanceValidator {
      * Returns whether the string contains a control character or an unpaired surrogate. An unpaired surrogate cannot be
      * encoded as UTF-8. One such character would corrupt the JSON instance list of the whole service.
      */
-    private static boolean isNotText(String text) {
+    private static boolean hasInvalidCharacter(String text) {
         return text.codePoints()
                 .anyMatch(c -> Character.isISOControl(c) || (c <= 0xFFFF && Character.isSurrogate((char) c)));
     }
 
-    private static boolean isName(String name, String signs) {
+    private static boolean isName(String name, String punctuation) {
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
             boolean letterOrDigit = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-            if (!letterOrDigit && signs.indexOf(c) < 0) {
+            if (!letterOrDigit && punctuation.indexOf(c) < 0) {
                 return false;
             }
         }

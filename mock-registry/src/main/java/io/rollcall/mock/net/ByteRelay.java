@@ -8,46 +8,46 @@ import java.util.function.IntConsumer;
 
 /** Copies bytes from one socket to another and propagates the end of the stream. Confined to the proxy's thread. */
 final class ByteRelay {
-    private static final int BUFFER = 16 * 1024;
+    private static final int BUFFER_BYTES = 16 * 1024;
 
-    private final SocketChannel from;
-    private final SocketChannel to;
-    private final IntConsumer whenRead;
-    private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER).flip();
+    private final SocketChannel source;
+    private final SocketChannel sink;
+    private final IntConsumer onRead;
+    private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).flip();
     private boolean inputEnded;
     private boolean finished;
 
-    /** @param whenRead a callback that receives the number of bytes after each read */
-    ByteRelay(SocketChannel from, SocketChannel to, IntConsumer whenRead) {
-        this.from = from;
-        this.to = to;
-        this.whenRead = whenRead;
+    /** @param onRead a callback that receives the number of bytes after each read */
+    ByteRelay(SocketChannel source, SocketChannel sink, IntConsumer onRead) {
+        this.source = source;
+        this.sink = sink;
+        this.onRead = onRead;
     }
 
     void transfer() throws IOException {
-        while (!inputEnded || bytes.hasRemaining()) {
-            if (bytes.hasRemaining() && to.write(bytes) == 0) {
+        while (!inputEnded || buffer.hasRemaining()) {
+            if (buffer.hasRemaining() && sink.write(buffer) == 0) {
                 return;
             }
-            if (!bytes.hasRemaining() && !inputEnded && read() == 0) {
+            if (!buffer.hasRemaining() && !inputEnded && read() == 0) {
                 return;
             }
         }
         if (!finished) {
             finished = true;
-            to.shutdownOutput();
+            sink.shutdownOutput();
         }
     }
 
     private int read() throws IOException {
-        bytes.clear();
-        int read = from.read(bytes);
-        bytes.flip();
-        inputEnded = read < 0;
-        if (read > 0) {
-            whenRead.accept(read);
+        buffer.clear();
+        int bytesRead = source.read(buffer);
+        buffer.flip();
+        inputEnded = bytesRead < 0;
+        if (bytesRead > 0) {
+            onRead.accept(bytesRead);
         }
-        return read;
+        return bytesRead;
     }
 
     boolean isFinished() {
@@ -55,10 +55,10 @@ final class ByteRelay {
     }
 
     int readInterest() {
-        return inputEnded || bytes.hasRemaining() ? 0 : SelectionKey.OP_READ;
+        return inputEnded || buffer.hasRemaining() ? 0 : SelectionKey.OP_READ;
     }
 
     int writeInterest() {
-        return bytes.hasRemaining() ? SelectionKey.OP_WRITE : 0;
+        return buffer.hasRemaining() ? SelectionKey.OP_WRITE : 0;
     }
 }

@@ -26,11 +26,11 @@ public final class HeldPort implements AutoCloseable {
     private static final int MAX_ATTEMPTS = 100;
     private static final Duration RETRY_DELAY = Duration.ofMillis(10);
 
-    private final Socket bound;
+    private final Socket socket;
     private final @Nullable Socket peer;
 
-    private HeldPort(Socket bound, @Nullable Socket peer) {
-        this.bound = bound;
+    private HeldPort(Socket socket, @Nullable Socket peer) {
+        this.socket = socket;
         this.peer = peer;
     }
 
@@ -66,8 +66,8 @@ public final class HeldPort implements AutoCloseable {
     }
 
     private static Socket connectToPeer(Socket socket) throws IOException {
-        InetAddress local = socket.getLocalAddress();
-        InetAddress host = local.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : local;
+        InetAddress localAddress = socket.getLocalAddress();
+        InetAddress host = localAddress.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : localAddress;
         try (ServerSocket listener = new ServerSocket(0, 1, host)) {
             socket.setSoLinger(true, 0); // Closing must free the port immediately.
             socket.connect(listener.getLocalSocketAddress());
@@ -77,14 +77,14 @@ public final class HeldPort implements AutoCloseable {
 
     /** Returns the reserved port. */
     public int port() {
-        return bound.getLocalPort();
+        return socket.getLocalPort();
     }
 
     /** Releases the port. */
     @Override
     public void close() throws IOException {
         try (peer) {
-            bound.close();
+            socket.close();
         }
     }
 }

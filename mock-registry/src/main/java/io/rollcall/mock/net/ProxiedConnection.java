@@ -20,7 +20,7 @@ final class ProxiedConnection {
     private final ByteRelay toClient;
     private final SelectionKey clientKey;
     private final SelectionKey serverKey;
-    private final Consumer<ProxiedConnection> onEnd;
+    private final Consumer<ProxiedConnection> onClose;
     private Stall stall = Stall.NONE;
     private long lastTransferNanos;
 
@@ -30,14 +30,14 @@ final class ProxiedConnection {
             Selector selector,
             IntConsumer onRequest,
             IntConsumer onResponse,
-            Consumer<ProxiedConnection> onEnd)
+            Consumer<ProxiedConnection> onClose)
             throws IOException {
         this.client = client;
-        this.onEnd = onEnd;
+        this.onClose = onClose;
         try {
             this.server = SocketChannel.open(target);
         } catch (IOException e) {
-            closeHard(client);
+            closeWithReset(client);
             throw e;
         }
         this.toServer = new ByteRelay(client, server, onRequest);
@@ -69,7 +69,7 @@ final class ProxiedConnection {
             if (toServer.isFinished() && toClient.isFinished()) {
                 client.close();
                 server.close();
-                onEnd.accept(this);
+                onClose.accept(this);
             } else {
                 updateInterest();
             }
@@ -96,9 +96,9 @@ final class ProxiedConnection {
         static final Stall BOTH = new Stall(true, true);
     }
 
-    void setStalled(Stall now) {
-        stall = now;
-        if (now.equals(Stall.BOTH)) {
+    void setStalled(Stall newStall) {
+        stall = newStall;
+        if (newStall.equals(Stall.BOTH)) {
             clientKey.interestOps(0);
             serverKey.interestOps(0);
         } else {
@@ -114,7 +114,7 @@ final class ProxiedConnection {
         try {
             client.close();
             server.close();
-            onEnd.accept(this);
+            onClose.accept(this);
         } catch (IOException e) {
             reset();
         }
@@ -122,12 +122,12 @@ final class ProxiedConnection {
 
     /** Closes both sockets with a TCP reset. */
     void reset() {
-        closeHard(client);
-        closeHard(server);
-        onEnd.accept(this);
+        closeWithReset(client);
+        closeWithReset(server);
+        onClose.accept(this);
     }
 
-    private static void closeHard(SocketChannel channel) {
+    private static void closeWithReset(SocketChannel channel) {
         try {
             channel.setOption(StandardSocketOptions.SO_LINGER, 0);
             channel.close();

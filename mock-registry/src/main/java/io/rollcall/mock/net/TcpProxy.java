@@ -48,20 +48,20 @@ public final class TcpProxy implements AutoCloseable {
     private final List<ProxiedConnection> connections = new ArrayList<>();
     private final LongAdder requests = new LongAdder();
     private final LongAdder bytes = new LongAdder();
-    private @Nullable ServerSocketChannel listening;
+    private @Nullable ServerSocketChannel serverChannel;
     /** Reserves the port while the proxy refuses connections, so that no other process can bind it. */
-    private @Nullable HeldPort held;
+    private @Nullable HeldPort heldPort;
 
-    private Stall stalled = Stall.NONE;
+    private Stall currentStall = Stall.NONE;
     private boolean closed;
-    private volatile boolean ended;
+    private volatile boolean terminated;
 
     private TcpProxy(InetSocketAddress target, String path, int port) throws IOException {
         this.target = target;
         this.path = path;
         this.selector = Selector.open();
-        this.listening = listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        this.address = (InetSocketAddress) listening.getLocalAddress();
+        this.serverChannel = listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        this.address = (InetSocketAddress) serverChannel.getLocalAddress();
         Thread thread = new Thread(this::run, "rollcall-proxy-" + address.getPort());
         thread.setDaemon(true);
         thread.start();
@@ -73,7 +73,7 @@ public final class TcpProxy implements AutoCloseable {
      * @throws UncheckedIOException if the proxy cannot open a socket
      */
     public static TcpProxy to(InetSocketAddress target) {
-        return of(target, "", 0);
+        return start(target, "", 0);
     }
 
     /**
@@ -83,7 +83,7 @@ public final class TcpProxy implements AutoCloseable {
      * @throws UncheckedIOException if the port is in use
      */
     public static TcpProxy to(InetSocketAddress target, int port) {
-        return of(target, "", port);
+        return start(target, "", port);
     }
 
     /**
@@ -92,10 +92,10 @@ public final class TcpProxy implements AutoCloseable {
      * @throws UncheckedIOException if the proxy cannot open a socket
      */
     public static TcpProxy to(URI url) {
-        return of(new InetSocketAddress(url.getHost(), url.getPort()), url.getRawPath(), 0);
+        return start(new InetSocketAddress(url.getHost(), url.getPort()), url.getRawPath(), 0);
     }
 
-    private static TcpProxy of(InetSocketAddress target, String path, int port) {
+    private static TcpProxy start(InetSocketAddress target, String path, int port) {
         try {
             return new TcpProxy(target, path, port);
         } catch (IOException e) {
@@ -115,7 +115,7 @@ public final class TcpProxy implements AutoCloseable {
 
     /** Returns the number of open connections. */
     public int connections() {
-        return ask(connections::size);
+        return call(connections::size);
     }
 
     /** Returns how many times the proxy has read data from clients. A small request usually takes one read. */
@@ -130,21 +130,21 @@ public final class TcpProxy implements AutoCloseable {
 
     /** Resets all open connections. The proxy still accepts new connections. */
     public void cut() {
-        execute(this::breakAll);
+        execute(this::resetConnections);
     }
 
     /**
-     * Gracefully closes the connections that have been idle for at least {@code idle}, to simulate a server's idle
+     * Gracefully closes the connections that have been idle for at least {@code idleTime}, to simulate a server's idle
      * timeout. The proxy still accepts new connections.
      *
      * @return the number of closed connections
      */
-    public int closeIdle(Duration idle) {
-        return ask(() -> {
+    public int closeIdle(Duration idleTime) {
+        return call(() -> {
             serveReady(); // A connection with pending data is not idle, so transfer that data first.
-            int before = connections.size();
-            List.copyOf(connections).forEach(connection -> connection.closeIfIdle(idle.toNanos()));
-            return before - connections.size();
+            int previousCount = connections.size();
+            List.copyOf(connections).forEach(connection -> connection.closeIfIdle(idleTime.toNanos()));
+            return previousCount - connections.size();
         });
     }
 
@@ -177,7 +177,7 @@ public final class TcpProxy implements AutoCloseable {
     /** Resets all connections and refuses new connections, to simulate a crashed process. */
     public void refuse() {
         execute(() -> {
-            breakAll();
+            resetConnections();
             stopListening();
             holdPort();
         });
@@ -191,8 +191,8 @@ public final class TcpProxy implements AutoCloseable {
     public void heal() {
         execute(() -> {
             setStalled(Stall.NONE);
-            if (listening == null && !closed) {
-                listening = listenAgain();
+            if (serverChannel == null && !closed) {
+                serverChannel = listenAgain();
             }
         });
     }
@@ -202,28 +202,28 @@ public final class TcpProxy implements AutoCloseable {
     public void close() {
         execute(() -> {
             closed = true;
-            breakAll();
+            resetConnections();
             stopListening();
             releasePort();
         });
     }
 
     private void execute(Runnable command) {
-        ask(() -> {
+        call(() -> {
             command.run();
             return true;
         });
     }
 
-    private <T> T ask(Supplier<T> command) {
-        CompletableFuture<T> done = CompletableFuture.supplyAsync(command, commands::add);
-        if (ended) {
+    private <T> T call(Supplier<T> command) {
+        CompletableFuture<T> result = CompletableFuture.supplyAsync(command, commands::add);
+        if (terminated) {
             executeCommands();
         } else {
             selector.wakeup();
         }
         try {
-            return done.join();
+            return result.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }
@@ -246,7 +246,7 @@ public final class TcpProxy implements AutoCloseable {
         } finally {
             // The proxy's thread is exiting. From now on, callers run their commands on their own threads, and the
             // commands have no effect.
-            ended = true;
+            terminated = true;
             executeCommands();
         }
     }
@@ -274,13 +274,13 @@ public final class TcpProxy implements AutoCloseable {
 
     private void accept() {
         try {
-            ServerSocketChannel server = listening;
+            ServerSocketChannel server = serverChannel;
             SocketChannel client = server == null ? null : server.accept();
             if (client != null) {
                 ProxiedConnection connection = new ProxiedConnection(
                         client, target, selector, this::recordRequest, bytes::add, connections::remove);
                 connections.add(connection);
-                connection.setStalled(stalled);
+                connection.setStalled(currentStall);
             }
         } catch (IOException e) {
             // The client or the server has already disconnected.
@@ -293,31 +293,31 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private void setStalled(Stall stall) {
-        stalled = stall;
+        currentStall = stall;
         List.copyOf(connections).forEach(connection -> connection.setStalled(stall));
     }
 
-    private void breakAll() {
+    private void resetConnections() {
         List.copyOf(connections).forEach(ProxiedConnection::reset);
     }
 
     private void stopListening() {
-        if (listening == null) {
+        if (serverChannel == null) {
             return;
         }
         try {
-            listening.close();
+            serverChannel.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        listening = null;
+        serverChannel = null;
         serveReady(); // Run the selector once, because a closed channel releases its port only on the next select call.
     }
 
     private void holdPort() {
         try {
-            if (held == null && !closed) {
-                held = HeldPort.at(address);
+            if (heldPort == null && !closed) {
+                heldPort = HeldPort.at(address);
             }
         } catch (IOException e) {
             throw portInUse(e);
@@ -325,8 +325,8 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private void releasePort() {
-        try (HeldPort kept = held) {
-            held = null;
+        try (HeldPort reservation = heldPort) {
+            heldPort = null;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -345,10 +345,10 @@ public final class TcpProxy implements AutoCloseable {
         return new UncheckedIOException(address + ": another process has bound this port", e);
     }
 
-    private ServerSocketChannel listen(InetSocketAddress where) throws IOException {
+    private ServerSocketChannel listen(InetSocketAddress bindAddress) throws IOException {
         ServerSocketChannel server = ServerSocketChannel.open();
         server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-        server.bind(where);
+        server.bind(bindAddress);
         server.configureBlocking(false);
         server.register(selector, SelectionKey.OP_ACCEPT);
         return server;

@@ -142,9 +142,9 @@ public record RequestPattern(
         return text.toString();
     }
 
-    private static void append(StringBuilder text, String before, @Nullable String value) {
+    private static void append(StringBuilder text, String prefix, @Nullable String value) {
         if (value != null) {
-            text.append(before).append(value);
+            text.append(prefix).append(value);
         }
     }
 }

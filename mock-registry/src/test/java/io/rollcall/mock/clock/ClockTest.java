@@ -28,7 +28,7 @@ class ClockTest {
     }
 
     @Test
-    void aPauseRunsEachTaskOnceAfterwards() {
+    void runsOverdueTaskOnceAfterPause() {
         clock.every("a", Duration.ofSeconds(1), () -> runs.add("a" + clock.nanos() / 1_000_000));
 
         clock.pause(Duration.ofSeconds(10));
@@ -50,10 +50,10 @@ class ClockTest {
 
     @Test
     void advancesWallClockTime() {
-        long before = clock.millis();
+        long startMillis = clock.millis();
         clock.advance(Duration.ofMillis(1_500));
 
-        assertThat(clock.millis() - before).isEqualTo(1_500);
+        assertThat(clock.millis() - startMillis).isEqualTo(1_500);
     }
 
     @Test
@@ -65,7 +65,7 @@ class ClockTest {
 
     @Test
     @Tag("F11")
-    void aTaskThatThrowsRunsAgain() {
+    void keepsTaskScheduledAfterException() {
         AtomicInteger attempts = new AtomicInteger();
         Repeating task = RegistryClock.system().every("rollcall-mock-test", Duration.ofMillis(5), () -> {
             if (attempts.incrementAndGet() < 3) {
@@ -101,7 +101,7 @@ class ClockTest {
     }
 
     @Test
-    void oneRegistrysClockDoesNotMoveAnothers() {
+    void advancesSystemClocksIndependently() {
         RegistryClock first = RegistryClock.system();
         RegistryClock second = RegistryClock.system();
         first.advance(Duration.ofHours(1));

@@ -17,17 +17,17 @@ class HeldPortTest {
 
     @Test
     void refusesConnections() throws IOException {
-        try (HeldPort held = HeldPort.at(new InetSocketAddress(LOOPBACK, 0))) {
-            assertThatThrownBy(() -> new Socket(LOOPBACK, held.port())).isInstanceOf(ConnectException.class);
+        try (HeldPort heldPort = HeldPort.at(new InetSocketAddress(LOOPBACK, 0))) {
+            assertThatThrownBy(() -> new Socket(LOOPBACK, heldPort.port())).isInstanceOf(ConnectException.class);
         }
     }
 
     @Test
     void refusesConnectionsAndReleasesPortIfConnectedAsOnMacOs() throws IOException {
         int port;
-        try (HeldPort held = HeldPort.at(new InetSocketAddress(LOOPBACK, 0), true)) {
-            port = held.port();
-            assertThatThrownBy(() -> new Socket(LOOPBACK, held.port())).isInstanceOf(ConnectException.class);
+        try (HeldPort heldPort = HeldPort.at(new InetSocketAddress(LOOPBACK, 0), true)) {
+            port = heldPort.port();
+            assertThatThrownBy(() -> new Socket(LOOPBACK, heldPort.port())).isInstanceOf(ConnectException.class);
         }
 
         try (ServerSocket server = new ServerSocket(port, 1, LOOPBACK)) {
@@ -37,9 +37,9 @@ class HeldPortTest {
 
     @Test
     void isNotAssignedAsFreePort() throws IOException {
-        try (HeldPort held = HeldPort.at(new InetSocketAddress(LOOPBACK, 0));
+        try (HeldPort heldPort = HeldPort.at(new InetSocketAddress(LOOPBACK, 0));
                 Socket other = new Socket()) {
-            assertThatThrownBy(() -> other.bind(new InetSocketAddress(LOOPBACK, held.port())))
+            assertThatThrownBy(() -> other.bind(new InetSocketAddress(LOOPBACK, heldPort.port())))
                     .isInstanceOf(BindException.class);
         }
     }
@@ -56,8 +56,8 @@ class HeldPortTest {
 
         HeldPort.at(new InetSocketAddress(LOOPBACK, port)).close();
 
-        try (ServerSocket again = new ServerSocket(port, 1, LOOPBACK)) {
-            assertThat(again.getLocalPort()).isEqualTo(port);
+        try (ServerSocket newServer = new ServerSocket(port, 1, LOOPBACK)) {
+            assertThat(newServer.getLocalPort()).isEqualTo(port);
         }
     }
 

@@ -67,15 +67,15 @@ class TcpProxyTest {
 
     @Test
     void forwardsLargeDataUnchanged() throws Exception {
-        byte[] much = new byte[5_000_000];
-        new Random(1).nextBytes(much);
+        byte[] payload = new byte[5_000_000];
+        new Random(1).nextBytes(payload);
 
         try (Socket socket = connect()) {
             Future<byte[]> echo = threads.submit(() -> socket.getInputStream().readAllBytes());
-            socket.getOutputStream().write(much);
+            socket.getOutputStream().write(payload);
             socket.shutdownOutput();
 
-            assertThat(echo.get()).isEqualTo(much);
+            assertThat(echo.get()).isEqualTo(payload);
         }
         await().until(() -> proxy.connections() == 0);
     }
@@ -89,8 +89,8 @@ class TcpProxyTest {
 
             assertThatThrownBy(() -> echo(socket, 8)).isInstanceOf(SocketException.class);
         }
-        try (Socket next = connect()) {
-            assertThat(echo(next, 9)).isEqualTo(9);
+        try (Socket newSocket = connect()) {
+            assertThat(echo(newSocket, 9)).isEqualTo(9);
         }
     }
 
@@ -106,25 +106,25 @@ class TcpProxyTest {
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
             assertThat(proxy.connections()).isZero();
         }
-        try (Socket next = connect()) {
-            assertThat(echo(next, 9)).isEqualTo(9);
+        try (Socket newSocket = connect()) {
+            assertThat(echo(newSocket, 9)).isEqualTo(9);
         }
     }
 
     @Test
-    void aStalledConnectionIsSilentUntilItIsHealed() throws IOException {
-        try (Socket old = connect();
-                Socket none = new Socket()) {
-            assertThat(echo(old, 1)).isEqualTo(1);
+    void blocksStalledConnectionUntilHealed() throws IOException {
+        try (Socket oldSocket = connect();
+                Socket newSocket = new Socket()) {
+            assertThat(echo(oldSocket, 1)).isEqualTo(1);
             proxy.stall();
-            none.connect(proxy.address());
+            newSocket.connect(proxy.address());
 
-            assertSilent(old, 2);
-            assertSilent(none, 3);
+            assertNoEcho(oldSocket, 2);
+            assertNoEcho(newSocket, 3);
 
             proxy.heal();
-            assertThat(old.getInputStream().read()).isEqualTo(2);
-            assertThat(none.getInputStream().read()).isEqualTo(3);
+            assertThat(oldSocket.getInputStream().read()).isEqualTo(2);
+            assertThat(newSocket.getInputStream().read()).isEqualTo(3);
         }
     }
 
@@ -132,48 +132,48 @@ class TcpProxyTest {
     void eachDirectionCanBeBlockedAlone() throws IOException {
         try (Socket socket = connect()) {
             assertThat(echo(socket, 1)).isEqualTo(1);
-            long before = proxy.bytes();
+            long previousBytes = proxy.bytes();
 
             proxy.stallResponses();
-            assertSilent(socket, 2);
-            await().until(() -> proxy.bytes() > before);
+            assertNoEcho(socket, 2);
+            await().until(() -> proxy.bytes() > previousBytes);
             proxy.stallRequests(); // The response to the last request now passes.
             assertThat(socket.getInputStream().read()).isEqualTo(2);
-            assertSilent(socket, 3);
+            assertNoEcho(socket, 3);
 
             proxy.heal();
             assertThat(socket.getInputStream().read()).isEqualTo(3);
-            assertThat(proxy.bytes() - before).isEqualTo(4);
+            assertThat(proxy.bytes() - previousBytes).isEqualTo(4);
         }
     }
 
     @Test
-    void strandBlocksOnlyOpenConnections() throws IOException {
-        try (Socket old = connect();
-                Socket next = new Socket()) {
-            assertThat(echo(old, 1)).isEqualTo(1);
+    void stallsOnlyOpenConnections() throws IOException {
+        try (Socket oldSocket = connect();
+                Socket newSocket = new Socket()) {
+            assertThat(echo(oldSocket, 1)).isEqualTo(1);
 
             proxy.stallOpenConnections();
 
-            assertSilent(old, 2);
-            next.connect(proxy.address());
-            assertThat(echo(next, 3)).isEqualTo(3);
+            assertNoEcho(oldSocket, 2);
+            newSocket.connect(proxy.address());
+            assertThat(echo(newSocket, 3)).isEqualTo(3);
         }
     }
 
     @Test
     void refuseRejectsNewConnections() throws IOException {
-        try (Socket old = connect()) {
-            echo(old, 1);
+        try (Socket oldSocket = connect()) {
+            echo(oldSocket, 1);
 
             proxy.refuse();
 
-            assertThatThrownBy(() -> echo(old, 2)).isInstanceOf(SocketException.class);
+            assertThatThrownBy(() -> echo(oldSocket, 2)).isInstanceOf(SocketException.class);
             assertThatThrownBy(this::connect).isInstanceOf(ConnectException.class);
         }
         proxy.heal();
-        try (Socket again = connect()) {
-            assertThat(echo(again, 3)).isEqualTo(3);
+        try (Socket newSocket = connect()) {
+            assertThat(echo(newSocket, 3)).isEqualTo(3);
         }
     }
 
@@ -200,9 +200,9 @@ class TcpProxyTest {
         return socket.getInputStream().read();
     }
 
-    private static void assertSilent(Socket socket, int sent) throws IOException {
+    private static void assertNoEcho(Socket socket, int value) throws IOException {
         socket.setSoTimeout(100);
-        assertThatThrownBy(() -> echo(socket, sent)).isInstanceOf(SocketTimeoutException.class);
+        assertThatThrownBy(() -> echo(socket, value)).isInstanceOf(SocketTimeoutException.class);
         socket.setSoTimeout(60_000);
     }
 

@@ -16,15 +16,16 @@ import java.util.function.Supplier;
 public final class Expectation {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private final Function<String, AssertionError> errors;
+    private final Function<String, AssertionError> errorFactory;
     private final BooleanSupplier condition;
-    private final Supplier<String> failure;
+    private final Supplier<String> failureMessage;
 
-    /** @param errors a function that creates an AssertJ error from a message */
-    Expectation(Function<String, AssertionError> errors, BooleanSupplier condition, Supplier<String> failure) {
-        this.errors = errors;
+    /** @param errorFactory a function that creates an AssertJ error from a message */
+    Expectation(
+            Function<String, AssertionError> errorFactory, BooleanSupplier condition, Supplier<String> failureMessage) {
+        this.errorFactory = errorFactory;
         this.condition = condition;
-        this.failure = failure;
+        this.failureMessage = failureMessage;
     }
 
     /**
@@ -39,21 +40,21 @@ public final class Expectation {
     /**
      * Waits until the condition is true.
      *
-     * @param duration the timeout, in real time
+     * @param timeout the timeout, in real time
      * @throws AssertionError if the timeout elapses or the thread is interrupted
      */
-    public void within(Duration duration) {
+    public void within(Duration timeout) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start >= duration.toNanos()
+            if (System.nanoTime() - start >= timeout.toNanos()
                     || Thread.currentThread().isInterrupted()) {
-                throw errors.apply(describeWait(duration) + failure.get());
+                throw errorFactory.apply(describeWait(timeout) + failureMessage.get());
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
-    private static String describeWait(Duration duration) {
-        return duration.isZero() ? "" : "Waited " + duration.toMillis() + " ms. ";
+    private static String describeWait(Duration timeout) {
+        return timeout.isZero() ? "" : "Waited " + timeout.toMillis() + " ms. ";
     }
 }

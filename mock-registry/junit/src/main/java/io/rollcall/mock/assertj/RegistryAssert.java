@@ -46,7 +46,7 @@ public final class RegistryAssert extends AbstractAssert<RegistryAssert, MockReg
                 () -> "Expected " + times + " × " + pattern + ", but there "
                         + (matchingRequests(pattern).size() == 1 ? "was " : "were ")
                         + matchingRequests(pattern).size() + ".\n"
-                        + table(pattern));
+                        + formatRequests(pattern));
     }
 
     /**
@@ -69,18 +69,18 @@ public final class RegistryAssert extends AbstractAssert<RegistryAssert, MockReg
     }
 
     /** Formats the recorded requests as a table, with the closest matches first. */
-    private String table(RequestPattern pattern) {
-        List<RecordedRequest> all = actual.requests();
-        if (all.isEmpty()) {
+    private String formatRequests(RequestPattern pattern) {
+        List<RecordedRequest> requests = actual.requests();
+        if (requests.isEmpty()) {
             return "  No request was received.\n";
         }
-        Instant first = all.get(0).receivedAt();
+        Instant firstReceivedAt = requests.get(0).receivedAt();
         TextTable table = new TextTable("", "after", "operation", "service", "instance", "status", "fault");
-        all.stream()
+        requests.stream()
                 .sorted(Comparator.comparingInt(recorded -> distance(recorded.request(), pattern)))
                 .forEach(recorded -> table.add(
                         pattern.test(recorded.request()) ? "matches" : "",
-                        Duration.between(first, recorded.receivedAt()).toMillis() + " ms",
+                        Duration.between(firstReceivedAt, recorded.receivedAt()).toMillis() + " ms",
                         recorded.request().operation().name().toLowerCase(Locale.ROOT),
                         String.join(", ", recorded.request().services()),
                         String.join(", ", recorded.request().instanceIds()),

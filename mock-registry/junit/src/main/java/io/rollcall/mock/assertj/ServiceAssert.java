@@ -21,29 +21,29 @@ import org.assertj.core.annotation.CheckReturnValue;
 @CheckReturnValue
 public final class ServiceAssert {
     private final MockRegistry registry;
-    private final Function<String, AssertionError> errors;
+    private final Function<String, AssertionError> errorFactory;
     private final String service;
     private final Times times;
     private final Predicate<RegisteredInstance> filter;
-    private final String properties;
+    private final String filterDescription;
 
-    ServiceAssert(MockRegistry registry, Function<String, AssertionError> errors, String service) {
-        this(registry, errors, service, Times.atLeast(1), instance -> true, "");
+    ServiceAssert(MockRegistry registry, Function<String, AssertionError> errorFactory, String service) {
+        this(registry, errorFactory, service, Times.atLeast(1), instance -> true, "");
     }
 
     private ServiceAssert(
             MockRegistry registry,
-            Function<String, AssertionError> errors,
+            Function<String, AssertionError> errorFactory,
             String service,
             Times times,
             Predicate<RegisteredInstance> filter,
-            String properties) {
+            String filterDescription) {
         this.registry = registry;
-        this.errors = errors;
+        this.errorFactory = errorFactory;
         this.service = service;
         this.times = times;
         this.filter = filter;
-        this.properties = properties;
+        this.filterDescription = filterDescription;
     }
 
     /** Expects exactly the given number of matching instances. By default, at least one instance must match. */
@@ -53,7 +53,7 @@ public final class ServiceAssert {
 
     /** Expects the number of matching instances to be in the given range. */
     public ServiceAssert hasInstances(Times number) {
-        return new ServiceAssert(registry, errors, service, number, filter, properties);
+        return new ServiceAssert(registry, errorFactory, service, number, filter, filterDescription);
     }
 
     /** Expects no matching instances. */
@@ -63,22 +63,23 @@ public final class ServiceAssert {
 
     /** Counts only instances that have the given metadata entry. */
     public ServiceAssert withMetadata(String key, String value) {
-        return with(instance -> value.equals(instance.metadata().get(key)), key + "=" + value);
+        return withFilter(instance -> value.equals(instance.metadata().get(key)), key + "=" + value);
     }
 
     /** Counts only instances that have the given status. */
     public ServiceAssert withStatus(RegisteredStatus status) {
-        return with(instance -> instance.status() == status, "status " + status);
+        return withFilter(instance -> instance.status() == status, "status " + status);
     }
 
     /** Counts only the instance that has the given ID. */
     public ServiceAssert withId(String instanceId) {
-        return with(instance -> instance.id().equals(instanceId), "id " + instanceId);
+        return withFilter(instance -> instance.id().equals(instanceId), "id " + instanceId);
     }
 
-    private ServiceAssert with(Predicate<RegisteredInstance> added, String description) {
-        String all = properties.isEmpty() ? " with " + description : properties + ", " + description;
-        return new ServiceAssert(registry, errors, service, times, filter.and(added), all);
+    private ServiceAssert withFilter(Predicate<RegisteredInstance> condition, String description) {
+        String newDescription =
+                filterDescription.isEmpty() ? " with " + description : filterDescription + ", " + description;
+        return new ServiceAssert(registry, errorFactory, service, times, filter.and(condition), newDescription);
     }
 
     /**
@@ -101,27 +102,28 @@ public final class ServiceAssert {
     }
 
     private Expectation expectation() {
-        return new Expectation(errors, () -> times.matches(countMatches(registry.instances(service))), this::failure);
+        return new Expectation(
+                errorFactory, () -> times.matches(countMatches(registry.instances(service))), this::describeFailure);
     }
 
     private int countMatches(List<RegisteredInstance> instances) {
         return (int) instances.stream().filter(filter).count();
     }
 
-    private String failure() {
+    private String describeFailure() {
         List<RegisteredInstance> instances = registry.instances(service);
-        int counted = countMatches(instances);
-        return "Expected " + times + " × instance of " + service + properties + ", but there "
-                + (counted == 1 ? "was " : "were ") + counted + ".\n"
-                + table(instances);
+        int matchCount = countMatches(instances);
+        return "Expected " + times + " × instance of " + service + filterDescription + ", but there "
+                + (matchCount == 1 ? "was " : "were ") + matchCount + ".\n"
+                + formatInstances(instances);
     }
 
-    private String table(List<RegisteredInstance> instances) {
+    private String formatInstances(List<RegisteredInstance> instances) {
         if (instances.isEmpty()) {
-            String others =
+            String serviceNames =
                     registry.services().stream().map(RegisteredService::name).collect(Collectors.joining(", "));
             return "  No instance of " + service + " is registered; registered services: "
-                    + (others.isEmpty() ? "none" : others) + ".\n";
+                    + (serviceNames.isEmpty() ? "none" : serviceNames) + ".\n";
         }
         TextTable table = new TextTable("id", "address", "status", "metadata");
         instances.forEach(instance -> table.add(

@@ -6,7 +6,7 @@ import java.util.List;
 /** A plain-text table for assertion messages. Not thread-safe. */
 final class TextTable {
     private static final int MAX_ROWS = 30;
-    private static final int MAX_CELL = 80;
+    private static final int MAX_CELL_LENGTH = 80;
 
     private final List<List<String>> rows = new ArrayList<>();
 
@@ -21,17 +21,18 @@ final class TextTable {
     /** Formats the first 30 rows, followed by the number of omitted rows. */
     @Override
     public String toString() {
-        List<List<String>> shown = rows.subList(0, Math.min(rows.size(), MAX_ROWS + 1));
+        List<List<String>> visibleRows = rows.subList(0, Math.min(rows.size(), MAX_ROWS + 1));
         StringBuilder text = new StringBuilder();
-        for (List<String> row : shown) {
+        for (List<String> row : visibleRows) {
             StringBuilder line = new StringBuilder("  ");
             for (int column = 0; column < row.size(); column++) {
-                line.append(padRight(cell(row, column), width(shown, column))).append("  ");
+                line.append(padRight(cell(row, column), width(visibleRows, column)))
+                        .append("  ");
             }
             text.append(line.toString().stripTrailing()).append('\n');
         }
-        if (shown.size() < rows.size()) {
-            text.append("  and ").append(rows.size() - shown.size()).append(" more\n");
+        if (visibleRows.size() < rows.size()) {
+            text.append("  and ").append(rows.size() - visibleRows.size()).append(" more\n");
         }
         return text.toString();
     }
@@ -42,7 +43,7 @@ final class TextTable {
 
     private static String cell(List<String> row, int column) {
         String text = row.get(column);
-        return text.length() <= MAX_CELL ? text : text.substring(0, MAX_CELL - 1) + "…";
+        return text.length() <= MAX_CELL_LENGTH ? text : text.substring(0, MAX_CELL_LENGTH - 1) + "…";
     }
 
     private static String padRight(String text, int width) {

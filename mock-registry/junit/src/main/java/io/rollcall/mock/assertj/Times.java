@@ -6,42 +6,42 @@ package io.rollcall.mock.assertj;
  * @since 0.1
  */
 public final class Times {
-    private final int least;
-    private final int most;
+    private final int min;
+    private final int max;
 
-    private Times(int least, int most) {
-        if (least < 0) {
-            throw new IllegalArgumentException("times: " + least + " (expected: at least 0)");
+    private Times(int min, int max) {
+        if (min < 0) {
+            throw new IllegalArgumentException("times: " + min + " (expected: at least 0)");
         }
-        this.least = least;
-        this.most = most;
+        this.min = min;
+        this.max = max;
     }
 
     /** Expects at least the given number of matches. */
-    public static Times atLeast(int requests) {
-        return new Times(requests, Integer.MAX_VALUE);
+    public static Times atLeast(int count) {
+        return new Times(count, Integer.MAX_VALUE);
     }
 
     /** Expects at most the given number of matches. */
-    public static Times atMost(int requests) {
-        return new Times(0, requests);
+    public static Times atMost(int count) {
+        return new Times(0, count);
     }
 
     /** Expects exactly the given number of matches. */
-    public static Times exactly(int requests) {
-        return new Times(requests, requests);
+    public static Times exactly(int count) {
+        return new Times(count, count);
     }
 
-    boolean matches(int requests) {
-        return requests >= least && requests <= most;
+    boolean matches(int count) {
+        return count >= min && count <= max;
     }
 
     /** Returns a description such as {@code at least 2}. */
     @Override
     public String toString() {
-        if (least == most) {
-            return "exactly " + least;
+        if (min == max) {
+            return "exactly " + min;
         }
-        return most == Integer.MAX_VALUE ? "at least " + least : "at most " + most;
+        return max == Integer.MAX_VALUE ? "at least " + min : "at most " + max;
     }
 }

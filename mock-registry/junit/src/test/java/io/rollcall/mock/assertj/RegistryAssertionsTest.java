@@ -6,6 +6,7 @@ import static io.rollcall.mock.assertj.Times.atMost;
 import static io.rollcall.mock.request.RequestPattern.deregister;
 import static io.rollcall.mock.request.RequestPattern.query;
 import static io.rollcall.mock.request.RequestPattern.register;
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.mock.MockRegistry;
@@ -24,8 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class RegistryAssertionsTest {
-    private static final Duration SHORT = Duration.ofMillis(30);
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(30);
 
     private final MockRegistry registry = MockRegistry.start();
 
@@ -53,11 +53,11 @@ class RegistryAssertionsTest {
 
     @Test
     void waitsUntilConditionIsTrue() {
-        CompletableFuture<Void> later = CompletableFuture.runAsync(
+        CompletableFuture<Void> registration = CompletableFuture.runAsync(
                 () -> add("orders", "o-1", 1, "1.4.0"), CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS));
 
-        assertThat(registry).service("orders").hasInstances(1).within(LONG);
-        later.join();
+        assertThat(registry).service("orders").hasInstances(1).within(AWAIT_TIMEOUT);
+        registration.join();
     }
 
     @Test
@@ -68,7 +68,7 @@ class RegistryAssertionsTest {
                         .service("orders")
                         .hasInstances(1)
                         .withMetadata("version", "2.0.0")
-                        .within(SHORT))
+                        .within(SHORT_TIMEOUT))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("Waited 30 ms. Expected exactly 1 × instance of orders with version=2.0.0,"
                         + " but there were 0.")
@@ -93,12 +93,12 @@ class RegistryAssertionsTest {
         get("/services/orders/instances");
 
         assertThat(registry).received(query("orders")).now();
-        assertThat(registry).received(query("orders"), Times.exactly(2)).within(LONG);
+        assertThat(registry).received(query("orders"), Times.exactly(2)).within(AWAIT_TIMEOUT);
         assertThat(registry).neverReceived(deregister()).neverReceived(query("users"));
     }
 
     @Test
-    void aFailureShowsTheNearestRequestsFirst() throws Exception {
+    void failureMessageListsClosestRequestsFirst() throws Exception {
         registry.faults().on().service("users").respond(503).untilCleared();
         get("/services");
         get("/services/users/instances");
@@ -106,7 +106,7 @@ class RegistryAssertionsTest {
 
         assertThatThrownBy(() -> assertThat(registry)
                         .received(register("orders"), atLeast(2))
-                        .within(SHORT))
+                        .within(SHORT_TIMEOUT))
                 .hasMessageContaining("Expected at least 2 × register of orders, but there was 1.")
                 .hasMessageMatching("(?s).*\\n  matches  \\d+ ms +register +orders +o-1 +201\\n.*services.*users.*"
                         + "503 +any request of users: respond 503\\n");
@@ -115,7 +115,7 @@ class RegistryAssertionsTest {
     }
 
     @Test
-    void theDescriptionOfAnAssertionComesFirst() {
+    void failureMessageStartsWithDescription() {
         assertThatThrownBy(() -> assertThat(registry)
                         .as("after the restart")
                         .received(register())
@@ -142,6 +142,6 @@ class RegistryAssertionsTest {
     }
 
     private static void send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        HttpClient.newHttpClient().send(request.timeout(LONG).build(), BodyHandlers.discarding());
+        HttpClient.newHttpClient().send(request.timeout(AWAIT_TIMEOUT).build(), BodyHandlers.discarding());
     }
 }

@@ -21,51 +21,57 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 class MockRegistryExtensionTest {
-    private static final List<MockRegistry> SEEN = new CopyOnWriteArrayList<>();
+    private static final List<MockRegistry> USED_REGISTRIES = new CopyOnWriteArrayList<>();
 
     @BeforeEach
-    void forget() {
-        SEEN.clear();
+    void clearUsedRegistries() {
+        USED_REGISTRIES.clear();
     }
 
     @Test
     void staticFieldSharesRegistryAndResetsItBeforeEachTest() {
         run(StaticField.class, 3);
 
-        assertThat(SEEN).hasSize(3).containsOnly(SEEN.get(0));
-        assertThat(SEEN.get(0).running()).isFalse();
+        assertThat(USED_REGISTRIES).hasSize(3).containsOnly(USED_REGISTRIES.get(0));
+        assertThat(USED_REGISTRIES.get(0).running()).isFalse();
     }
 
     @Test
     void instanceFieldStartsRegistryPerTest() {
         run(InstanceField.class, 2);
 
-        assertThat(SEEN).hasSize(2).doesNotHaveDuplicates().noneMatch(MockRegistry::running);
+        assertThat(USED_REGISTRIES).hasSize(2).doesNotHaveDuplicates().noneMatch(MockRegistry::running);
     }
 
     @Test
-    void anAnnotatedClassHasARegistry() {
+    void startsRegistryForAnnotatedClass() {
         run(Annotated.class, 2);
 
-        assertThat(SEEN).hasSize(2).containsOnly(SEEN.get(0)).noneMatch(MockRegistry::running);
+        assertThat(USED_REGISTRIES)
+                .hasSize(2)
+                .containsOnly(USED_REGISTRIES.get(0))
+                .noneMatch(MockRegistry::running);
     }
 
     @Test
     void injectsConstructorWithPerClassLifecycle() {
         run(OneInstance.class, 2);
 
-        assertThat(SEEN).hasSize(2).containsOnly(SEEN.get(0)).noneMatch(MockRegistry::running);
+        assertThat(USED_REGISTRIES)
+                .hasSize(2)
+                .containsOnly(USED_REGISTRIES.get(0))
+                .noneMatch(MockRegistry::running);
     }
 
     @Test
-    void anAnnotatedClassMayHaveARegistryForEachTest() {
+    void startsRegistryPerMethodIfRequested() {
         run(AnnotatedPerMethod.class, 4);
 
-        assertThat(SEEN).hasSize(4).doesNotHaveDuplicates().noneMatch(MockRegistry::running);
+        assertThat(USED_REGISTRIES).hasSize(4).doesNotHaveDuplicates().noneMatch(MockRegistry::running);
     }
 
     @Test
-    void theRegistryIsConfiguredInOneLine() {
+    void failsIfExtensionIsNotRegistered() {
         MockRegistryExtension extension = MockRegistryExtension.create(registry -> registry.ttl(Duration.ofSeconds(6)));
 
         assertThatThrownBy(extension::registry)
@@ -74,18 +80,18 @@ class MockRegistryExtensionTest {
     }
 
     @Test
-    void classesThatInheritTheFieldAndRunInParallelHaveARegistryEach() {
+    void startsRegistryPerParallelSubclass() {
         EngineTestKit.engine("junit-jupiter")
                 .configurationParameter("junit.jupiter.execution.parallel.enabled", "true")
                 .configurationParameter("junit.jupiter.execution.parallel.mode.classes.default", "concurrent")
                 .configurationParameter("junit.jupiter.execution.parallel.config.strategy", "fixed")
                 .configurationParameter("junit.jupiter.execution.parallel.config.fixed.parallelism", "2")
-                .selectors(selectClass(FirstHeir.class), selectClass(SecondHeir.class))
+                .selectors(selectClass(FirstSubclass.class), selectClass(SecondSubclass.class))
                 .execute()
                 .testEvents()
                 .assertStatistics(statistics -> statistics.succeeded(2).failed(0));
 
-        assertThat(SEEN).hasSize(2).doesNotHaveDuplicates();
+        assertThat(USED_REGISTRIES).hasSize(2).doesNotHaveDuplicates();
     }
 
     private static void run(Class<?> tests, long expected) {
@@ -97,7 +103,7 @@ class MockRegistryExtensionTest {
     }
 
     private static void use(MockRegistry registry) {
-        SEEN.add(registry);
+        USED_REGISTRIES.add(registry);
         assertThat(registry.running()).isTrue();
         assertThat(registry.instances()).isEmpty();
         assertThat(registry.faults().active()).isEmpty();
@@ -131,23 +137,23 @@ class MockRegistryExtensionTest {
         }
     }
 
-    abstract static class Heirs {
-        private static final CyclicBarrier BOTH_RUN = new CyclicBarrier(2);
+    abstract static class InheritedField {
+        private static final CyclicBarrier BARRIER = new CyclicBarrier(2);
 
         @RegisterExtension
         static final MockRegistryExtension REGISTRY = MockRegistryExtension.create();
 
         @Test
-        void usesItsOwn(MockRegistry registry) throws Exception {
-            BOTH_RUN.await(60, TimeUnit.SECONDS);
+        void usesRegistryOfItsClass(MockRegistry registry) throws Exception {
+            BARRIER.await(60, TimeUnit.SECONDS);
             assertThat(REGISTRY.registry()).isSameAs(registry);
-            SEEN.add(registry);
+            USED_REGISTRIES.add(registry);
         }
     }
 
-    static class FirstHeir extends Heirs {}
+    static class FirstSubclass extends InheritedField {}
 
-    static class SecondHeir extends Heirs {}
+    static class SecondSubclass extends InheritedField {}
 
     static class InstanceField {
         @RegisterExtension
@@ -159,9 +165,9 @@ class MockRegistryExtensionTest {
         }
 
         @Test
-        void second(MockRegistry injected) {
-            use(injected);
-            assertThat(injected).isSameAs(registry.registry());
+        void second(MockRegistry injectedRegistry) {
+            use(injectedRegistry);
+            assertThat(injectedRegistry).isSameAs(registry.registry());
         }
     }
 
@@ -200,9 +206,9 @@ class MockRegistryExtensionTest {
         }
 
         @Test
-        void second(MockRegistry injected) {
-            use(injected);
-            assertThat(injected).isSameAs(registry);
+        void second(MockRegistry injectedRegistry) {
+            use(injectedRegistry);
+            assertThat(injectedRegistry).isSameAs(registry);
         }
     }
 

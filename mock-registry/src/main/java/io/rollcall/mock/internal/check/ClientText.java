@@ -8,10 +8,12 @@ import java.nio.charset.StandardCharsets;
 public final class ClientText {
     private ClientText() {}
 
-    /** Makes a client's string safe to display by truncating it to {@code length} and replacing control characters. */
-    public static String displayText(String text, int length) {
-        String start = text.length() <= length ? text : text.substring(0, length) + "…";
-        return start.replaceAll("[\\p{Cntrl}\\p{Cs}]", "?");
+    /**
+     * Makes a client's string safe to display by truncating it to {@code maxLength} and replacing control characters.
+     */
+    public static String displayText(String text, int maxLength) {
+        String excerpt = text.length() <= maxLength ? text : text.substring(0, maxLength) + "…";
+        return excerpt.replaceAll("[\\p{Cntrl}\\p{Cs}]", "?");
     }
 
     /**

@@ -10,8 +10,8 @@ public final class Require {
     /**
      * Throws {@link IllegalArgumentException} with the message {@code name: value (expected: rule)} if the check fails.
      */
-    public static void that(boolean holds, String name, Object value, String rule) {
-        if (!holds) {
+    public static void that(boolean condition, String name, Object value, String rule) {
+        if (!condition) {
             throw new IllegalArgumentException(name + ": " + formatValue(value) + " (expected: " + rule + ")");
         }
     }

@@ -26,8 +26,8 @@ public final class DataDirectory implements AutoCloseable {
 
     private final Path file;
     private final FileChannel lock;
-    private Object saved = "nothing";
-    private boolean failed;
+    private Object savedState = "nothing";
+    private boolean lastSaveFailed;
 
     private DataDirectory(Path file, FileChannel lock) {
         this.file = file;
@@ -63,7 +63,7 @@ public final class DataDirectory implements AutoCloseable {
     private static boolean tryLock(FileChannel file) throws IOException {
         try {
             return file.tryLock() != null;
-        } catch (OverlappingFileLockException inThisProcess) {
+        } catch (OverlappingFileLockException e) {
             return false;
         }
     }
@@ -79,8 +79,8 @@ public final class DataDirectory implements AutoCloseable {
             if (Files.isDirectory(file)) {
                 return recoverFromDamage("it is a folder");
             }
-            RegistryData read = JSON.readValue(Files.readAllBytes(file), RegistryData.class);
-            return read == null ? recoverFromDamage("it is null") : read;
+            RegistryData data = JSON.readValue(Files.readAllBytes(file), RegistryData.class);
+            return data == null ? recoverFromDamage("it is null") : data;
         } catch (JacksonException e) {
             return recoverFromDamage(e.getOriginalMessage());
         } catch (IOException e) {
@@ -89,21 +89,21 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private RegistryData recoverFromDamage(String reason) {
-        Path kept = setAside();
+        Path renamedFile = renameDamagedFile();
         LOG.log(
                 Level.WARNING,
                 "{0} is damaged and was not read ({1}). The file was renamed to {2}. The registry starts empty, and"
                         + " running instances will register again.",
                 file,
                 reason,
-                kept.getFileName());
+                renamedFile.getFileName());
         return RegistryData.of(List.of());
     }
 
-    private Path setAside() {
+    private Path renameDamagedFile() {
         try {
-            long written = Files.getLastModifiedTime(file).toMillis();
-            return Files.move(file, file.resolveSibling("registrations.damaged-" + written + ".json"));
+            long modifiedMillis = Files.getLastModifiedTime(file).toMillis();
+            return Files.move(file, file.resolveSibling("registrations.damaged-" + modifiedMillis + ".json"));
         } catch (IOException e) {
             throw new UncheckedIOException("data directory: " + file + " is damaged, and cannot be renamed", e);
         }
@@ -116,39 +116,39 @@ public final class DataDirectory implements AutoCloseable {
      * @param state a value that changes whenever the registrations change
      */
     public synchronized void save(Object state, Supplier<RegistryData> registrations) {
-        if (state.equals(saved)) {
+        if (state.equals(savedState)) {
             return;
         }
         try {
             write(registrations.get());
-            saved = state;
-            if (failed) {
+            savedState = state;
+            if (lastSaveFailed) {
                 LOG.log(Level.INFO, "{0} is up to date again.", file);
             }
-            failed = false;
+            lastSaveFailed = false;
         } catch (IOException e) {
-            if (!failed) {
+            if (!lastSaveFailed) {
                 LOG.log(
                         Level.WARNING,
                         "{0} cannot be written ({1}). Until saving succeeds, a restart will lose recent registrations.",
                         file,
                         e);
             }
-            failed = true;
+            lastSaveFailed = true;
         }
     }
 
     private void write(RegistryData registrations) throws IOException {
-        Path next = file.resolveSibling("registrations.json.next");
+        Path tempFile = file.resolveSibling("registrations.json.next");
         // Write with a stream instead of a FileChannel. This thread may be interrupted during shutdown, and an
         // interrupt would close a FileChannel.
-        try (FileOutputStream out = new FileOutputStream(next.toFile())) {
+        try (FileOutputStream out = new FileOutputStream(tempFile.toFile())) {
             out.write(JSON.writeValueAsBytes(registrations));
             // Flush the content to disk before renaming the file. If the machine crashed without this flush, the
             // renamed file could be incomplete.
             out.getFD().sync();
         }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
     /** Releases the lock, so that another registry can use the directory. */

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param services the affected services, used for fault matching and the request journal; empty for all services
  * @param id the affected instance ID, or an empty string
- * @param until the change that a blocking query waits for, or null to run immediately
+ * @param awaitedChange the change that a blocking query waits for, or null to run immediately
  * @param step the code to run, unless an injected fault replaces the response
  */
 public record Action(
-        List<String> services, String id, @Nullable Change until, Step step) {
+        List<String> services, String id, @Nullable Change awaitedChange, Step step) {
 
     public interface Step {
         Reply perform(StoreAccess store);
@@ -23,10 +23,10 @@ public record Action(
      * The change that a blocking query waits for.
      *
      * @param service the service to watch, or null to watch all services
-     * @param after the query completes when the revision exceeds this value
-     * @param atMost the maximum wait time
+     * @param lastRevision the query completes when the revision exceeds this value
+     * @param maxWait the maximum wait time
      */
-    public record Change(@Nullable String service, long after, Duration atMost) {}
+    public record Change(@Nullable String service, long lastRevision, Duration maxWait) {}
 
     public static Action of(String service, String id, Step step) {
         return new Action(List.of(service), id, null, step);
@@ -44,7 +44,7 @@ public record Action(
      * Returns a copy of this action that waits for {@code change}. If {@code change} is null, the copy runs
      * immediately.
      */
-    public Action after(@Nullable Change change) {
+    public Action withAwaitedChange(@Nullable Change change) {
         return new Action(services, id, change, step);
     }
 }

@@ -25,16 +25,16 @@ public record DialectFields(String prefix) {
     }
 
     /** Stores a field, unless its value is null, empty or the default. */
-    public void keep(
-            RegistrationRequest.Builder builder, String field, @Nullable String value, @Nullable String otherwise) {
-        if (value != null && !value.isEmpty() && !value.equals(otherwise)) {
+    public void put(
+            RegistrationRequest.Builder builder, String field, @Nullable String value, @Nullable String defaultValue) {
+        if (value != null && !value.isEmpty() && !value.equals(defaultValue)) {
             builder.metadata(key(field), value);
         }
     }
 
-    /** Returns a stored field, or {@code otherwise} if the field is absent. */
-    public String get(RegisteredInstance instance, String field, String otherwise) {
-        return instance.metadata().getOrDefault(key(field), otherwise);
+    /** Returns a stored field, or {@code defaultValue} if the field is absent. */
+    public String get(RegisteredInstance instance, String field, String defaultValue) {
+        return instance.metadata().getOrDefault(key(field), defaultValue);
     }
 
     /**
@@ -42,8 +42,8 @@ public record DialectFields(String prefix) {
      * prefixed key.
      */
     public void addMetadata(RegistrationRequest.Builder builder, String key, String value) {
-        boolean isText = key.equals(WEIGHT) && !InstanceValidator.isWeight(value);
-        builder.metadata(isText ? key(WEIGHT) : key, value);
+        boolean isInvalidWeight = key.equals(WEIGHT) && !InstanceValidator.isWeight(value);
+        builder.metadata(isInvalidWeight ? key(WEIGHT) : key, value);
     }
 
     /** Returns a copy of the instance with the given status and modified metadata. */
@@ -67,29 +67,29 @@ public record DialectFields(String prefix) {
      * Sets the Rollcall weight of an instance, up to a maximum of 10,000. Eureka, Consul and Nacos clients do not see
      * the Rollcall weight in the instance's metadata.
      *
-     * @param other the value that those clients see for the metadata key {@code weight}, or an empty string to hide the
-     *     key
+     * @param visibleWeight the value that those clients see for the metadata key {@code weight}, or an empty string to
+     *     hide the key
      */
-    public void addWeight(RegistrationRequest.Builder builder, long weight, String other) {
+    public void addWeight(RegistrationRequest.Builder builder, long weight, String visibleWeight) {
         builder.metadata(WEIGHT, Long.toString(Math.min(InstanceValidator.MAX_WEIGHT, weight)));
-        builder.metadata(key(WEIGHT), other);
+        builder.metadata(key(WEIGHT), visibleWeight);
     }
 
     /** Returns the metadata that clients of the emulated API see, sorted by key. */
     public Map<String, String> metadata(RegisteredInstance instance) {
-        Map<String, String> own = new TreeMap<>();
+        Map<String, String> metadata = new TreeMap<>();
         instance.metadata().forEach((key, value) -> {
-            if (!key.startsWith(prefix) && !key.equals(LeaseTerms.TTL) && !key.equals(LeaseTerms.GRACE)) {
-                own.put(key, value);
+            if (!key.startsWith(prefix) && !key.equals(LeaseTerms.TTL_KEY) && !key.equals(LeaseTerms.GRACE_KEY)) {
+                metadata.put(key, value);
             }
         });
         String weight = instance.metadata().get(key(WEIGHT));
         if (weight != null) {
-            own.remove(WEIGHT);
+            metadata.remove(WEIGHT);
             if (!weight.isEmpty()) {
-                own.put(WEIGHT, weight);
+                metadata.put(WEIGHT, weight);
             }
         }
-        return own;
+        return metadata;
     }
 }

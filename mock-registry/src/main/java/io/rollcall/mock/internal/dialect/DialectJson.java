@@ -37,7 +37,7 @@ public final class DialectJson {
      *
      * @throws RejectedRequestException if the body is not a JSON object
      */
-    public static ObjectNode object(byte[] body) {
+    public static ObjectNode parseObject(byte[] body) {
         if (parse(body).orElse(null) instanceof ObjectNode object) {
             return object;
         }
@@ -49,28 +49,28 @@ public final class DialectJson {
     public static Optional<JsonNode> parse(byte[] text) {
         try {
             return Optional.of(MAPPER.readTree(ClientText.decodeUtf8(text)));
-        } catch (JacksonException | CharacterCodingException notJson) {
+        } catch (JacksonException | CharacterCodingException e) {
             return Optional.empty();
         }
     }
 
-    /** Returns a scalar field as a string, or {@code otherwise} if the field is missing, null or not a scalar. */
-    public static String text(JsonNode object, String field, String otherwise) {
+    /** Returns a scalar field as a string, or {@code defaultValue} if the field is missing, null or not a scalar. */
+    public static String text(JsonNode object, String field, String defaultValue) {
         JsonNode value = object.path(field);
-        return value.isValueNode() && !value.isNull() ? value.asString(otherwise) : otherwise;
+        return value.isValueNode() && !value.isNull() ? value.asString(defaultValue) : defaultValue;
     }
 
     /**
-     * Returns a numeric field truncated to an integer, or {@code otherwise} if the field is not a number.
+     * Returns a numeric field truncated to an integer, or {@code defaultValue} if the field is not a number.
      *
      * @throws RejectedRequestException if the value exceeds 32 bits or is an array or object
      */
-    public static int integer(JsonNode object, String field, int otherwise) {
+    public static int integer(JsonNode object, String field, int defaultValue) {
         JsonNode value = object.path(field);
         if (value.isContainer() || Math.abs(value.asDouble(0)) > Integer.MAX_VALUE) {
             throw RejectedRequestException.invalid(field, value, "a 32-bit number");
         }
-        return (int) value.asDouble(otherwise);
+        return (int) value.asDouble(defaultValue);
     }
 
     public static byte[] bytes(JsonNode node) {
@@ -78,17 +78,17 @@ public final class DialectJson {
     }
 
     /** Creates a reply that streams its JSON, which avoids building a JSON tree in memory for long lists. */
-    public static Reply list(Consumer<JsonGenerator> content) {
-        return Reply.list("application/json", to -> {
-            try (JsonGenerator json = MAPPER.createGenerator(to)) {
+    public static Reply streamingReply(Consumer<JsonGenerator> content) {
+        return Reply.list("application/json", out -> {
+            try (JsonGenerator json = MAPPER.createGenerator(out)) {
                 content.accept(json);
             }
         });
     }
 
     /** Creates a reply that streams a JSON array. */
-    public static Reply array(Iterable<? extends JsonNode> nodes) {
-        return list(json -> {
+    public static Reply arrayReply(Iterable<? extends JsonNode> nodes) {
+        return streamingReply(json -> {
             json.writeStartArray();
             nodes.forEach(json::writeTree);
             json.writeEndArray();

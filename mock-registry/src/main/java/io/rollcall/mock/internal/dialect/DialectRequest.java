@@ -38,10 +38,10 @@ public record DialectRequest(
         return values == null ? null : values.peekFirst();
     }
 
-    /** Returns the first value of a query parameter, or {@code otherwise} if the parameter is absent or empty. */
-    public String query(String name, String otherwise) {
+    /** Returns the first value of a query parameter, or {@code defaultValue} if the parameter is absent or empty. */
+    public String query(String name, String defaultValue) {
         String value = query(name);
-        return value == null || value.isEmpty() ? otherwise : value;
+        return value == null || value.isEmpty() ? defaultValue : value;
     }
 
     /** Returns whether a flag is set, as in {@code ?passing}, {@code ?passing=true} or {@code ?passing=1}. */

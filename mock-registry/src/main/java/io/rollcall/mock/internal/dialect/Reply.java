@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param type the media type of the body
  * @param headers additional response headers
  * @param body the body, which may be shared and must not be modified
- * @param list a function that streams a large body, or null to send {@code body}
+ * @param bodyWriter a function that streams a large body, or null to send {@code body}
  */
 public record Reply(
         int status,
         String type,
         Map<String, String> headers,
         byte[] body,
-        @Nullable Consumer<OutputStream> list) {
-    private static final byte[] NOTHING = {};
+        @Nullable Consumer<OutputStream> bodyWriter) {
+    private static final byte[] EMPTY_BODY = {};
 
     public static Reply empty(int status) {
         return text(status, "");
@@ -32,25 +32,25 @@ public record Reply(
 
     /** Creates a reply that streams its body. */
     public static Reply list(String type, Consumer<OutputStream> body) {
-        return new Reply(200, type, Map.of(), NOTHING, body);
+        return new Reply(200, type, Map.of(), EMPTY_BODY, body);
     }
 
     public static Reply text(int status, String text) {
-        byte[] body = text.isEmpty() ? NOTHING : text.getBytes(StandardCharsets.UTF_8);
+        byte[] body = text.isEmpty() ? EMPTY_BODY : text.getBytes(StandardCharsets.UTF_8);
         return new Reply(status, "text/plain;charset=UTF-8", Map.of(), body, null);
     }
 
-    public Reply with(Map<String, String> newHeaders) {
-        return new Reply(status, type, newHeaders, body, list);
+    public Reply withHeaders(Map<String, String> newHeaders) {
+        return new Reply(status, type, newHeaders, body, bodyWriter);
     }
 
     /** Returns a copy of this reply whose body is serialized to bytes, so that several clients can share the body. */
     public Reply withSerializedBody() {
-        if (list == null) {
+        if (bodyWriter == null) {
             return this;
         }
         BoundedOutput bytes = new BoundedOutput(size -> {});
-        list.accept(bytes);
+        bodyWriter.accept(bytes);
         return new Reply(status, type, headers, bytes.toByteArray(), null);
     }
 }

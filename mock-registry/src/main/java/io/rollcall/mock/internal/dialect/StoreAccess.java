@@ -43,12 +43,12 @@ public record StoreAccess(InstanceStore store, Origin origin, FaultEffect.@Nulla
     }
 
     public UpdateResult heartbeat(String service, String id, @Nullable RegisteredStatus status, long generation) {
-        loseLease(service, id);
+        applyLoseLeaseFault(service, id);
         return isIgnored() ? UpdateResult.DONE : store.heartbeat(service, id, status, generation, origin);
     }
 
     public UpdateResult update(String service, String id, UnaryOperator<RegisteredInstance> change) {
-        loseLease(service, id);
+        applyLoseLeaseFault(service, id);
         return isIgnored() ? UpdateResult.DONE : store.update(service, id, change);
     }
 
@@ -83,7 +83,7 @@ public record StoreAccess(InstanceStore store, Origin origin, FaultEffect.@Nulla
         return fault == FaultEffect.Kind.STALE_REVISION ? 0 : store.revision();
     }
 
-    private void loseLease(String service, String id) {
+    private void applyLoseLeaseFault(String service, String id) {
         if (fault == FaultEffect.Kind.LOSE_LEASE) {
             store.expire(service, id);
         }

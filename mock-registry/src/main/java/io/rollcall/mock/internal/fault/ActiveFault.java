@@ -21,40 +21,40 @@ import org.jspecify.annotations.Nullable;
 public final class ActiveFault implements Fault {
     private final FaultSpec spec;
     private final RegistryClock clock;
-    private final long start;
+    private final long startNanos;
     private final SplittableRandom random;
-    private final Set<Runnable> hanging = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> hangingRequests = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean cleared = new AtomicBoolean();
     private int hits;
 
     ActiveFault(FaultSpec spec, RegistryClock clock, SplittableRandom random) {
         this.spec = spec;
         this.clock = clock;
-        this.start = clock.nanos();
+        this.startNanos = clock.nanos();
         this.random = random;
     }
 
     /** Applies this fault to a request. Returns null if the request is not affected. */
-    synchronized @Nullable InjectedFault affect(RegistryRequest request) {
+    synchronized @Nullable InjectedFault applyTo(RegistryRequest request) {
         if (!mayAffect(request) || random.nextDouble() >= spec.share()) {
             return null;
         }
         hits++;
-        return new InjectedFault(spec.effect(), delay(), this);
+        return new InjectedFault(spec.effect(), nextDelay(), this);
     }
 
     synchronized boolean mayAffect(RegistryRequest request) {
         return active() && spec.pattern().test(request);
     }
 
-    private Duration delay() {
-        long range = spec.maxDelay().minus(spec.minDelay()).toNanos();
-        return spec.minDelay().plusNanos(random.nextLong(range + 1));
+    private Duration nextDelay() {
+        long rangeNanos = spec.maxDelay().minus(spec.minDelay()).toNanos();
+        return spec.minDelay().plusNanos(random.nextLong(rangeNanos + 1));
     }
 
     /** Registers a hanging request, whose connection is closed when the fault is cleared. */
-    public void hang(Runnable close) {
-        hanging.add(close);
+    public void addHanging(Runnable close) {
+        hangingRequests.add(close);
         if (cleared.get()) {
             closeHanging();
         }
@@ -62,7 +62,7 @@ public final class ActiveFault implements Fault {
 
     /** Removes a hanging request after the client has closed its connection. */
     public void removeHanging(Runnable close) {
-        hanging.remove(close);
+        hangingRequests.remove(close);
     }
 
     @Override
@@ -77,12 +77,12 @@ public final class ActiveFault implements Fault {
 
     @Override
     public synchronized boolean active() {
-        return !cleared.get() && hits < spec.times() && isInTime();
+        return !cleared.get() && hits < spec.times() && isWithinDuration();
     }
 
-    private boolean isInTime() {
+    private boolean isWithinDuration() {
         return spec.lasting().isEmpty()
-                || clock.nanos() - start < spec.lasting().get().toNanos();
+                || clock.nanos() - startNanos < spec.lasting().get().toNanos();
     }
 
     @Override
@@ -92,8 +92,8 @@ public final class ActiveFault implements Fault {
     }
 
     private void closeHanging() {
-        for (Runnable close : new ArrayList<>(hanging)) {
-            if (hanging.remove(close)) {
+        for (Runnable close : new ArrayList<>(hangingRequests)) {
+            if (hangingRequests.remove(close)) {
                 close.run();
             }
         }

@@ -23,9 +23,9 @@ public final class FaultPlan implements Faults {
     private final RegistryClock clock;
     private final SplittableRandom seeds;
     /** Push events are suspended while this set is not empty. */
-    private final Set<Frozen> frozen = new LinkedHashSet<>();
+    private final Set<PushFreeze> freezes = new LinkedHashSet<>();
 
-    private Consumer<Boolean> hub = now -> {};
+    private Consumer<Boolean> freezeListener = frozen -> {};
     /** The faults, newest first. */
     private volatile List<ActiveFault> faults = List.of();
 
@@ -41,11 +41,11 @@ public final class FaultPlan implements Faults {
     }
 
     /** Returns the fault to inject into the request, or null if no fault applies. */
-    public @Nullable InjectedFault next(RegistryRequest request) {
+    public @Nullable InjectedFault selectFault(RegistryRequest request) {
         for (ActiveFault fault : faults) {
-            InjectedFault injected = fault.affect(request);
-            if (injected != null) {
-                return injected;
+            InjectedFault injectedFault = fault.applyTo(request);
+            if (injectedFault != null) {
+                return injectedFault;
             }
         }
         return null;
@@ -62,50 +62,50 @@ public final class FaultPlan implements Faults {
 
     /** Returns whether a fault could block push events for {@code service} to a client at {@code address}. */
     public synchronized boolean mayBlockPushes(String service, String address) {
-        return !frozen.isEmpty()
+        return !freezes.isEmpty()
                 || mayAffect(new RegistryRequest(Operation.EVENTS, List.of(service), List.of(), address));
     }
 
     /** Sets the callback that suspends and resumes push events, replacing the previous callback. */
-    public synchronized void drivePushes(Consumer<Boolean> next) {
-        hub = next;
-        hub.accept(!frozen.isEmpty());
+    public synchronized void setFreezeListener(Consumer<Boolean> listener) {
+        freezeListener = listener;
+        freezeListener.accept(!freezes.isEmpty());
     }
 
     @Override
     public synchronized Fault order(FaultSpec spec) {
-        ActiveFault added = new ActiveFault(spec, clock, seeds.split());
-        List<ActiveFault> all = new ArrayList<>();
-        all.add(added);
-        faults.stream().filter(ActiveFault::active).forEach(all::add);
-        faults = List.copyOf(all);
-        return added;
+        ActiveFault fault = new ActiveFault(spec, clock, seeds.split());
+        List<ActiveFault> newFaults = new ArrayList<>();
+        newFaults.add(fault);
+        faults.stream().filter(ActiveFault::active).forEach(newFaults::add);
+        faults = List.copyOf(newFaults);
+        return fault;
     }
 
     @Override
     public synchronized Fault freezePushes() {
-        Frozen added = new Frozen();
-        frozen.add(added);
-        hub.accept(true);
-        return added;
+        PushFreeze freeze = new PushFreeze();
+        freezes.add(freeze);
+        freezeListener.accept(true);
+        return freeze;
     }
 
     @Override
     public synchronized List<Fault> active() {
-        List<Fault> active = new ArrayList<>(frozen);
-        faults.stream().filter(ActiveFault::active).forEach(active::add);
-        return List.copyOf(active);
+        List<Fault> activeFaults = new ArrayList<>(freezes);
+        faults.stream().filter(ActiveFault::active).forEach(activeFaults::add);
+        return List.copyOf(activeFaults);
     }
 
     @Override
     public synchronized void clear() {
-        List<ActiveFault> all = faults;
+        List<ActiveFault> oldFaults = faults;
         faults = List.of();
-        all.forEach(ActiveFault::clear);
-        List.copyOf(frozen).forEach(Fault::clear);
+        oldFaults.forEach(ActiveFault::clear);
+        List.copyOf(freezes).forEach(Fault::clear);
     }
 
-    private final class Frozen implements Fault {
+    private final class PushFreeze implements Fault {
         @Override
         public String description() {
             return "pushes are frozen";
@@ -120,15 +120,15 @@ public final class FaultPlan implements Faults {
         @Override
         public boolean active() {
             synchronized (FaultPlan.this) {
-                return frozen.contains(this);
+                return freezes.contains(this);
             }
         }
 
         @Override
         public void clear() {
             synchronized (FaultPlan.this) {
-                if (frozen.remove(this) && frozen.isEmpty()) {
-                    hub.accept(false);
+                if (freezes.remove(this) && freezes.isEmpty()) {
+                    freezeListener.accept(false);
                 }
             }
         }

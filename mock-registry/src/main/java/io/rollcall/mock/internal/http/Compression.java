@@ -14,15 +14,15 @@ public final class Compression {
     /** Returns whether the client accepts gzip, and adds a {@code Vary} header to the response. */
     public static boolean isAccepted(HttpServerExchange exchange) {
         exchange.getResponseHeaders().put(Headers.VARY, Headers.ACCEPT_ENCODING_STRING);
-        HeaderValues accepted = exchange.getRequestHeaders().get(Headers.ACCEPT_ENCODING);
-        return accepted != null
-                && QValueParser.parse(accepted).stream()
+        HeaderValues encodings = exchange.getRequestHeaders().get(Headers.ACCEPT_ENCODING);
+        return encodings != null
+                && QValueParser.parse(encodings).stream()
                         .flatMap(sameQuality -> sameQuality.stream())
-                        .anyMatch(each -> each.getValue().equalsIgnoreCase(GZIP) && !each.isQValueZero());
+                        .anyMatch(encoding -> encoding.getValue().equalsIgnoreCase(GZIP) && !encoding.isQValueZero());
     }
 
     /** Sets the response's {@code Content-Encoding} to gzip. */
-    public static void announce(HttpServerExchange exchange) {
+    public static void setGzipEncoding(HttpServerExchange exchange) {
         exchange.getResponseHeaders().put(Headers.CONTENT_ENCODING, GZIP);
     }
 }

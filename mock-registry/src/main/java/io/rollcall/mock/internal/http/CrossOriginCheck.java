@@ -23,12 +23,12 @@ public final class CrossOriginCheck {
     public static void check(HttpServerExchange exchange) {
         HeaderMap headers = exchange.getRequestHeaders();
         String origin = headers.getFirst(Headers.ORIGIN);
-        if (origin != null && !isOwn(origin, headers.getFirst(Headers.HOST))) {
-            throw foreign("Origin", origin, "none, or the registry's own");
+        if (origin != null && !isSameOrigin(origin, headers.getFirst(Headers.HOST))) {
+            throw crossOriginProblem("Origin", origin, "none, or the registry's own");
         }
         String site = headers.getFirst(FETCH_SITE);
-        if ("cross-site".equalsIgnoreCase(site) && !opensThePage(exchange)) {
-            throw foreign("Sec-Fetch-Site", site, "none, or same-origin");
+        if ("cross-site".equalsIgnoreCase(site) && !isWebUiNavigation(exchange)) {
+            throw crossOriginProblem("Sec-Fetch-Site", site, "none, or same-origin");
         }
     }
 
@@ -36,18 +36,18 @@ public final class CrossOriginCheck {
      * Compares the origin with the Host header. The scheme is ignored because it differs behind a TLS-terminating
      * proxy.
      */
-    private static boolean isOwn(String origin, @Nullable String host) {
-        int authority = origin.indexOf("://");
-        return authority >= 0 && origin.substring(authority + 3).equalsIgnoreCase(host);
+    private static boolean isSameOrigin(String origin, @Nullable String host) {
+        int schemeEnd = origin.indexOf("://");
+        return schemeEnd >= 0 && origin.substring(schemeEnd + 3).equalsIgnoreCase(host);
     }
 
-    private static boolean opensThePage(HttpServerExchange exchange) {
+    private static boolean isWebUiNavigation(HttpServerExchange exchange) {
         return exchange.getRequestMethod().equals(Methods.GET)
                 && exchange.getRequestPath().equals("/")
                 && "navigate".equals(exchange.getRequestHeaders().getFirst(FETCH_MODE));
     }
 
-    private static ProblemException foreign(String header, String value, String rule) {
+    private static ProblemException crossOriginProblem(String header, String value, String rule) {
         return new ProblemException(
                 Kind.FOREIGN_PAGE,
                 header,

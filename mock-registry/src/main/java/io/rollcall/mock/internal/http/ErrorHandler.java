@@ -18,14 +18,14 @@ public record ErrorHandler(Responder responder) {
     public void run(HttpServerExchange exchange, Step step) {
         try {
             step.run();
-        } catch (ProblemException expected) {
-            if (expected.isClosing()) {
-                responder.problemAndClose(exchange, expected.problem());
+        } catch (ProblemException e) {
+            if (e.closesConnection()) {
+                responder.sendProblemAndClose(exchange, e.problem());
             } else {
-                responder.problem(exchange, expected.problem());
+                responder.sendProblem(exchange, e.problem());
             }
-        } catch (RejectedRequestException rejected) {
-            responder.problem(exchange, ProblemDetail.of(rejected));
+        } catch (RejectedRequestException e) {
+            responder.sendProblem(exchange, ProblemDetail.of(e));
         } catch (Throwable failure) {
             failRequest(exchange, failure);
         }
@@ -43,13 +43,13 @@ public record ErrorHandler(Responder responder) {
         }
         try {
             LOG.log(Level.ERROR, exchange.getRequestMethod() + " " + exchange.getRequestPath() + " failed", failure);
-            responder.problem(
+            responder.sendProblem(
                     exchange,
                     ProblemDetail.of(
                             Kind.INTERNAL_ERROR,
                             "The registry failed: " + failure.getClass().getSimpleName(),
                             "See the registry's log."));
-        } catch (Throwable again) {
+        } catch (Throwable secondFailure) {
             IoUtils.safeClose(exchange.getConnection());
         }
     }

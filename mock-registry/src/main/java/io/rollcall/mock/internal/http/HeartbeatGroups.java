@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeartbeatGroups {
     /** The estimated memory of one group or member, in bytes. */
-    private static final int BYTES = 400;
+    private static final int BYTES_PER_ENTRY = 400;
     /** The maximum number of cache entries, counting both groups and members. The cache uses at most 5% of the heap. */
     private static final long MAX_ENTRIES =
-            Math.min(100_000, Runtime.getRuntime().maxMemory() / 20 / BYTES);
+            Math.min(100_000, Runtime.getRuntime().maxMemory() / 20 / BYTES_PER_ENTRY);
 
     private final Map<String, List<Member>> groups = new LinkedHashMap<>(16, 0.75f, true);
     private int size;
@@ -30,13 +30,13 @@ public final class HeartbeatGroups {
         return groups.get(group);
     }
 
-    public synchronized void put(String group, List<Member> listed) {
-        List<Member> before = groups.put(group, listed);
-        size += before == null ? 1 + listed.size() : listed.size() - before.size();
-        Iterator<List<Member>> longestUnused = groups.values().iterator();
+    public synchronized void put(String group, List<Member> members) {
+        List<Member> previousMembers = groups.put(group, members);
+        size += previousMembers == null ? 1 + members.size() : members.size() - previousMembers.size();
+        Iterator<List<Member>> lruIterator = groups.values().iterator();
         while (size > MAX_ENTRIES) {
-            size -= 1 + longestUnused.next().size();
-            longestUnused.remove();
+            size -= 1 + lruIterator.next().size();
+            lruIterator.remove();
         }
     }
 }

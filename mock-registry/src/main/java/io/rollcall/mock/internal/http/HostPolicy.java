@@ -62,7 +62,7 @@ public final class HostPolicy {
     }
 
     private static String normalizeHost(String name) {
-        String lower = name.toLowerCase(Locale.ROOT);
-        return lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
+        String lowerCaseName = name.toLowerCase(Locale.ROOT);
+        return lowerCaseName.endsWith(".") ? lowerCaseName.substring(0, lowerCaseName.length() - 1) : lowerCaseName;
     }
 }

@@ -28,15 +28,15 @@ public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadl
     }
 
     public void receive(HttpServerExchange exchange, BodyHandler handler) throws Exception {
-        receiveAny(exchange, (received, bytes) -> {
-            checkType(received, bytes);
-            handler.handle(received, bytes);
+        receiveAny(exchange, (completeExchange, bytes) -> {
+            checkType(completeExchange, bytes);
+            handler.handle(completeExchange, bytes);
         });
     }
 
     /** Reads a body without checking its content type. */
     public void receiveAny(HttpServerExchange exchange, BodyHandler handler) throws Exception {
-        if (exchange.getRequestContentLength() > RequestLimits.MAX_BODY) {
+        if (exchange.getRequestContentLength() > RequestLimits.MAX_BODY_BYTES) {
             throw tooLarge();
         }
         ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -45,16 +45,16 @@ public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadl
             onBodyReceived(exchange, body, handler);
             return;
         }
-        deadlines.awaitBody(
+        deadlines.startBodyTimer(
                 exchange,
                 () -> errors.run(exchange, () -> {
                     throw new ProblemException(
                                     Kind.BODY_TOO_SLOW,
                                     "body: timed out before the whole body had arrived",
                                     "Retry with a complete request.")
-                            .closing();
+                            .withConnectionClose();
                 }));
-        channel.getReadSetter().set(readable -> continueReading(exchange, readable, body, handler));
+        channel.getReadSetter().set(readableChannel -> continueReading(exchange, readableChannel, body, handler));
         channel.resumeReads();
     }
 
@@ -77,16 +77,16 @@ public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadl
 
     /** Reads the available data, and returns whether the body is complete. */
     private static boolean read(HttpServerExchange exchange, StreamSourceChannel channel, ByteArrayOutputStream body) {
-        try (PooledByteBuffer pooled =
+        try (PooledByteBuffer pooledBuffer =
                 exchange.getConnection().getByteBufferPool().allocate()) {
-            ByteBuffer buffer = pooled.getBuffer();
+            ByteBuffer buffer = pooledBuffer.getBuffer();
             while (true) {
                 buffer.clear();
                 int count = channel.read(buffer);
                 if (count <= 0) {
                     return count < 0;
                 }
-                if (body.size() + count > RequestLimits.MAX_BODY) {
+                if (body.size() + count > RequestLimits.MAX_BODY_BYTES) {
                     throw tooLarge();
                 }
                 buffer.flip();
@@ -94,14 +94,14 @@ public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadl
                 buffer.get(bytes);
                 body.writeBytes(bytes);
             }
-        } catch (BodyTooLargeException endless) {
-            throw tooLarge().closing();
-        } catch (IOException brokenFraming) {
+        } catch (BodyTooLargeException e) {
+            throw tooLarge().withConnectionClose();
+        } catch (IOException e) {
             throw new ProblemException(
                             Kind.MALFORMED_BODY,
                             "body: cut off before its end, or its chunked encoding is invalid",
                             "Retry with a complete request.")
-                    .closing();
+                    .withConnectionClose();
         }
     }
 
@@ -127,17 +127,17 @@ public record JsonBody(ErrorHandler errors, ConnectionGate gate, Deadlines deadl
         if (type == null) {
             return false;
         }
-        int parameters = type.indexOf(';');
-        String media = parameters < 0 ? type : type.substring(0, parameters);
-        return media.trim().equalsIgnoreCase("application/json");
+        int semicolon = type.indexOf(';');
+        String mediaType = semicolon < 0 ? type : type.substring(0, semicolon);
+        return mediaType.trim().equalsIgnoreCase("application/json");
     }
 
     private static ProblemException tooLarge() {
         return new ProblemException(
                 Kind.BODY_TOO_LARGE,
                 "body",
-                "larger than " + RequestLimits.MAX_BODY + " bytes",
-                "at most " + RequestLimits.MAX_BODY + " bytes",
+                "larger than " + RequestLimits.MAX_BODY_BYTES + " bytes",
+                "at most " + RequestLimits.MAX_BODY_BYTES + " bytes",
                 "Send less metadata.");
     }
 }

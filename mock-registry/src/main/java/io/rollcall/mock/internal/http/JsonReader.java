@@ -45,18 +45,18 @@ public final class JsonReader {
         static final Heartbeat EMPTY = new Heartbeat(null, InstanceStore.ANY_GENERATION);
     }
 
-    public RegistrationRequest registration(byte[] body) {
-        JsonNode json = object(body);
+    public RegistrationRequest readRegistration(byte[] body) {
+        JsonNode json = parseObject(body);
         RegistrationRequest.Builder builder = RegistrationRequest.of(
-                        requireText(json, "serviceName"), requireText(json, "ip"), port(json))
-                .id(text(json, "instanceId"))
-                .secure(flag(json, "secure"))
-                .timestamp(number(json, "timestamp"));
-        RegisteredStatus status = status(text(json, "status"));
+                        requireText(json, "serviceName"), requireText(json, "ip"), readPort(json))
+                .id(readString(json, "instanceId"))
+                .secure(readBoolean(json, "secure"))
+                .timestamp(readNumber(json, "timestamp"));
+        RegisteredStatus status = parseStatus(readString(json, "status"));
         if (status != null) {
             builder.status(status);
         }
-        Long generation = number(json, "generation");
+        Long generation = readNumber(json, "generation");
         if (generation != null) {
             builder.generation(generation);
         }
@@ -64,26 +64,28 @@ public final class JsonReader {
         return builder.build();
     }
 
-    public Heartbeat heartbeat(byte[] body) {
+    public Heartbeat readHeartbeat(byte[] body) {
         if (body.length == 0) {
             return Heartbeat.EMPTY;
         }
-        JsonNode json = object(body);
-        number(json, "timestamp");
-        Long generation = number(json, "generation");
+        JsonNode json = parseObject(body);
+        readNumber(json, "timestamp");
+        Long generation = readNumber(json, "generation");
         return new Heartbeat(
-                status(text(json, "status")), generation == null ? InstanceStore.ANY_GENERATION : generation);
+                parseStatus(readString(json, "status")),
+                generation == null ? InstanceStore.ANY_GENERATION : generation);
     }
 
     /** Parses the instances in a batched heartbeat. */
-    public List<HeartbeatGroups.Member> heartbeats(byte[] body) {
-        JsonNode listed = object(body).path("heartbeats");
-        if (!listed.isArray()) {
-            throw RejectedRequestException.invalid("heartbeats", listed.isMissingNode() ? null : listed, "an array");
+    public List<HeartbeatGroups.Member> readHeartbeats(byte[] body) {
+        JsonNode heartbeats = parseObject(body).path("heartbeats");
+        if (!heartbeats.isArray()) {
+            throw RejectedRequestException.invalid(
+                    "heartbeats", heartbeats.isMissingNode() ? null : heartbeats, "an array");
         }
         List<HeartbeatGroups.Member> members = new ArrayList<>();
-        for (JsonNode json : listed) {
-            Long generation = number(json, "generation");
+        for (JsonNode json : heartbeats) {
+            Long generation = readNumber(json, "generation");
             members.add(new HeartbeatGroups.Member(
                     InstanceValidator.service("serviceName", requireText(json, "serviceName")),
                     InstanceValidator.id("instanceId", requireText(json, "instanceId")),
@@ -93,7 +95,7 @@ public final class JsonReader {
     }
 
     /** Parses a status name. Returns null if the name is null. */
-    public static @Nullable RegisteredStatus status(@Nullable String name) {
+    public static @Nullable RegisteredStatus parseStatus(@Nullable String name) {
         if (name == null) {
             return null;
         }
@@ -103,14 +105,14 @@ public final class JsonReader {
                 .orElseThrow(() -> RejectedRequestException.invalid("status", name, "STARTING, UP, DRAINING or DOWN"));
     }
 
-    private JsonNode object(byte[] body) {
+    private JsonNode parseObject(byte[] body) {
         JsonNode json;
         try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), ClientText.decodeUtf8(body))) {
             json = JsonTree.read(parser);
-        } catch (CharacterCodingException notUtf8) {
+        } catch (CharacterCodingException e) {
             throw malformedBody("is not in UTF-8");
-        } catch (JacksonException notJson) {
-            throw malformedBody(shortenMessage(notJson.getOriginalMessage()) + at(notJson));
+        } catch (JacksonException e) {
+            throw malformedBody(shortenMessage(e.getOriginalMessage()) + describeLocation(e));
         }
         if (!json.isObject()) {
             throw malformedBody(json.isMissingNode() ? "is empty" : "is " + json.getNodeType());
@@ -118,17 +120,17 @@ public final class JsonReader {
         return json;
     }
 
-    private static ProblemException malformedBody(String what) {
+    private static ProblemException malformedBody(String description) {
         return new ProblemException(
                 Kind.MALFORMED_JSON,
-                "body: " + what + " (expected: one JSON object, each field once, at most " + MAX_DEPTH
+                "body: " + description + " (expected: one JSON object, each field once, at most " + MAX_DEPTH
                         + " levels deep)",
                 "Send the JSON object that /openapi.yaml describes.");
     }
 
-    private static String at(JacksonException failure) {
-        var where = failure.getLocation();
-        return where == null ? "" : " at line " + where.getLineNr() + ", column " + where.getColumnNr();
+    private static String describeLocation(JacksonException failure) {
+        var location = failure.getLocation();
+        return location == null ? "" : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
     }
 
     private static String shortenMessage(@Nullable String message) {
@@ -137,7 +139,7 @@ public final class JsonReader {
     }
 
     private static String requireText(JsonNode json, String field) {
-        String text = text(json, field);
+        String text = readString(json, field);
         if (text == null) {
             throw RejectedRequestException.invalid(field, null, "a string");
         }
@@ -145,7 +147,7 @@ public final class JsonReader {
     }
 
     /** Returns the value of a field, or null if the field is absent or null. */
-    private static @Nullable JsonNode optional(JsonNode json, String field, Predicate<JsonNode> type, String rule) {
+    private static @Nullable JsonNode readOptional(JsonNode json, String field, Predicate<JsonNode> type, String rule) {
         JsonNode value = json.get(field);
         if (value == null || value.isNull()) {
             return null;
@@ -156,17 +158,17 @@ public final class JsonReader {
         return value;
     }
 
-    private static @Nullable String text(JsonNode json, String field) {
-        JsonNode value = optional(json, field, JsonNode::isString, "a string");
+    private static @Nullable String readString(JsonNode json, String field) {
+        JsonNode value = readOptional(json, field, JsonNode::isString, "a string");
         return value == null ? null : value.stringValue();
     }
 
-    private static boolean flag(JsonNode json, String field) {
-        JsonNode value = optional(json, field, JsonNode::isBoolean, "true or false");
+    private static boolean readBoolean(JsonNode json, String field) {
+        JsonNode value = readOptional(json, field, JsonNode::isBoolean, "true or false");
         return value != null && value.booleanValue();
     }
 
-    private static int port(JsonNode json) {
+    private static int readPort(JsonNode json) {
         JsonNode port = json.get("port");
         if (port == null || !port.isIntegralNumber() || !port.canConvertToLong()) {
             throw RejectedRequestException.invalid("port", port, "1 to 65535");
@@ -174,18 +176,18 @@ public final class JsonReader {
         return InstanceValidator.port(port.longValue());
     }
 
-    private static @Nullable Long number(JsonNode json, String field) {
-        JsonNode value = optional(json, field, JsonReader::isCount, "a whole number, at least 0");
+    private static @Nullable Long readNumber(JsonNode json, String field) {
+        JsonNode value = readOptional(json, field, JsonReader::isNonNegativeLong, "a whole number, at least 0");
         return value == null ? null : value.longValue();
     }
 
-    private static boolean isCount(JsonNode value) {
+    private static boolean isNonNegativeLong(JsonNode value) {
         return value.isIntegralNumber() && value.canConvertToLong() && value.longValue() >= 0;
     }
 
     private static void readMetadata(JsonNode json, RegistrationRequest.Builder builder) {
         JsonNode metadata =
-                optional(json, "metadata", JsonNode::isObject, "an object of strings, numbers and booleans");
+                readOptional(json, "metadata", JsonNode::isObject, "an object of strings, numbers and booleans");
         if (metadata == null) {
             return;
         }

@@ -20,26 +20,28 @@ final class JsonTree {
     private JsonTree() {}
 
     /** Parses a single JSON value. Returns a missing node if the input is empty. */
-    static JsonNode read(JsonParser text) {
-        if (text.nextToken() == null) {
+    static JsonNode read(JsonParser parser) {
+        if (parser.nextToken() == null) {
             return MissingNode.getInstance();
         }
-        JsonNode value = value(text);
-        if (text.nextToken() != null) {
-            throw new StreamReadException(text, "unexpected content after the JSON value");
+        JsonNode value = readValue(parser);
+        if (parser.nextToken() != null) {
+            throw new StreamReadException(parser, "unexpected content after the JSON value");
         }
         return value;
     }
 
-    private static JsonNode value(JsonParser at) {
-        return switch (at.currentToken()) {
-            case START_OBJECT -> object(at);
-            case START_ARRAY -> array(at);
-            case VALUE_STRING -> NODES.stringNode(at.getString());
+    private static JsonNode readValue(JsonParser parser) {
+        return switch (parser.currentToken()) {
+            case START_OBJECT -> readObject(parser);
+            case START_ARRAY -> readArray(parser);
+            case VALUE_STRING -> NODES.stringNode(parser.getString());
             case VALUE_NUMBER_INT ->
-                isMetadata(at) ? NODES.stringNode(at.getString()) : NODES.numberNode(at.getBigIntegerValue());
+                isMetadata(parser)
+                        ? NODES.stringNode(parser.getString())
+                        : NODES.numberNode(parser.getBigIntegerValue());
             case VALUE_NUMBER_FLOAT ->
-                isMetadata(at) ? NODES.stringNode(at.getString()) : NODES.numberNode(at.getDoubleValue());
+                isMetadata(parser) ? NODES.stringNode(parser.getString()) : NODES.numberNode(parser.getDoubleValue());
             case VALUE_TRUE -> NODES.booleanNode(true);
             case VALUE_FALSE -> NODES.booleanNode(false);
             default -> NODES.nullNode();
@@ -47,25 +49,25 @@ final class JsonTree {
     }
 
     /** Numbers in metadata keep their original spelling, so that version 1.10 does not become 1.1. */
-    private static boolean isMetadata(JsonParser at) {
-        TokenStreamContext parent = at.streamReadContext().getParent();
+    private static boolean isMetadata(JsonParser parser) {
+        TokenStreamContext parent = parser.streamReadContext().getParent();
         return parent != null && "metadata".equals(parent.currentName());
     }
 
-    private static ObjectNode object(JsonParser at) {
+    private static ObjectNode readObject(JsonParser parser) {
         ObjectNode object = NODES.objectNode();
-        while (at.nextToken() == JsonToken.PROPERTY_NAME) {
-            String name = at.currentName();
-            at.nextToken();
-            object.set(name, value(at));
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
+            String name = parser.currentName();
+            parser.nextToken();
+            object.set(name, readValue(parser));
         }
         return object;
     }
 
-    private static ArrayNode array(JsonParser at) {
+    private static ArrayNode readArray(JsonParser parser) {
         ArrayNode array = NODES.arrayNode();
-        while (at.nextToken() != JsonToken.END_ARRAY) {
-            array.add(value(at));
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            array.add(readValue(parser));
         }
         return array;
     }

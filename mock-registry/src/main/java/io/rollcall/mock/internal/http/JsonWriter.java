@@ -32,22 +32,22 @@ import tools.jackson.core.json.JsonFactory;
 public record JsonWriter(String incarnation) {
     private static final JsonFactory FACTORY = new JsonFactory();
     /** The blank line that terminates a server-sent event. */
-    private static final byte[] END = {'\n', '\n'};
+    private static final byte[] EVENT_TERMINATOR = {'\n', '\n'};
 
     /** Serializes a service's state as a server-sent event. All subscribers share the result. */
     public byte[] event(ServiceState state) {
         return state.rendered().event().get(() -> {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            bytes.writeBytes(head(state));
-            object(json -> {
+            bytes.writeBytes(eventPrefix(state));
+            objectWriter(json -> {
                         if (state instanceof Snapshot snapshot) {
-                            instances(json, snapshot, snapshot.instances());
+                            writeInstances(json, snapshot, snapshot.instances());
                         } else if (state instanceof ServiceChanges changes) {
-                            changes(json, changes);
+                            writeChanges(json, changes);
                         }
                     })
                     .accept(bytes);
-            bytes.writeBytes(END);
+            bytes.writeBytes(EVENT_TERMINATOR);
             return bytes.toByteArray();
         });
     }
@@ -55,7 +55,7 @@ public record JsonWriter(String incarnation) {
     /**
      * Returns the {@code id} and {@code event} lines of a server-sent event, and the prefix of its {@code data} line.
      */
-    private static byte[] head(ServiceState state) {
+    private static byte[] eventPrefix(ServiceState state) {
         String type = state instanceof Snapshot ? "snapshot" : "changes";
         return ("id: " + state.revision() + "\nevent: " + type + "\ndata: ").getBytes(StandardCharsets.US_ASCII);
     }
@@ -63,21 +63,21 @@ public record JsonWriter(String incarnation) {
     /** Returns the snapshot as JSON, reusing the bytes of the serialized event. */
     public ByteBuffer snapshot(Snapshot snapshot) {
         byte[] event = event(snapshot);
-        int start = head(snapshot).length;
-        return ByteBuffer.wrap(event, start, event.length - END.length - start);
+        int start = eventPrefix(snapshot).length;
+        return ByteBuffer.wrap(event, start, event.length - EVENT_TERMINATOR.length - start);
     }
 
     /** Returns the snapshot as gzip-compressed JSON. All clients share the result. */
     public ByteBuffer gzip(Snapshot snapshot) {
         return ByteBuffer.wrap(snapshot.rendered().gzipList().get(() -> {
             ByteBuffer json = snapshot(snapshot);
-            ByteArrayOutputStream packed = new ByteArrayOutputStream();
-            try (OutputStream gzip = new FastGzip(packed)) {
+            ByteArrayOutputStream gzipBytes = new ByteArrayOutputStream();
+            try (OutputStream gzip = new FastGzip(gzipBytes)) {
                 gzip.write(json.array(), json.position(), json.remaining());
-            } catch (IOException impossible) {
-                throw new UncheckedIOException(impossible);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
-            return packed.toByteArray();
+            return gzipBytes.toByteArray();
         }));
     }
 
@@ -90,49 +90,50 @@ public record JsonWriter(String incarnation) {
 
     /** @param instances the instances of the snapshot that match the client's filter */
     public Consumer<OutputStream> instances(Snapshot snapshot, List<RegisteredInstance> instances) {
-        return object(json -> instances(json, snapshot, instances));
+        return objectWriter(json -> writeInstances(json, snapshot, instances));
     }
 
-    private void instances(JsonGenerator json, Snapshot snapshot, List<RegisteredInstance> instances) {
+    private void writeInstances(JsonGenerator json, Snapshot snapshot, List<RegisteredInstance> instances) {
         json.writeStringProperty("serviceName", snapshot.serviceName());
         json.writeNumberProperty("revision", snapshot.revision());
         json.writeStringProperty("incarnation", incarnation);
-        objects(json, "instances", instances, instance -> instance(json, instance, snapshot.isSuspect(instance)));
+        writeObjects(
+                json, "instances", instances, instance -> writeInstance(json, instance, snapshot.isSuspect(instance)));
         if (!snapshot.departures().isEmpty()) {
-            objects(json, "departures", snapshot.departures(), departure -> {
+            writeObjects(json, "departures", snapshot.departures(), departure -> {
                 json.writeStringProperty("instanceId", departure.id());
                 json.writeNumberProperty("generation", departure.generation());
-                reason(json, departure.reason());
+                writeReason(json, departure.reason());
             });
         }
     }
 
-    private static void changes(JsonGenerator json, ServiceChanges changes) {
+    private static void writeChanges(JsonGenerator json, ServiceChanges changes) {
         json.writeStringProperty("serviceName", changes.serviceName());
         json.writeNumberProperty("revision", changes.revision());
-        json.writeNumberProperty("since", changes.since());
-        objects(
+        json.writeNumberProperty("since", changes.baseRevision());
+        writeObjects(
                 json,
                 "changed",
                 changes.instances(),
-                instance -> instance(json, instance, changes.isSuspect(instance)));
-        objects(json, "removed", changes.removed(), removed -> {
-            json.writeStringProperty("instanceId", removed.id());
-            reason(json, removed.reason());
+                instance -> writeInstance(json, instance, changes.isSuspect(instance)));
+        writeObjects(json, "removed", changes.removed(), removal -> {
+            json.writeStringProperty("instanceId", removal.id());
+            writeReason(json, removal.reason());
         });
     }
 
-    private static void reason(JsonGenerator json, Departure.@Nullable Reason reason) {
+    private static void writeReason(JsonGenerator json, Departure.@Nullable Reason reason) {
         if (reason != null) {
             json.writeStringProperty("reason", reason.name().toLowerCase(Locale.ROOT));
         }
     }
 
     public Consumer<OutputStream> services(long revision, List<RegisteredService> services) {
-        return object(json -> {
+        return objectWriter(json -> {
             json.writeNumberProperty("revision", revision);
             json.writeStringProperty("incarnation", incarnation);
-            objects(json, "services", services, service -> {
+            writeObjects(json, "services", services, service -> {
                 json.writeStringProperty("name", service.name());
                 json.writeNumberProperty("instances", service.instances());
                 json.writeNumberProperty("revision", service.revision());
@@ -141,7 +142,7 @@ public record JsonWriter(String incarnation) {
     }
 
     public Consumer<OutputStream> lease(RegisteredInstance instance, LeaseConfig config) {
-        return object(json -> {
+        return objectWriter(json -> {
             json.writeStringProperty("instanceId", instance.id());
             json.writeNumberProperty("ttlMillis", config.ttl().toMillis());
             json.writeNumberProperty("heartbeatMillis", config.heartbeat().toMillis());
@@ -152,13 +153,13 @@ public record JsonWriter(String incarnation) {
 
     /** @param leases the leases, keyed by service name */
     public Consumer<OutputStream> leases(Map<String, List<LeaseInfo>> leases, LeaseConfig config) {
-        return object(json -> {
+        return objectWriter(json -> {
             json.writeStringProperty("incarnation", incarnation);
             json.writeNumberProperty("ttlMillis", config.ttl().toMillis());
             json.writeNumberProperty("heartbeatMillis", config.heartbeat().toMillis());
-            objects(json, "services", leases.entrySet(), service -> {
+            writeObjects(json, "services", leases.entrySet(), service -> {
                 json.writeStringProperty("serviceName", service.getKey());
-                objects(json, "leases", service.getValue(), lease -> {
+                writeObjects(json, "leases", service.getValue(), lease -> {
                     json.writeStringProperty("instanceId", lease.id());
                     json.writeNumberProperty("silentMillis", lease.silentMillis());
                     json.writeNumberProperty("leftMillis", lease.leftMillis());
@@ -169,7 +170,7 @@ public record JsonWriter(String incarnation) {
 
     /** Serializes the instances that a batched heartbeat could not renew. */
     public Consumer<OutputStream> rejectedRenewals(List<HeartbeatGroups.Member> members) {
-        return object(json -> objects(json, "refused", members, member -> {
+        return objectWriter(json -> writeObjects(json, "refused", members, member -> {
             json.writeStringProperty("serviceName", member.serviceName());
             json.writeStringProperty("instanceId", member.id());
             json.writeNumberProperty("generation", member.generation());
@@ -177,7 +178,7 @@ public record JsonWriter(String incarnation) {
     }
 
     Consumer<OutputStream> problem(ProblemDetail problem) {
-        return object(json -> {
+        return objectWriter(json -> {
             json.writeStringProperty("type", problem.kind().type());
             json.writeStringProperty("title", problem.kind().title());
             json.writeNumberProperty("status", problem.kind().status());
@@ -185,11 +186,11 @@ public record JsonWriter(String incarnation) {
             writeUnlessNull(json, "field", problem.field());
             writeUnlessNull(json, "rule", problem.rule());
             json.writeStringProperty("action", problem.action());
-            holder(json, problem.holder());
+            writeHolder(json, problem.holder());
         });
     }
 
-    private static void holder(JsonGenerator json, RejectedRequestException.@Nullable Holder holder) {
+    private static void writeHolder(JsonGenerator json, RejectedRequestException.@Nullable Holder holder) {
         if (holder != null) {
             json.writeObjectPropertyStart("registered");
             json.writeNumberProperty("generation", holder.generation());
@@ -199,7 +200,7 @@ public record JsonWriter(String incarnation) {
         }
     }
 
-    private static void instance(JsonGenerator json, RegisteredInstance instance, boolean suspect) {
+    private static void writeInstance(JsonGenerator json, RegisteredInstance instance, boolean suspect) {
         json.writeStringProperty("instanceId", instance.id());
         json.writeStringProperty("serviceName", instance.serviceName());
         json.writeStringProperty("ip", instance.ip());
@@ -218,11 +219,12 @@ public record JsonWriter(String incarnation) {
         json.writeEndObject();
     }
 
-    private static <T> void objects(JsonGenerator json, String name, Collection<T> all, Consumer<T> fields) {
+    private static <T> void writeObjects(
+            JsonGenerator json, String name, Collection<T> items, Consumer<T> fieldWriter) {
         json.writeArrayPropertyStart(name);
-        for (T one : all) {
+        for (T item : items) {
             json.writeStartObject();
-            fields.accept(one);
+            fieldWriter.accept(item);
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -234,9 +236,9 @@ public record JsonWriter(String incarnation) {
         }
     }
 
-    private static Consumer<OutputStream> object(Consumer<JsonGenerator> content) {
-        return to -> {
-            try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), to)) {
+    private static Consumer<OutputStream> objectWriter(Consumer<JsonGenerator> content) {
+        return out -> {
+            try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
                 json.writeStartObject();
                 content.accept(json);
                 json.writeEndObject();

@@ -40,13 +40,14 @@ public final class MethodRouter implements HttpHandler {
     }
 
     private ProblemException methodNotAllowed(HttpServerExchange exchange) {
-        String allowed = handlers.keySet().stream().map(HttpString::toString).collect(Collectors.joining(", "));
-        exchange.getResponseHeaders().put(Headers.ALLOW, allowed);
+        String allowedMethods =
+                handlers.keySet().stream().map(HttpString::toString).collect(Collectors.joining(", "));
+        exchange.getResponseHeaders().put(Headers.ALLOW, allowedMethods);
         return new ProblemException(
                 Kind.METHOD_NOT_ALLOWED,
                 "method",
                 ProblemDetail.displayText(exchange.getRequestMethod().toString()),
-                allowed,
+                allowedMethods,
                 "Use a method from the Allow header.");
     }
 }

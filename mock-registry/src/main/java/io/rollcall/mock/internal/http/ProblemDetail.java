@@ -83,13 +83,14 @@ public record ProblemDetail(
         return new ProblemDetail(kind, detail, null, null, action);
     }
 
-    static ProblemDetail of(RejectedRequestException rejected) {
-        Kind kind = switch (rejected.reason()) {
+    static ProblemDetail of(RejectedRequestException rejection) {
+        Kind kind = switch (rejection.reason()) {
             case INVALID -> Kind.INVALID_VALUE;
             case OLDER_GENERATION -> Kind.OLDER_GENERATION;
             case FULL -> Kind.REGISTRY_FULL;
         };
-        String detail = String.valueOf(rejected.getMessage());
-        return new ProblemDetail(kind, detail, rejected.field(), rejected.rule(), rejected.action(), rejected.holder());
+        String detail = String.valueOf(rejection.getMessage());
+        return new ProblemDetail(
+                kind, detail, rejection.field(), rejection.rule(), rejection.action(), rejection.holder());
     }
 }

@@ -7,7 +7,7 @@ import io.rollcall.mock.internal.http.ProblemDetail.Kind;
  */
 public final class ProblemException extends RuntimeException {
     private final transient ProblemDetail problem;
-    private final boolean closing;
+    private final boolean closesConnection;
 
     public ProblemException(Kind kind, String detail, String action) {
         this(ProblemDetail.of(kind, detail, action), false);
@@ -18,14 +18,14 @@ public final class ProblemException extends RuntimeException {
         this(new ProblemDetail(kind, field + ": " + value + " (expected: " + rule + ")", field, rule, action), false);
     }
 
-    private ProblemException(ProblemDetail problem, boolean closing) {
+    private ProblemException(ProblemDetail problem, boolean closesConnection) {
         super(problem.detail(), null, false, false);
         this.problem = problem;
-        this.closing = closing;
+        this.closesConnection = closesConnection;
     }
 
     /** Returns a copy of this exception that also closes the connection. */
-    ProblemException closing() {
+    ProblemException withConnectionClose() {
         return new ProblemException(problem, true);
     }
 
@@ -33,7 +33,7 @@ public final class ProblemException extends RuntimeException {
         return problem;
     }
 
-    boolean isClosing() {
-        return closing;
+    boolean closesConnection() {
+        return closesConnection;
     }
 }

@@ -29,6 +29,6 @@ public final class RequestFraming {
                         ProblemDetail.displayText(String.join(", ", encodings)) + " in " + exchange.getProtocol(),
                         CHUNKED + " in HTTP/1.1",
                         "Send the body with HTTP/1.1 chunked encoding, or with a Content-Length.")
-                .closing();
+                .withConnectionClose();
     }
 }

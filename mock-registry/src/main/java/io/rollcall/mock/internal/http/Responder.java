@@ -22,18 +22,18 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 
 /** Sends non-streaming responses, and enforces their memory limit and deadline. Immutable. */
-public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent, ConnectionGate gate) {
+public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsentBytes, ConnectionGate gate) {
     public static final String JSON = "application/json";
     static final String PROBLEM = "application/problem+json";
 
-    private static final int LARGE = 16 * 1024;
-    private static final int BEGINNING = 1024;
+    private static final int LARGE_BODY_BYTES = 16 * 1024;
+    private static final int FIRST_PART_BYTES = 1024;
 
-    private static final AttachmentKey<Unsent> UNSENT = AttachmentKey.create(Unsent.class);
+    private static final AttachmentKey<ReservationSlot> RESERVATION_SLOT = AttachmentKey.create(ReservationSlot.class);
     private static final AttachmentKey<Boolean> TRUNCATED = AttachmentKey.create(Boolean.class);
 
     /** Serializes and sends a JSON response. */
-    public void json(HttpServerExchange exchange, int status, Consumer<OutputStream> body) {
+    public void sendJson(HttpServerExchange exchange, int status, Consumer<OutputStream> body) {
         write(exchange, status, JSON, body);
     }
 
@@ -42,30 +42,30 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
      * reserves the additional memory.
      */
     public void write(HttpServerExchange exchange, int status, String type, Consumer<OutputStream> body) {
-        BoundedOutput bytes = new BoundedOutput(size -> hold(exchange, exchange, size));
+        BoundedOutput bytes = new BoundedOutput(size -> reserveMemory(exchange, exchange, size));
         body.accept(bytes);
         send(exchange, status, type, bytes.asByteBuffer());
     }
 
     /** Sends an existing byte array, which other responses may share. */
-    public void bytes(HttpServerExchange exchange, int status, String type, byte[] body) {
-        hold(exchange, body, body.length);
+    public void sendBytes(HttpServerExchange exchange, int status, String type, byte[] body) {
+        reserveMemory(exchange, body, body.length);
         send(exchange, status, type, ByteBuffer.wrap(body));
     }
 
     /**
      * Sends a JSON body that all clients share.
      *
-     * @param shared an object that identifies the body, so that its memory is counted only once
+     * @param sharedBytes an object that identifies the body, so that its memory is counted only once
      * @param size an upper bound on the body size, in bytes
      * @param body a function that serializes the body or returns the cached bytes
      */
-    public void json(HttpServerExchange exchange, SharedBytes shared, long size, Supplier<ByteBuffer> body) {
-        hold(exchange, shared, size);
+    public void sendJson(HttpServerExchange exchange, SharedBytes sharedBytes, long size, Supplier<ByteBuffer> body) {
+        reserveMemory(exchange, sharedBytes, size);
         send(exchange, 200, JSON, body.get());
     }
 
-    void problem(HttpServerExchange exchange, ProblemDetail problem) {
+    void sendProblem(HttpServerExchange exchange, ProblemDetail problem) {
         if (canRespond(exchange)) {
             write(exchange, problem.kind().status(), PROBLEM, json.problem(problem));
         } else {
@@ -77,15 +77,15 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
      * Sends an error response and closes the connection. The rest of the request is read and discarded first. Closing a
      * socket with unread data would cause a TCP reset, and the client could then lose the response.
      */
-    void problemAndClose(HttpServerExchange exchange, ProblemDetail problem) {
+    void sendProblemAndClose(HttpServerExchange exchange, ProblemDetail problem) {
         if (!canRespond(exchange)) {
             IoUtils.safeClose(exchange.getConnection());
             return;
         }
-        gate.dropRest(exchange);
+        gate.dropFurtherInput(exchange);
         exchange.setPersistent(false);
         Connectors.terminateRequest(exchange);
-        problem(exchange, problem);
+        sendProblem(exchange, problem);
     }
 
     /** Marks the response for truncation, which an injected fault has requested. */
@@ -100,7 +100,7 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
                 && exchange.getConnection().isOpen();
     }
 
-    public void empty(HttpServerExchange exchange, int status) {
+    public void sendEmpty(HttpServerExchange exchange, int status) {
         exchange.setStatusCode(status);
         // Undertow discards the unread rest of the request after sending the response.
         sendWithTimeout(exchange, () -> exchange.getResponseSender().close(IoCallback.END_EXCHANGE));
@@ -111,17 +111,17 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
      * therefore started only if the request or the response is still incomplete.
      */
     private void sendWithTimeout(HttpServerExchange exchange, Runnable send) {
-        boolean isWholeRequest = exchange.isRequestComplete();
-        if (!isWholeRequest) {
-            deadlines.awaitResponse(exchange);
+        boolean isRequestComplete = exchange.isRequestComplete();
+        if (!isRequestComplete) {
+            deadlines.startResponseTimer(exchange);
         }
         send.run();
-        if (isWholeRequest && canBeAwaited(exchange)) {
-            deadlines.awaitResponse(exchange);
+        if (isRequestComplete && isResponsePending(exchange)) {
+            deadlines.startResponseTimer(exchange);
         }
     }
 
-    private static boolean canBeAwaited(HttpServerExchange exchange) {
+    private static boolean isResponsePending(HttpServerExchange exchange) {
         return !exchange.isResponseComplete() && exchange.getConnection().isOpen();
     }
 
@@ -131,7 +131,7 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
         sendWithTimeout(exchange, () -> {
             if (exchange.getAttachment(TRUNCATED) != null) {
                 sendHalf(exchange, body);
-            } else if (body.capacity() > LARGE) {
+            } else if (body.capacity() > LARGE_BODY_BYTES) {
                 sendLarge(exchange, body);
             } else {
                 exchange.getResponseSender().send(body);
@@ -145,17 +145,17 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
      */
     private static void sendLarge(HttpServerExchange exchange, ByteBuffer body) {
         exchange.setResponseContentLength(body.remaining());
-        byte[] beginning = new byte[Math.min(BEGINNING, body.remaining())];
-        body.get(beginning);
-        exchange.getResponseSender().send(ByteBuffer.wrap(beginning), new IoCallback() {
+        byte[] firstPart = new byte[Math.min(FIRST_PART_BYTES, body.remaining())];
+        body.get(firstPart);
+        exchange.getResponseSender().send(ByteBuffer.wrap(firstPart), new IoCallback() {
             @Override
-            public void onComplete(HttpServerExchange sent, Sender sender) {
+            public void onComplete(HttpServerExchange sentExchange, Sender sender) {
                 sender.send(body);
             }
 
             @Override
-            public void onException(HttpServerExchange failed, Sender sender, IOException clientIsGone) {
-                IoCallback.END_EXCHANGE.onException(failed, sender, clientIsGone);
+            public void onException(HttpServerExchange failedExchange, Sender sender, IOException e) {
+                IoCallback.END_EXCHANGE.onException(failedExchange, sender, e);
             }
         });
     }
@@ -166,40 +166,40 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
         body.limit(body.position() + body.remaining() / 2);
         exchange.getResponseSender().send(body, new IoCallback() {
             @Override
-            public void onComplete(HttpServerExchange sent, Sender sender) {
-                IoUtils.safeClose(sent.getConnection());
+            public void onComplete(HttpServerExchange sentExchange, Sender sender) {
+                IoUtils.safeClose(sentExchange.getConnection());
             }
 
             @Override
-            public void onException(HttpServerExchange failed, Sender sender, IOException clientIsGone) {
-                IoUtils.safeClose(failed.getConnection());
+            public void onException(HttpServerExchange failedExchange, Sender sender, IOException e) {
+                IoUtils.safeClose(failedExchange.getConnection());
             }
         });
     }
 
     /** Reserves memory for the response, replacing the connection's previous reservation. */
-    private void hold(HttpServerExchange exchange, Object content, long size) {
-        Unsent current = exchange.getConnection().getAttachment(UNSENT);
-        if (current == null) {
-            Unsent created = new Unsent();
-            exchange.getConnection().putAttachment(UNSENT, created);
-            exchange.getConnection().addCloseListener(closed -> created.release());
-            current = created;
+    private void reserveMemory(HttpServerExchange exchange, Object content, long size) {
+        ReservationSlot slot = exchange.getConnection().getAttachment(RESERVATION_SLOT);
+        if (slot == null) {
+            ReservationSlot newSlot = new ReservationSlot();
+            exchange.getConnection().putAttachment(RESERVATION_SLOT, newSlot);
+            exchange.getConnection().addCloseListener(ignored -> newSlot.release());
+            slot = newSlot;
         }
-        current.release();
-        UnsentBytes.Hold hold = unsent.hold(
+        slot.release();
+        UnsentBytes.Reservation reservation = unsentBytes.reserve(
                 content, size, () -> AdmittedConnection.close(exchange.getIoThread(), exchange.getConnection()));
-        if (hold == null) {
+        if (reservation == null) {
             throw tooMuchUnsent();
         }
-        current.hold = hold;
+        slot.reservation = reservation;
     }
 
     /** Releases the memory reservation after the response is sent or the client disconnects. */
     public static void releaseReservation(HttpServerExchange exchange) {
-        Unsent current = exchange.getConnection().getAttachment(UNSENT);
-        if (current != null) {
-            current.release();
+        ReservationSlot slot = exchange.getConnection().getAttachment(RESERVATION_SLOT);
+        if (slot != null) {
+            slot.release();
         }
     }
 
@@ -208,18 +208,18 @@ public record Responder(JsonWriter json, Deadlines deadlines, UnsentBytes unsent
                 Kind.TOO_MUCH_UNSENT,
                 "response",
                 "unread responses of other clients have used up the memory",
-                "at most " + unsent.maximum() + " bytes of unread responses",
+                "at most " + unsentBytes.maxBytes() + " bytes of unread responses",
                 "Try again in a second.");
     }
 
     /** The memory reservation for a connection's current response. */
-    private static final class Unsent {
-        private volatile UnsentBytes.@Nullable Hold hold;
+    private static final class ReservationSlot {
+        private volatile UnsentBytes.@Nullable Reservation reservation;
 
         private void release() {
-            UnsentBytes.Hold held = hold;
-            if (held != null) {
-                held.release();
+            UnsentBytes.Reservation currentReservation = reservation;
+            if (currentReservation != null) {
+                currentReservation.release();
             }
         }
     }

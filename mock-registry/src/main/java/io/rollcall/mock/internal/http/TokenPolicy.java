@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TokenPolicy {
     /** The paths in this set need no token because they reveal no registrations. The web UI prompts for the token. */
-    private static final Set<String> OPEN = Set.of("/", "/openapi.yaml", "/healthz", "/readyz");
+    private static final Set<String> PUBLIC_PATHS = Set.of("/", "/openapi.yaml", "/healthz", "/readyz");
 
     private static final Pattern NACOS_LOGIN = Pattern.compile("/nacos/v[123]/auth/(users?/)?login/?");
-    private static final HttpString CONSUL = new HttpString("X-Consul-Token");
+    private static final HttpString CONSUL_TOKEN_HEADER = new HttpString("X-Consul-Token");
 
     private final byte @Nullable [] token;
 
@@ -33,7 +33,7 @@ public final class TokenPolicy {
 
     /** @throws ProblemException if the required token is missing or wrong */
     public void check(HttpServerExchange exchange) {
-        if (token == null || isOpen(exchange.getRequestPath()) || hasToken(exchange)) {
+        if (token == null || isPublic(exchange.getRequestPath()) || hasToken(exchange)) {
             return;
         }
         exchange.getResponseHeaders().put(Headers.WWW_AUTHENTICATE, "Bearer realm=\"rollcall\"");
@@ -45,36 +45,36 @@ public final class TokenPolicy {
                 "Send the token that the registry was started with.");
     }
 
-    private static boolean isOpen(String path) {
-        return OPEN.contains(path) || NACOS_LOGIN.matcher(path).matches();
+    private static boolean isPublic(String path) {
+        return PUBLIC_PATHS.contains(path) || NACOS_LOGIN.matcher(path).matches();
     }
 
     private boolean hasToken(HttpServerExchange exchange) {
         HeaderMap headers = exchange.getRequestHeaders();
         String path = exchange.getRequestPath();
-        return isToken(headers.getFirst(CONSUL))
-                || isToken(credentials(headers.getFirst(Headers.AUTHORIZATION)))
+        return isToken(headers.getFirst(CONSUL_TOKEN_HEADER))
+                || isToken(extractToken(headers.getFirst(Headers.AUTHORIZATION)))
                 || path.startsWith("/nacos/") && isToken(RequestParameters.query(exchange, "accessToken"))
                 // Older Consul clients, such as Spring Cloud for Boot 3, send the token in the query.
                 || path.startsWith("/v1/") && isToken(RequestParameters.query(exchange, "token"));
     }
 
-    private static @Nullable String credentials(@Nullable String authorization) {
+    private static @Nullable String extractToken(@Nullable String authorization) {
         if (authorization == null) {
             return null;
         }
-        int end = Math.max(0, authorization.indexOf(' '));
-        String value = authorization.substring(end).strip();
-        return switch (authorization.substring(0, end).toLowerCase(Locale.ROOT)) {
+        int schemeEnd = Math.max(0, authorization.indexOf(' '));
+        String value = authorization.substring(schemeEnd).strip();
+        return switch (authorization.substring(0, schemeEnd).toLowerCase(Locale.ROOT)) {
             case "bearer" -> value;
-            case "basic" -> password(value);
+            case "basic" -> decodePassword(value);
             default -> null;
         };
     }
 
-    private static @Nullable String password(String encoded) {
+    private static @Nullable String decodePassword(String base64) {
         try {
-            String pair = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
+            String pair = new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
             return pair.substring(pair.indexOf(':') + 1);
         } catch (IllegalArgumentException notBase64) {
             return null;
@@ -82,7 +82,7 @@ public final class TokenPolicy {
     }
 
     /** Compares in constant time to prevent timing attacks. */
-    private boolean isToken(@Nullable String given) {
-        return given != null && MessageDigest.isEqual(token, given.getBytes(StandardCharsets.UTF_8));
+    private boolean isToken(@Nullable String candidate) {
+        return candidate != null && MessageDigest.isEqual(token, candidate.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -67,13 +67,14 @@ public final class RequestJournal {
         return entries.stream().map(Entry::toRecordedRequest).toList();
     }
 
-    /** Returns up to {@code number} recent requests, newest first. */
-    public synchronized List<RecordedRequest> newest(int number) {
-        List<RecordedRequest> newest = new ArrayList<>();
-        for (Iterator<Entry> all = entries.descendingIterator(); all.hasNext() && newest.size() < number; ) {
-            newest.add(all.next().toRecordedRequest());
+    /** Returns up to {@code maxCount} recent requests, newest first. */
+    public synchronized List<RecordedRequest> newest(int maxCount) {
+        List<RecordedRequest> requests = new ArrayList<>();
+        for (Iterator<Entry> iterator = entries.descendingIterator();
+                iterator.hasNext() && requests.size() < maxCount; ) {
+            requests.add(iterator.next().toRecordedRequest());
         }
-        return newest;
+        return requests;
     }
 
     public synchronized void clear() {
@@ -87,7 +88,7 @@ public final class RequestJournal {
         private final int bytes;
         private final long receivedMillis = clock.millis();
         private final long receivedNanos = clock.nanos();
-        private volatile long tookNanos = -1;
+        private volatile long durationNanos = -1;
         private volatile int status;
         private volatile String fault = "";
 
@@ -99,27 +100,27 @@ public final class RequestJournal {
                             .sum();
         }
 
-        public void affectedBy(String description) {
+        public void recordFault(String description) {
             fault = description;
         }
 
         /** Records the status of an event stream that has just opened. */
-        public void recordResponseStart(int withStatus) {
-            status = withStatus;
+        public void recordResponseStart(int statusCode) {
+            status = statusCode;
         }
 
-        public void recordEnd(int withStatus) {
-            status = withStatus;
-            tookNanos = clock.nanos() - receivedNanos;
+        public void recordEnd(int statusCode) {
+            status = statusCode;
+            durationNanos = clock.nanos() - receivedNanos;
         }
 
         private RecordedRequest toRecordedRequest() {
-            long took = tookNanos;
+            long nanos = durationNanos;
             return new RecordedRequest(
                     request,
                     status,
                     Instant.ofEpochMilli(receivedMillis),
-                    Duration.ofNanos(took < 0 ? clock.nanos() - receivedNanos : took),
+                    Duration.ofNanos(nanos < 0 ? clock.nanos() - receivedNanos : nanos),
                     fault);
         }
     }

@@ -21,38 +21,38 @@ import org.jspecify.annotations.Nullable;
 final class EventCursor {
     private final InstanceQueries store;
     private final List<String> services;
-    private final long[] sent;
+    private final long[] sentRevisions;
     /**
      * For each service, whether the next event may contain only the changes instead of a full snapshot. An element is
      * true if the subscriber accepts such events and has already received a snapshot of the service.
      */
-    private final boolean[] mayFollow;
+    private final boolean[] canSendChanges;
 
     private final boolean withChanges;
-    /** The previous position, which {@link #repeat} restores. */
-    private Sent before = new Sent(0, 0, false);
+    /** The previous position, which {@link #rewind} restores. */
+    private Position previousPosition = new Position(0, 0, false);
 
-    private Due[] due = {};
-    private int next;
-    private boolean hasBegun;
+    private PendingEvent[] pendingEvents = {};
+    private int nextIndex;
+    private boolean hasStarted;
 
     /**
      * Creates a cursor.
      *
      * @param services the subscribed services
-     * @param since the last revision that the subscriber received, or -1 for none
+     * @param lastRevision the last revision that the subscriber received, or -1 for none
      * @param withChanges whether the subscriber accepts incremental changes instead of snapshots
      */
-    EventCursor(InstanceQueries store, List<String> services, long since, boolean withChanges) {
+    EventCursor(InstanceQueries store, List<String> services, long lastRevision, boolean withChanges) {
         this.store = store;
         this.services = services;
-        this.sent = new long[services.size()];
-        Arrays.fill(sent, since);
-        this.mayFollow = new boolean[services.size()];
+        this.sentRevisions = new long[services.size()];
+        Arrays.fill(sentRevisions, lastRevision);
+        this.canSendChanges = new boolean[services.size()];
         this.withChanges = withChanges;
     }
 
-    private record Sent(int service, long revision, boolean mayFollow) {}
+    private record Position(int service, long revision, boolean canSendChanges) {}
 
     /**
      * Returns the next state to send, or null if the subscriber is up to date.
@@ -62,58 +62,58 @@ final class EventCursor {
     @Nullable
     ServiceState next(boolean isFrozen) {
         do {
-            while (next < due.length) {
-                Due candidate = due[next++];
+            while (nextIndex < pendingEvents.length) {
+                PendingEvent candidate = pendingEvents[nextIndex++];
                 int service = candidate.service;
                 ServiceState state = state(service);
                 if (state.revision() == candidate.revision) {
-                    before = new Sent(service, sent[service], mayFollow[service]);
-                    sent[service] = candidate.revision;
-                    mayFollow[service] = withChanges;
+                    previousPosition = new Position(service, sentRevisions[service], canSendChanges[service]);
+                    sentRevisions[service] = candidate.revision;
+                    canSendChanges[service] = withChanges;
                     return state;
                 }
             }
-            if (isFrozen && hasBegun) {
+            if (isFrozen && hasStarted) {
                 return null;
             }
-            startPass();
-        } while (due.length > 0);
+            startScan();
+        } while (pendingEvents.length > 0);
         return null;
     }
 
     private ServiceState state(int service) {
         String name = services.get(service);
-        ServiceChanges changes = mayFollow[service] ? store.changes(name, sent[service]) : null;
+        ServiceChanges changes = canSendChanges[service] ? store.changes(name, sentRevisions[service]) : null;
         return changes == null ? store.snapshot(name) : changes;
     }
 
     /** Moves the cursor back because the last event could not be sent. */
-    void repeat() {
-        sent[before.service] = before.revision;
-        mayFollow[before.service] = before.mayFollow;
-        due = new Due[0];
-        next = 0;
+    void rewind() {
+        sentRevisions[previousPosition.service] = previousPosition.revision;
+        canSendChanges[previousPosition.service] = previousPosition.canSendChanges;
+        pendingEvents = new PendingEvent[0];
+        nextIndex = 0;
     }
 
-    private void startPass() {
-        hasBegun = true;
+    private void startScan() {
+        hasStarted = true;
         long watermark = store.revision();
-        Due[] found = new Due[services.size()];
+        PendingEvent[] events = new PendingEvent[services.size()];
         int count = 0;
-        for (int service = 0; service < found.length; service++) {
+        for (int service = 0; service < events.length; service++) {
             long revision = store.revision(services.get(service));
-            if (revision > sent[service] && revision <= watermark) {
-                found[count++] = new Due(service, revision);
+            if (revision > sentRevisions[service] && revision <= watermark) {
+                events[count++] = new PendingEvent(service, revision);
             }
         }
-        due = Arrays.copyOf(found, count);
-        Arrays.sort(due);
-        next = 0;
+        pendingEvents = Arrays.copyOf(events, count);
+        Arrays.sort(pendingEvents);
+        nextIndex = 0;
     }
 
-    private record Due(int service, long revision) implements Comparable<Due> {
+    private record PendingEvent(int service, long revision) implements Comparable<PendingEvent> {
         @Override
-        public int compareTo(Due other) {
+        public int compareTo(PendingEvent other) {
             return Long.compare(revision, other.revision);
         }
     }

@@ -16,8 +16,8 @@ public final class PushHub extends Waiters<Subscriber> {
     /** Undertow keeps three copies of the request headers: in the parser, as strings, and in its collections. */
     private static final long HEAD_COPIES = 3;
 
-    private final AtomicInteger reserved = new AtomicInteger();
-    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicInteger reservedSubscribers = new AtomicInteger();
+    private final AtomicLong reservedBytes = new AtomicLong();
     private final int maxSubscribers;
     private final long maxBytes;
 
@@ -43,14 +43,14 @@ public final class PushHub extends Waiters<Subscriber> {
     }
 
     /** Reserves capacity for one subscriber that needs the given number of bytes. */
-    public Reservation reserve(long memory) {
-        if (reserved.incrementAndGet() > maxSubscribers) {
-            reserved.decrementAndGet();
+    public Reservation reserve(long memoryBytes) {
+        if (reservedSubscribers.incrementAndGet() > maxSubscribers) {
+            reservedSubscribers.decrementAndGet();
             return Reservation.TOO_MANY;
         }
-        if (bytes.addAndGet(memory) > maxBytes) {
-            bytes.addAndGet(-memory);
-            reserved.decrementAndGet();
+        if (reservedBytes.addAndGet(memoryBytes) > maxBytes) {
+            reservedBytes.addAndGet(-memoryBytes);
+            reservedSubscribers.decrementAndGet();
             return Reservation.TOO_LARGE;
         }
         return Reservation.DONE;
@@ -62,7 +62,7 @@ public final class PushHub extends Waiters<Subscriber> {
      *
      * @param headBytes the size of the request headers, which stay in memory while the connection is open
      */
-    public static long memory(List<String> services, long headBytes) {
+    public static long estimateMemory(List<String> services, long headBytes) {
         return SUBSCRIBER_BYTES
                 + HEAD_COPIES * headBytes
                 + services.stream()
@@ -72,7 +72,7 @@ public final class PushHub extends Waiters<Subscriber> {
 
     /** Returns the estimated memory of all subscriptions, in bytes. */
     public long bytes() {
-        return bytes.get();
+        return reservedBytes.get();
     }
 
     /** Returns the memory limit for all subscriptions, in bytes. */
@@ -85,7 +85,7 @@ public final class PushHub extends Waiters<Subscriber> {
     }
 
     public int subscribers() {
-        return all().size();
+        return waiters().size();
     }
 
     /**
@@ -93,19 +93,19 @@ public final class PushHub extends Waiters<Subscriber> {
      * {@link #reserve}.
      */
     public void add(Subscriber subscriber) {
-        enter(subscriber);
+        addWaiter(subscriber);
         subscriber.start(this::isFrozen, () -> remove(subscriber));
     }
 
     /** Sends a keep-alive comment on each idle stream, and closes streams whose clients have stopped reading. */
     public void keepAlive() {
-        all().forEach(Subscriber::keepAlive);
+        waiters().forEach(Subscriber::keepAlive);
     }
 
     private void remove(Subscriber subscriber) {
-        if (leave(subscriber)) {
-            reserved.decrementAndGet();
-            bytes.addAndGet(-subscriber.memory());
+        if (removeWaiter(subscriber)) {
+            reservedSubscribers.decrementAndGet();
+            reservedBytes.addAndGet(-subscriber.memory());
         }
     }
 }

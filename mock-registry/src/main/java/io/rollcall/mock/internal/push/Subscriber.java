@@ -49,58 +49,58 @@ public final class Subscriber implements Waiters.Waiter {
     private final StreamSinkChannel channel;
     private final XnioIoThread thread;
     private final AtomicBoolean wakePending = new AtomicBoolean();
-    private final UnsentBytes unsent;
+    private final UnsentBytes unsentBytes;
     /** The gzip state, or null if the stream is not compressed. */
     private final @Nullable SharedGzip gzip;
     /** True while the socket's send buffer is full. Calls to {@link #wake} have no effect while the buffer is full. */
-    private volatile boolean awaitsRoom;
+    private volatile boolean sendBufferFull;
 
-    private @Nullable ByteBuffer pending;
-    private volatile UnsentBytes.@Nullable Hold hold;
-    private long lastProgress;
-    private boolean ending;
-    private boolean hinted;
-    private boolean ended;
+    private @Nullable ByteBuffer pendingBytes;
+    private volatile UnsentBytes.@Nullable Reservation reservation;
+    private long lastProgressNanos;
+    private boolean closing;
+    private boolean retryHintSent;
+    private boolean closed;
     private BooleanSupplier isFrozen = () -> false;
-    private Runnable onEnd = () -> {};
+    private Runnable onClose = () -> {};
 
     /**
      * Creates a subscriber. Call this constructor on the exchange's I/O thread, before the response has started.
      *
      * @param services the distinct subscribed services
      * @param memory the memory reserved for this subscriber, in bytes
-     * @param since the last revision that the client received, or -1 for none
+     * @param lastRevision the last revision that the client received, or -1 for none
      * @param withChanges whether the client accepts incremental changes instead of snapshots
      * @param renderer a function that serializes a service's state as an event that all streams share
      * @param isCompressed whether the stream is compressed with gzip
-     * @param unsent limits the memory of events that clients have not read
+     * @param unsentBytes limits the memory of events that clients have not read
      * @param stallTimeout how long the client may stop reading before its connection is closed
      */
     public Subscriber(
             HttpServerExchange exchange,
             List<String> services,
             long memory,
-            long since,
+            long lastRevision,
             boolean withChanges,
             InstanceQueries store,
             Function<ServiceState, byte[]> renderer,
             boolean isCompressed,
-            UnsentBytes unsent,
+            UnsentBytes unsentBytes,
             RegistryClock clock,
             Duration stallTimeout) {
         this.services = List.copyOf(services);
         this.memory = memory;
-        this.cursor = new EventCursor(store, this.services, since, withChanges);
+        this.cursor = new EventCursor(store, this.services, lastRevision, withChanges);
         this.renderer = renderer;
-        this.unsent = unsent;
+        this.unsentBytes = unsentBytes;
         this.clock = clock;
         this.stallTimeoutNanos = stallTimeout.toNanos();
         this.exchange = exchange;
         this.channel = exchange.getResponseChannel();
         this.thread = exchange.getIoThread();
         this.gzip = isCompressed ? new SharedGzip() : null;
-        this.pending = ByteBuffer.wrap(gzip == null ? FIRST_COMMENT : gzip.first(FIRST_COMMENT));
-        this.lastProgress = clock.nanos();
+        this.pendingBytes = ByteBuffer.wrap(gzip == null ? FIRST_COMMENT : gzip.encodeFirstPart(FIRST_COMMENT));
+        this.lastProgressNanos = clock.nanos();
     }
 
     @Override
@@ -115,21 +115,21 @@ public final class Subscriber implements Waiters.Waiter {
     /**
      * Starts sending events.
      *
-     * @param frozen tells whether push events are suspended
-     * @param whenEnded runs when the stream closes for any reason, possibly more than once
+     * @param isFrozen tells whether push events are suspended
+     * @param onClose runs when the stream closes for any reason, possibly more than once
      */
-    void start(BooleanSupplier frozen, Runnable whenEnded) {
-        isFrozen = frozen;
-        onEnd = whenEnded;
-        exchange.getConnection().addCloseListener(closed -> {
-            release();
-            whenEnded.run();
+    void start(BooleanSupplier isFrozen, Runnable onClose) {
+        this.isFrozen = isFrozen;
+        this.onClose = onClose;
+        exchange.getConnection().addCloseListener(connection -> {
+            releaseReservation();
+            onClose.run();
         });
         try {
-            exchange.addExchangeCompleteListener((done, next) -> {
-                ended = true;
-                release();
-                whenEnded.run();
+            exchange.addExchangeCompleteListener((completedExchange, next) -> {
+                closed = true;
+                releaseReservation();
+                onClose.run();
                 next.proceed();
             });
         } catch (IllegalStateException alreadyComplete) {
@@ -147,16 +147,16 @@ public final class Subscriber implements Waiters.Waiter {
     /** Schedules the next event, unless a send is already scheduled or the socket's send buffer is full. */
     @Override
     public void wake() {
-        if (!awaitsRoom && wakePending.compareAndSet(false, true)) {
-            onIoThread(this::sendNext);
+        if (!sendBufferFull && wakePending.compareAndSet(false, true)) {
+            runOnIoThread(this::sendNext);
         }
     }
 
     void keepAlive() {
-        onIoThread(() -> {
-            if (pending == null) {
+        runOnIoThread(() -> {
+            if (pendingBytes == null) {
                 write(gzip == null ? KEEP_ALIVE : gzip.encodeStoredBlock(KEEP_ALIVE));
-            } else if (clock.nanos() - lastProgress >= stallTimeoutNanos) {
+            } else if (clock.nanos() - lastProgressNanos >= stallTimeoutNanos) {
                 abort();
             }
         });
@@ -165,34 +165,34 @@ public final class Subscriber implements Waiters.Waiter {
     /** Finishes the current event, sends the reconnect delay, and closes the connection. */
     @Override
     public void end() {
-        onIoThread(() -> {
-            ending = true;
-            if (pending == null) {
+        runOnIoThread(() -> {
+            closing = true;
+            if (pendingBytes == null) {
                 finish();
             }
         });
     }
 
     private void finish() {
-        if (!hinted) {
-            hinted = true;
-            write(gzip == null ? RETRY_HINT : gzip.last(RETRY_HINT));
+        if (!retryHintSent) {
+            retryHintSent = true;
+            write(gzip == null ? RETRY_HINT : gzip.encodeLastPart(RETRY_HINT));
         }
-        if (pending == null && !ended) {
-            ended = true;
+        if (pendingBytes == null && !closed) {
+            closed = true;
             exchange.setPersistent(false);
             exchange.endExchange();
         }
     }
 
-    private void onIoThread(Runnable task) {
+    private void runOnIoThread(Runnable task) {
         try {
             thread.execute(() -> {
-                if (!ended) {
+                if (!closed) {
                     task.run();
                 }
             });
-        } catch (RejectedExecutionException serverHasStopped) {
+        } catch (RejectedExecutionException e) {
             // The I/O thread has already stopped.
             IoUtils.safeClose(exchange.getConnection());
         }
@@ -200,10 +200,10 @@ public final class Subscriber implements Waiters.Waiter {
 
     private void sendNext() {
         wakePending.set(false);
-        if (awaitsRoom || pending != null && !tryFlush()) {
+        if (sendBufferFull || pendingBytes != null && !tryFlush()) {
             return;
         }
-        if (ending) {
+        if (closing) {
             finish();
             return;
         }
@@ -214,21 +214,22 @@ public final class Subscriber implements Waiters.Waiter {
     }
 
     private void send(ServiceState state) {
-        SharedBytes shared =
+        SharedBytes sharedBytes =
                 gzip == null ? state.rendered().event() : state.rendered().gzipEvent();
-        UnsentBytes.Hold held = unsent.hold(shared, state.size(), () -> onIoThread(this::abort));
-        if (held == null) {
-            cursor.repeat();
+        UnsentBytes.Reservation newReservation =
+                unsentBytes.reserve(sharedBytes, state.size(), () -> runOnIoThread(this::abort));
+        if (newReservation == null) {
+            cursor.rewind();
             wakeLater();
             return;
         }
-        hold = held;
+        reservation = newReservation;
         byte[] event = renderer.apply(state);
         if (gzip == null) {
             write(event);
         } else {
             gzip.recordSent(event);
-            write(shared.get(() -> SharedGzip.part(event)));
+            write(sharedBytes.get(() -> SharedGzip.compressPart(event)));
         }
         // Send one event per task, so that the other streams on this thread are not starved.
         wake();
@@ -241,14 +242,14 @@ public final class Subscriber implements Waiters.Waiter {
     private void wakeLater() {
         try {
             thread.executeAfter(this::wake, RETRY_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException serverHasStopped) {
+        } catch (RejectedExecutionException e) {
             IoUtils.safeClose(exchange.getConnection());
         }
     }
 
     private void write(byte[] bytes) {
-        pending = ByteBuffer.wrap(bytes);
-        lastProgress = clock.nanos();
+        pendingBytes = ByteBuffer.wrap(bytes);
+        lastProgressNanos = clock.nanos();
         tryFlush();
     }
 
@@ -257,32 +258,32 @@ public final class Subscriber implements Waiters.Waiter {
      * is writable.
      */
     private boolean tryFlush() {
-        ByteBuffer rest = pending;
+        ByteBuffer buffer = pendingBytes;
         try {
-            while (rest != null && rest.hasRemaining()) {
-                if (channel.write(rest) == 0) {
+            while (buffer != null && buffer.hasRemaining()) {
+                if (channel.write(buffer) == 0) {
                     return continueWhenWritable();
                 }
-                lastProgress = clock.nanos();
+                lastProgressNanos = clock.nanos();
             }
             if (!channel.flush()) {
                 return continueWhenWritable();
             }
-            pending = null;
-            release();
+            pendingBytes = null;
+            releaseReservation();
             return true;
-        } catch (IOException clientIsGone) {
+        } catch (IOException e) {
             abort();
             return false;
         }
     }
 
     private boolean continueWhenWritable() {
-        awaitsRoom = true;
-        channel.getWriteSetter().set(writable -> {
-            if (!ended && tryFlush()) {
+        sendBufferFull = true;
+        channel.getWriteSetter().set(ignored -> {
+            if (!closed && tryFlush()) {
                 channel.suspendWrites();
-                awaitsRoom = false;
+                sendBufferFull = false;
                 wake();
             }
         });
@@ -291,18 +292,18 @@ public final class Subscriber implements Waiters.Waiter {
     }
 
     private void abort() {
-        ended = true;
-        pending = null;
-        release();
+        closed = true;
+        pendingBytes = null;
+        releaseReservation();
         IoUtils.safeClose(exchange.getConnection());
-        onEnd.run();
+        onClose.run();
     }
 
-    private void release() {
-        UnsentBytes.Hold held = hold;
-        if (held != null) {
-            hold = null;
-            held.release();
+    private void releaseReservation() {
+        UnsentBytes.Reservation currentReservation = reservation;
+        if (currentReservation != null) {
+            reservation = null;
+            currentReservation.release();
         }
     }
 }

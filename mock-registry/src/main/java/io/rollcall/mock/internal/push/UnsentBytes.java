@@ -23,31 +23,31 @@ import org.jspecify.annotations.Nullable;
  * closed.
  */
 public final class UnsentBytes {
-    private static final long SLOW_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long SLOW_READER_NANOS = Duration.ofSeconds(1).toNanos();
     /** Responses below this size do not count toward the memory limit. */
-    private static final int SMALL = 4 * 1024;
+    private static final int MIN_COUNTED_BYTES = 4 * 1024;
 
     private final RegistryClock clock;
-    private final long maximum;
+    private final long maxBytes;
     /** The number of clients that are reading each shared body. */
-    private final Map<Object, Integer> readers = new IdentityHashMap<>();
+    private final Map<Object, Integer> readerCounts = new IdentityHashMap<>();
 
-    private final Set<Hold> holds = new LinkedHashSet<>();
-    private long total;
+    private final Set<Reservation> reservations = new LinkedHashSet<>();
+    private long totalBytes;
     /** The bytes that are still reserved for slow connections that are being closed. */
-    private long closing;
+    private long closingBytes;
 
-    public UnsentBytes(RegistryClock clock, long maximum) {
+    public UnsentBytes(RegistryClock clock, long maxBytes) {
         this.clock = clock;
-        this.maximum = maximum;
+        this.maxBytes = maxBytes;
     }
 
-    public long maximum() {
-        return maximum;
+    public long maxBytes() {
+        return maxBytes;
     }
 
     public synchronized long total() {
-        return total;
+        return totalBytes;
     }
 
     /**
@@ -58,79 +58,81 @@ public final class UnsentBytes {
      * @param abort closes the client's connection, and may be called on any thread
      * @return the reservation to release after sending, or null if no memory is available
      */
-    public @Nullable Hold hold(Object content, long size, Runnable abort) {
-        Hold hold = new Hold(content, size, abort, clock.nanos());
-        if (size < SMALL) {
-            return hold;
+    public @Nullable Reservation reserve(Object content, long size, Runnable abort) {
+        Reservation reservation = new Reservation(content, size, abort, clock.nanos());
+        if (size < MIN_COUNTED_BYTES) {
+            return reservation;
         }
-        List<Hold> slow;
-        boolean held;
+        List<Reservation> slowReaders;
+        boolean reserved;
         synchronized (this) {
-            slow = roomFor(hold);
-            held = readers.containsKey(content)
-                    || total + size <= maximum && total + closing + size <= maximum + maximum / 2;
-            if (held) {
-                holds.add(hold);
-                total += readers.merge(content, 1, Integer::sum) == 1 ? size : 0;
+            slowReaders = evictSlowReaders(reservation);
+            reserved = readerCounts.containsKey(content)
+                    || totalBytes + size <= maxBytes && totalBytes + closingBytes + size <= maxBytes + maxBytes / 2;
+            if (reserved) {
+                reservations.add(reservation);
+                totalBytes += readerCounts.merge(content, 1, Integer::sum) == 1 ? size : 0;
             }
         }
-        slow.forEach(each -> each.abort.run());
-        return held ? hold : null;
+        slowReaders.forEach(reader -> reader.abort.run());
+        return reserved ? reservation : null;
     }
 
-    private List<Hold> roomFor(Hold wanted) {
-        List<Hold> slow = new ArrayList<>();
-        Iterator<Hold> longest = holds.iterator();
-        while (!readers.containsKey(wanted.content) && total + wanted.size > maximum && longest.hasNext()) {
-            Hold candidate = longest.next();
-            if (wanted.since - candidate.since < SLOW_NANOS) {
+    private List<Reservation> evictSlowReaders(Reservation reservation) {
+        List<Reservation> slowReaders = new ArrayList<>();
+        Iterator<Reservation> oldestFirst = reservations.iterator();
+        while (!readerCounts.containsKey(reservation.content)
+                && totalBytes + reservation.size > maxBytes
+                && oldestFirst.hasNext()) {
+            Reservation candidate = oldestFirst.next();
+            if (reservation.startNanos - candidate.startNanos < SLOW_READER_NANOS) {
                 break;
             }
-            longest.remove();
-            candidate.closing = removeReader(candidate);
-            closing += candidate.closing;
-            slow.add(candidate);
+            oldestFirst.remove();
+            candidate.closingBytes = removeReader(candidate);
+            closingBytes += candidate.closingBytes;
+            slowReaders.add(candidate);
         }
-        return slow;
+        return slowReaders;
     }
 
     /** Removes one reader of a body, and returns the number of bytes freed. */
-    private long removeReader(Hold hold) {
-        boolean isShared = readers.merge(hold.content, -1, Integer::sum) > 0;
+    private long removeReader(Reservation reservation) {
+        boolean isShared = readerCounts.merge(reservation.content, -1, Integer::sum) > 0;
         if (!isShared) {
-            readers.remove(hold.content);
+            readerCounts.remove(reservation.content);
         }
-        // Overwrite the reference to the body, so that the body can be garbage collected. The Hold object itself stays
+        // Overwrite the reference to the body, so that the body can be garbage collected. The reservation itself stays
         // reachable from its connection.
-        hold.content = hold;
-        long freed = isShared ? 0 : hold.size;
-        total -= freed;
-        return freed;
+        reservation.content = reservation;
+        long freedBytes = isShared ? 0 : reservation.size;
+        totalBytes -= freedBytes;
+        return freedBytes;
     }
 
     /** A memory reservation for bytes that one client has not read yet. */
-    public final class Hold {
+    public final class Reservation {
         private Object content;
         private final long size;
         private final Runnable abort;
-        private final long since;
-        private long closing;
+        private final long startNanos;
+        private long closingBytes;
 
-        private Hold(Object content, long size, Runnable abort, long since) {
+        private Reservation(Object content, long size, Runnable abort, long startNanos) {
             this.content = content;
             this.size = size;
             this.abort = abort;
-            this.since = since;
+            this.startNanos = startNanos;
         }
 
         /** Releases the reservation. Subsequent calls have no effect. */
         public void release() {
             synchronized (UnsentBytes.this) {
-                if (holds.remove(this)) {
+                if (reservations.remove(this)) {
                     removeReader(this);
                 }
-                UnsentBytes.this.closing -= closing;
-                closing = 0;
+                UnsentBytes.this.closingBytes -= closingBytes;
+                closingBytes = 0;
             }
         }
     }

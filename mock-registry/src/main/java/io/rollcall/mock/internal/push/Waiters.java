@@ -12,10 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public abstract class Waiters<T extends Waiters.Waiter> implements ChangeListener {
     /** The wildcard for all services. No real service has an empty name. */
-    public static final String ANY = "";
+    public static final String ANY_SERVICE = "";
 
-    private final Set<T> all = ConcurrentHashMap.newKeySet();
-    private final ConcurrentHashMap<String, Set<T>> byService = new ConcurrentHashMap<>();
+    private final Set<T> waiters = ConcurrentHashMap.newKeySet();
+    private final ConcurrentHashMap<String, Set<T>> waitersByService = new ConcurrentHashMap<>();
     private volatile boolean frozen;
 
     Waiters() {}
@@ -31,15 +31,15 @@ public abstract class Waiters<T extends Waiters.Waiter> implements ChangeListene
     }
 
     /** Returns a live view of all waiting clients. */
-    final Set<T> all() {
-        return all;
+    final Set<T> waiters() {
+        return waiters;
     }
 
-    final void enter(T waiter) {
-        all.add(waiter);
+    final void addWaiter(T waiter) {
+        waiters.add(waiter);
         for (String service : waiter.services()) {
-            byService.compute(service, (name, known) -> {
-                Set<T> set = known == null ? ConcurrentHashMap.newKeySet(2) : known;
+            waitersByService.compute(service, (name, serviceWaiters) -> {
+                Set<T> set = serviceWaiters == null ? ConcurrentHashMap.newKeySet(2) : serviceWaiters;
                 set.add(waiter);
                 return set;
             });
@@ -47,22 +47,22 @@ public abstract class Waiters<T extends Waiters.Waiter> implements ChangeListene
     }
 
     /** Removes a waiting client, and returns false if it was already removed. */
-    final boolean leave(T waiter) {
-        boolean left = all.remove(waiter);
+    final boolean removeWaiter(T waiter) {
+        boolean removed = waiters.remove(waiter);
         for (String service : waiter.services()) {
-            byService.computeIfPresent(service, (name, known) -> {
-                known.remove(waiter);
-                return known.isEmpty() ? null : known;
+            waitersByService.computeIfPresent(service, (name, serviceWaiters) -> {
+                serviceWaiters.remove(waiter);
+                return serviceWaiters.isEmpty() ? null : serviceWaiters;
             });
         }
-        return left;
+        return removed;
     }
 
     @Override
     public final void onServiceChanged(String serviceName) {
         if (!frozen) {
-            byService.getOrDefault(serviceName, Set.of()).forEach(Waiter::wake);
-            byService.getOrDefault(ANY, Set.of()).forEach(Waiter::wake);
+            waitersByService.getOrDefault(serviceName, Set.of()).forEach(Waiter::wake);
+            waitersByService.getOrDefault(ANY_SERVICE, Set.of()).forEach(Waiter::wake);
         }
     }
 
@@ -71,14 +71,14 @@ public abstract class Waiters<T extends Waiters.Waiter> implements ChangeListene
     }
 
     /** Suspends or resumes notifications. Resuming wakes all clients, so that they receive the changes they missed. */
-    public final void freeze(boolean now) {
-        frozen = now;
-        if (!now) {
-            all.forEach(Waiter::wake);
+    public final void setFrozen(boolean frozen) {
+        this.frozen = frozen;
+        if (!frozen) {
+            waiters.forEach(Waiter::wake);
         }
     }
 
     public final void endAll() {
-        all.forEach(Waiter::end);
+        waiters.forEach(Waiter::end);
     }
 }

@@ -36,15 +36,15 @@ import java.util.Map;
 record DialectRoutes(
         List<Dialect> dialects,
         InstanceStore store,
-        WaitingQueries waiting,
+        WaitingQueries waitingQueries,
         ConnectionGate gate,
         JsonBody body,
         Responder responder,
         ErrorHandler errors,
         RegistryMetrics metrics,
         RequestInterceptor interceptor) {
-    /** @param unknownPath the handler for paths that belong to no emulated API */
-    HttpHandler or(HttpHandler unknownPath) {
+    /** @param fallback the handler for paths that belong to no emulated API */
+    HttpHandler createHandler(HttpHandler fallback) {
         Map<String, MethodRouter> paths = new LinkedHashMap<>();
         for (Dialect dialect : dialects) {
             for (DialectRoute route : dialect.routes()) {
@@ -52,7 +52,8 @@ record DialectRoutes(
                         .and(new HttpString(route.method()), operation(route.operation(), handler(route)));
             }
         }
-        PathTemplateHandler handler = new PathTemplateHandler(exchange -> leftOut(exchange, unknownPath), false);
+        PathTemplateHandler handler =
+                new PathTemplateHandler(exchange -> handleUnmatchedPath(exchange, fallback), false);
         paths.forEach((path, router) -> {
             handler.add(path, router);
             if (path.indexOf('{') < 0 && !path.endsWith("*")) {
@@ -65,16 +66,16 @@ record DialectRoutes(
     }
 
     private HttpHandler handler(DialectRoute route) {
-        return exchange -> body.receiveAny(exchange, (received, bytes) -> {
-            Action action = route.reader().read(request(received, bytes));
+        return exchange -> body.receiveAny(exchange, (completeExchange, bytes) -> {
+            Action action = route.reader().read(request(completeExchange, bytes));
             interceptor.handle(
-                    received,
+                    completeExchange,
                     action.services(),
                     action.id(),
                     access -> perform(
-                            received,
+                            completeExchange,
                             action,
-                            () -> respond(received, route, action.step().perform(access))));
+                            () -> respond(completeExchange, route, action.step().perform(access))));
         });
     }
 
@@ -87,35 +88,36 @@ record DialectRoutes(
     }
 
     private void perform(HttpServerExchange exchange, Action action, ErrorHandler.Step respond) throws Exception {
-        Action.Change until = action.until();
-        if (until == null || gate.hasLargeHead(exchange)) {
+        Action.Change awaitedChange = action.awaitedChange();
+        if (awaitedChange == null || gate.hasLargeHead(exchange)) {
             respond.run();
         } else {
-            new WaitingExchange(exchange, until, store, waiting, () -> errors.run(exchange, respond)).start();
+            new WaitingExchange(exchange, awaitedChange, store, waitingQueries, () -> errors.run(exchange, respond))
+                    .start();
         }
     }
 
     private void respond(HttpServerExchange exchange, DialectRoute route, Reply reply) {
-        count(route.operation(), reply.status() < 300);
+        recordMetrics(route.operation(), reply.status() < 300);
         reply.headers().forEach((name, value) -> exchange.getResponseHeaders().put(new HttpString(name), value));
-        if (reply.list() != null) {
-            responder.write(exchange, reply.status(), reply.type(), reply.list());
+        if (reply.bodyWriter() != null) {
+            responder.write(exchange, reply.status(), reply.type(), reply.bodyWriter());
         } else if (reply.body().length == 0) {
-            responder.empty(exchange, reply.status());
+            responder.sendEmpty(exchange, reply.status());
         } else {
-            responder.bytes(exchange, reply.status(), reply.type(), reply.body());
+            responder.sendBytes(exchange, reply.status(), reply.type(), reply.body());
         }
     }
 
-    private void count(Operation operation, boolean done) {
-        if (operation == Operation.REGISTER && done) {
+    private void recordMetrics(Operation operation, boolean succeeded) {
+        if (operation == Operation.REGISTER && succeeded) {
             metrics.recordRegistration();
         } else if (operation == Operation.HEARTBEAT) {
-            metrics.recordHeartbeat(done ? UpdateResult.DONE : UpdateResult.UNKNOWN);
+            metrics.recordHeartbeat(succeeded ? UpdateResult.DONE : UpdateResult.UNKNOWN);
         }
     }
 
-    private void leftOut(HttpServerExchange exchange, HttpHandler unknownPath) throws Exception {
+    private void handleUnmatchedPath(HttpServerExchange exchange, HttpHandler fallback) throws Exception {
         String path = exchange.getRequestPath();
         for (Dialect dialect : dialects) {
             if (dialect.roots().stream().anyMatch(root -> path.equals(root) || path.startsWith(root + "/"))) {
@@ -127,6 +129,6 @@ record DialectRoutes(
                                 + ".");
             }
         }
-        unknownPath.handleRequest(exchange);
+        fallback.handleRequest(exchange);
     }
 }

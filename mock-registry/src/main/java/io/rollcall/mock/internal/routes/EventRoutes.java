@@ -30,7 +30,7 @@ record EventRoutes(
         PushHub hub,
         JsonWriter writer,
         ConnectionGate gate,
-        UnsentBytes unsent,
+        UnsentBytes unsentBytes,
         RegistryClock clock,
         Duration stallTimeout,
         RequestInterceptor interceptor) {
@@ -42,17 +42,18 @@ record EventRoutes(
     static final HttpString INCARNATION = new HttpString("X-Rollcall-Incarnation");
 
     private static final HttpString LAST_EVENT_ID = new HttpString("Last-Event-ID");
-    private static final long FROM_THE_BEGINNING = -1;
+    private static final long NO_REVISION = -1;
 
-    void events(HttpServerExchange exchange) throws Exception {
+    void subscribe(HttpServerExchange exchange) throws Exception {
         List<String> services = services(exchange);
-        long since = since(exchange);
+        long lastRevision = resumeRevision(exchange);
         boolean withChanges = "true".equals(RequestParameters.query(exchange, "changes"));
-        interceptor.handle(exchange, services, "", access -> open(exchange, services, since, withChanges));
+        interceptor.handle(exchange, services, "", access -> openStream(exchange, services, lastRevision, withChanges));
     }
 
-    private void open(HttpServerExchange exchange, List<String> services, long since, boolean withChanges) {
-        long memory = PushHub.memory(services, gate.requestBytes(exchange));
+    private void openStream(
+            HttpServerExchange exchange, List<String> services, long lastRevision, boolean withChanges) {
+        long memory = PushHub.estimateMemory(services, gate.requestBytes(exchange));
         PushHub.Reservation reservation = hub.reserve(memory);
         if (reservation == PushHub.Reservation.TOO_LARGE) {
             throw new ProblemException(
@@ -79,7 +80,7 @@ record EventRoutes(
         exchange.getResponseHeaders().put(HttpString.tryFromString("X-Accel-Buffering"), "no");
         boolean isCompressed = Compression.isAccepted(exchange);
         if (isCompressed) {
-            Compression.announce(exchange);
+            Compression.setGzipEncoding(exchange);
         }
         interceptor.onResponseStart(exchange);
         // Create the subscriber in a separate task. Undertow still controls the exchange until this handler returns.
@@ -89,20 +90,20 @@ record EventRoutes(
                         exchange,
                         services,
                         memory,
-                        since,
+                        lastRevision,
                         withChanges,
                         store,
                         writer::event,
                         isCompressed,
-                        unsent,
+                        unsentBytes,
                         clock,
                         stallTimeout)));
     }
 
     /** Returns the distinct services named in the query. */
     static List<String> services(HttpServerExchange exchange) {
-        Collection<String> named = exchange.getQueryParameters().getOrDefault("service", new ArrayDeque<>());
-        List<String> services = named.stream().distinct().toList();
+        Collection<String> names = exchange.getQueryParameters().getOrDefault("service", new ArrayDeque<>());
+        List<String> services = names.stream().distinct().toList();
         if (services.isEmpty() || services.size() > RequestLimits.MAX_SERVICES) {
             throw RejectedRequestException.invalid(
                     "service",
@@ -118,20 +119,20 @@ record EventRoutes(
      * client received its last revision. A client may omit the header that identifies the registry's run. In that case,
      * this method accepts any revision up to the current revision.
      */
-    private long since(HttpServerExchange exchange) {
-        Long last = lastEventId(exchange.getRequestHeaders().getFirst(LAST_EVENT_ID));
+    private long resumeRevision(HttpServerExchange exchange) {
+        Long lastEventId = parseLastEventId(exchange.getRequestHeaders().getFirst(LAST_EVENT_ID));
         String clientIncarnation = exchange.getRequestHeaders().getFirst(INCARNATION);
         boolean sameIncarnation = clientIncarnation == null || clientIncarnation.equals(writer.incarnation());
-        return last != null && sameIncarnation && last <= store.revision() ? last : FROM_THE_BEGINNING;
+        return lastEventId != null && sameIncarnation && lastEventId <= store.revision() ? lastEventId : NO_REVISION;
     }
 
-    private static @Nullable Long lastEventId(@Nullable String header) {
+    private static @Nullable Long parseLastEventId(@Nullable String header) {
         if (header == null || header.isEmpty()) {
             return null;
         }
         try {
             return InstanceValidator.notNegative("Last-Event-ID", Long.parseLong(header));
-        } catch (NumberFormatException notARevision) {
+        } catch (NumberFormatException e) {
             throw RejectedRequestException.invalid("Last-Event-ID", header, "a revision");
         }
     }

@@ -18,7 +18,7 @@ record InstanceFilter(Map<String, ? extends Collection<String>> criteria) implem
     static InstanceFilter of(Map<String, Deque<String>> query) {
         Deque<String> statuses = query.get("status");
         if (statuses != null) {
-            statuses.forEach(JsonReader::status);
+            statuses.forEach(JsonReader::parseStatus);
         }
         return new InstanceFilter(query);
     }

@@ -32,13 +32,13 @@ record InstanceRoutes(
     private static final JsonReader READER = new JsonReader();
 
     void register(HttpServerExchange exchange) throws Exception {
-        body.receive(exchange, (received, bytes) -> {
-            RegistrationRequest request = READER.registration(bytes);
+        body.receive(exchange, (completeExchange, bytes) -> {
+            RegistrationRequest request = READER.readRegistration(bytes);
             RegisteredInstance instance = request.instance();
-            interceptor.handle(received, List.of(instance.serviceName()), instance.id(), store -> {
-                RegisteredInstance registered = store.register(request);
+            interceptor.handle(completeExchange, List.of(instance.serviceName()), instance.id(), store -> {
+                RegisteredInstance registeredInstance = store.register(request);
                 metrics.recordRegistration();
-                responder.json(received, 201, writer.lease(registered, leases));
+                responder.sendJson(completeExchange, 201, writer.lease(registeredInstance, leases));
             });
         });
     }
@@ -46,12 +46,12 @@ record InstanceRoutes(
     void heartbeat(HttpServerExchange exchange) throws Exception {
         String service = RequestParameters.service(exchange);
         String id = RequestParameters.instanceId(exchange);
-        body.receive(exchange, (received, bytes) -> {
-            JsonReader.Heartbeat heartbeat = READER.heartbeat(bytes);
-            interceptor.handle(received, List.of(service), id, store -> {
+        body.receive(exchange, (completeExchange, bytes) -> {
+            JsonReader.Heartbeat heartbeat = READER.readHeartbeat(bytes);
+            interceptor.handle(completeExchange, List.of(service), id, store -> {
                 UpdateResult result = store.heartbeat(service, id, heartbeat.status(), heartbeat.generation());
                 metrics.recordHeartbeat(result);
-                respond(received, result);
+                respond(completeExchange, result);
             });
         });
     }
@@ -60,10 +60,10 @@ record InstanceRoutes(
      * Renews a batch of leases. If the body is empty, this method reuses the instance list that the client last sent
      * for the group.
      */
-    void heartbeats(HttpServerExchange exchange) throws Exception {
+    void renewBatch(HttpServerExchange exchange) throws Exception {
         String group = InstanceValidator.id("group", RequestParameters.query(exchange, "group"));
-        body.receive(exchange, (received, bytes) -> {
-            List<HeartbeatGroups.Member> members = bytes.length == 0 ? groups.get(group) : READER.heartbeats(bytes);
+        body.receive(exchange, (completeExchange, bytes) -> {
+            List<HeartbeatGroups.Member> members = bytes.length == 0 ? groups.get(group) : READER.readHeartbeats(bytes);
             if (members == null) {
                 throw new ProblemException(
                         Kind.UNKNOWN_INSTANCE,
@@ -75,22 +75,22 @@ record InstanceRoutes(
                     .distinct()
                     .toList();
             List<String> ids = members.stream().map(HeartbeatGroups.Member::id).toList();
-            interceptor.handleTogether(received, services, ids, store -> {
+            interceptor.handleBatch(completeExchange, services, ids, store -> {
                 groups.put(group, members);
-                List<HeartbeatGroups.Member> rejected = members.stream()
-                        .filter(member -> interceptor.mayAffect(received, member.serviceName(), member.id())
-                                || !isRenewed(store, member))
+                List<HeartbeatGroups.Member> rejectedMembers = members.stream()
+                        .filter(member -> interceptor.mayAffect(completeExchange, member.serviceName(), member.id())
+                                || !tryRenew(store, member))
                         .toList();
-                if (rejected.isEmpty()) {
-                    responder.empty(received, 204);
+                if (rejectedMembers.isEmpty()) {
+                    responder.sendEmpty(completeExchange, 204);
                 } else {
-                    responder.json(received, 200, writer.rejectedRenewals(rejected));
+                    responder.sendJson(completeExchange, 200, writer.rejectedRenewals(rejectedMembers));
                 }
             });
         });
     }
 
-    private boolean isRenewed(StoreAccess store, HeartbeatGroups.Member member) {
+    private boolean tryRenew(StoreAccess store, HeartbeatGroups.Member member) {
         UpdateResult result = store.heartbeat(member.serviceName(), member.id(), null, member.generation());
         metrics.recordHeartbeat(result);
         return result == UpdateResult.DONE;
@@ -106,7 +106,7 @@ record InstanceRoutes(
 
     private void respond(HttpServerExchange exchange, UpdateResult result) {
         switch (result) {
-            case DONE -> responder.empty(exchange, 204);
+            case DONE -> responder.sendEmpty(exchange, 204);
             case UNKNOWN ->
                 throw new ProblemException(
                         Kind.UNKNOWN_INSTANCE,
@@ -130,7 +130,7 @@ record InstanceRoutes(
         }
         try {
             return InstanceValidator.notNegative("generation", Long.parseLong(value));
-        } catch (NumberFormatException notANumber) {
+        } catch (NumberFormatException e) {
             throw RejectedRequestException.invalid("generation", value, "a whole number, at least 0");
         }
     }

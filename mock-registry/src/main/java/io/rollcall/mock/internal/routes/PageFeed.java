@@ -32,7 +32,7 @@ import tools.jackson.databind.util.RawValue;
  */
 final class PageFeed implements EventCallback {
     /** The number of services per page in the web UI. */
-    static final int SERVICES = 25;
+    static final int SERVICES_PER_PAGE = 25;
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final long TICK_MILLIS = 200;
@@ -47,7 +47,7 @@ final class PageFeed implements EventCallback {
      * The number of copies of each instance list in memory. A list exists as a JSON string, as part of the event
      * string, and as encoded bytes.
      */
-    private static final int COPIES = 3;
+    private static final int LIST_COPIES = 3;
 
     private static final int LEASE_BYTES = 128;
 
@@ -56,21 +56,21 @@ final class PageFeed implements EventCallback {
     private final Supplier<PageState.Registry> registry;
     private final ServerSentEventConnection connection;
     private final XnioIoThread thread;
-    private final UnsentBytes unsent;
+    private final UnsentBytes unsentBytes;
     private final ServiceSearch search;
-    private final int first;
-    private final Map<String, Long> sent = new HashMap<>();
+    private final int firstIndex;
+    private final Map<String, Long> sentRevisions = new HashMap<>();
     private long revision = -1;
     private int ticks;
-    private UnsentBytes.@Nullable Hold sending;
+    private UnsentBytes.@Nullable Reservation reservation;
 
     /**
      * Creates a feed.
      *
      * @param registry supplies the state that all browser tabs share
-     * @param unsent limits the memory of data that the browser has not read
-     * @param text the search string
-     * @param number the zero-based page number
+     * @param unsentBytes limits the memory of data that the browser has not read
+     * @param query the search string
+     * @param pageNumber the zero-based page number
      */
     PageFeed(
             InstanceQueries store,
@@ -78,22 +78,22 @@ final class PageFeed implements EventCallback {
             Supplier<PageState.Registry> registry,
             ServerSentEventConnection connection,
             XnioIoThread thread,
-            UnsentBytes unsent,
-            String text,
-            int number) {
+            UnsentBytes unsentBytes,
+            String query,
+            int pageNumber) {
         this.store = store;
         this.writer = writer;
         this.registry = registry;
         this.connection = connection;
         this.thread = thread;
-        this.unsent = unsent;
-        this.search = new ServiceSearch(store, text);
-        this.first = number * SERVICES;
+        this.unsentBytes = unsentBytes;
+        this.search = new ServiceSearch(store, query);
+        this.firstIndex = pageNumber * SERVICES_PER_PAGE;
     }
 
     void start() {
         XnioExecutor.Key timer = thread.executeAtInterval(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
-        connection.addCloseTask(closed -> {
+        connection.addCloseTask(ignored -> {
             timer.remove();
             release();
         });
@@ -102,50 +102,58 @@ final class PageFeed implements EventCallback {
 
     private void tick() {
         boolean due = ticks++ % TICKS_PER_SECOND == 0;
-        long now = store.revision();
-        if (sending == null && connection.isOpen() && (due || now != revision)) {
-            revision = now;
+        long currentRevision = store.revision();
+        if (reservation == null && connection.isOpen() && (due || currentRevision != revision)) {
+            revision = currentRevision;
             send();
         }
     }
 
     private void release() {
-        if (sending != null) {
-            sending.release();
-            sending = null;
+        if (reservation != null) {
+            reservation.release();
+            reservation = null;
         }
     }
 
     @Override
-    public void done(ServerSentEventConnection same, String data, String event, String id) {
+    public void done(ServerSentEventConnection source, String data, String event, String id) {
         release();
     }
 
     @Override
-    public void failed(ServerSentEventConnection same, String data, String event, String id, IOException pageIsGone) {
+    public void failed(ServerSentEventConnection source, String data, String event, String id, IOException e) {
         // The connection's close task does the cleanup.
     }
 
     private void send() {
-        List<RegisteredService> all = store.services();
-        List<RegisteredService> found = search.among(all);
-        List<String> names = found.stream()
-                .skip(first)
-                .limit(SERVICES)
+        List<RegisteredService> services = store.services();
+        List<RegisteredService> matches = search.filter(services);
+        List<String> names = matches.stream()
+                .skip(firstIndex)
+                .limit(SERVICES_PER_PAGE)
                 .map(RegisteredService::name)
                 .toList();
-        List<Snapshot> changed = unsentSnapshots(names);
+        List<Snapshot> changedSnapshots = unsentSnapshots(names);
         Map<String, List<LeaseInfo>> leases = leases(names);
-        long size = COPIES * changed.stream().mapToLong(Snapshot::size).sum()
+        long size = LIST_COPIES
+                        * changedSnapshots.stream().mapToLong(Snapshot::size).sum()
                 + LEASE_BYTES * leases.values().stream().mapToLong(List::size).sum();
         // Reserve at most half of the memory limit. A reservation above the limit would always fail, so a very large
         // state would never be sent.
-        sending = unsent.hold(this, Math.min(size, unsent.maximum() / 2), this::close);
-        if (sending != null) {
-            int instances = all.stream().mapToInt(RegisteredService::instances).sum();
-            PageState state =
-                    new PageState(registry.get(), all.size(), instances, found.size(), names, lists(changed), leases);
-            sent.keySet().retainAll(names);
+        reservation = unsentBytes.reserve(this, Math.min(size, unsentBytes.maxBytes() / 2), this::close);
+        if (reservation != null) {
+            int instances =
+                    services.stream().mapToInt(RegisteredService::instances).sum();
+            PageState state = new PageState(
+                    registry.get(),
+                    services.size(),
+                    instances,
+                    matches.size(),
+                    names,
+                    serializeLists(changedSnapshots),
+                    leases);
+            sentRevisions.keySet().retainAll(names);
             connection.send(JSON.writeValueAsString(state), "state", null, this);
         }
     }
@@ -159,29 +167,29 @@ final class PageFeed implements EventCallback {
      * left.
      */
     private List<Snapshot> unsentSnapshots(List<String> names) {
-        Set<String> wanted = new LinkedHashSet<>(names);
-        wanted.addAll(sent.keySet());
-        List<Snapshot> changed = new ArrayList<>();
+        Set<String> serviceNames = new LinkedHashSet<>(names);
+        serviceNames.addAll(sentRevisions.keySet());
+        List<Snapshot> changedSnapshots = new ArrayList<>();
         long bytes = 0;
-        for (String name : wanted) {
+        for (String name : serviceNames) {
             Snapshot snapshot = store.snapshot(name);
-            if (!Long.valueOf(snapshot.revision()).equals(sent.get(name))) {
+            if (!Long.valueOf(snapshot.revision()).equals(sentRevisions.get(name))) {
                 bytes += snapshot.size();
-                if (bytes > MAX_EVENT_BYTES && !changed.isEmpty()) {
-                    return changed;
+                if (bytes > MAX_EVENT_BYTES && !changedSnapshots.isEmpty()) {
+                    return changedSnapshots;
                 }
-                changed.add(snapshot);
+                changedSnapshots.add(snapshot);
             }
         }
-        return changed;
+        return changedSnapshots;
     }
 
-    private List<RawValue> lists(List<Snapshot> changed) {
+    private List<RawValue> serializeLists(List<Snapshot> changedSnapshots) {
         List<RawValue> lists = new ArrayList<>();
-        for (Snapshot snapshot : changed) {
+        for (Snapshot snapshot : changedSnapshots) {
             lists.add(new RawValue(
                     StandardCharsets.UTF_8.decode(writer.snapshot(snapshot)).toString()));
-            sent.put(snapshot.serviceName(), snapshot.revision());
+            sentRevisions.put(snapshot.serviceName(), snapshot.revision());
         }
         return lists;
     }

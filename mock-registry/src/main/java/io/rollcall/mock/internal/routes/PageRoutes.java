@@ -50,8 +50,8 @@ final class PageRoutes {
     /** The path of the web UI's event stream. */
     static final String STATE_PATH = "/page/state";
 
-    private static final int MAX_PAGES = 16;
-    private static final int REQUESTS = 100;
+    private static final int MAX_OPEN_PAGES = 16;
+    private static final int MAX_LISTED_REQUESTS = 100;
 
     private final InstanceStore store;
     private final LeaseConfig leases;
@@ -60,13 +60,13 @@ final class PageRoutes {
     private final JsonBody body;
     private final FaultPlan faults;
     private final RequestJournal journal;
-    private final UnsentBytes unsent;
-    private final boolean controls;
-    private final Set<ServerSentEventConnection> open = ConcurrentHashMap.newKeySet();
-    private final Map<Fault, Integer> numbers = new WeakHashMap<>();
-    private int lastNumber;
+    private final UnsentBytes unsentBytes;
+    private final boolean controlsEnabled;
+    private final Set<ServerSentEventConnection> connections = ConcurrentHashMap.newKeySet();
+    private final Map<Fault, Integer> faultNumbers = new WeakHashMap<>();
+    private int lastFaultNumber;
 
-    /** @param controls whether the web UI may modify the registry and read the request journal */
+    /** @param controlsEnabled whether the web UI may modify the registry and read the request journal */
     PageRoutes(
             InstanceStore store,
             LeaseConfig leases,
@@ -75,8 +75,8 @@ final class PageRoutes {
             JsonBody body,
             FaultPlan faults,
             RequestJournal journal,
-            UnsentBytes unsent,
-            boolean controls) {
+            UnsentBytes unsentBytes,
+            boolean controlsEnabled) {
         this.store = store;
         this.leases = leases;
         this.writer = writer;
@@ -84,27 +84,33 @@ final class PageRoutes {
         this.body = body;
         this.faults = faults;
         this.journal = journal;
-        this.unsent = unsent;
-        this.controls = controls;
+        this.unsentBytes = unsentBytes;
+        this.controlsEnabled = controlsEnabled;
     }
 
     void addTo(PathTemplateHandler routes) {
         String instance = "/page/services/{service}/instances/{id}";
-        routes.add(STATE_PATH, MethodRouter.only(Methods.GET, this::state))
-                .add("/page/faults", MethodRouter.only(Methods.PUT, control(this::order)))
-                .add("/page/faults/{number}", MethodRouter.only(Methods.DELETE, control(this::clear)))
-                .add(instance + "/drain", MethodRouter.only(Methods.PUT, control(change(store.drains()::drain))))
-                .add(instance + "/resume", MethodRouter.only(Methods.PUT, control(change(store.drains()::resume))))
-                .add(instance + "/expire", MethodRouter.only(Methods.PUT, control(change(store::expire))));
+        routes.add(STATE_PATH, MethodRouter.only(Methods.GET, this::streamState))
+                .add("/page/faults", MethodRouter.only(Methods.PUT, requireControls(this::injectFault)))
+                .add("/page/faults/{number}", MethodRouter.only(Methods.DELETE, requireControls(this::clearFault)))
+                .add(
+                        instance + "/drain",
+                        MethodRouter.only(Methods.PUT, requireControls(changeHandler(store.drains()::drain))))
+                .add(
+                        instance + "/resume",
+                        MethodRouter.only(Methods.PUT, requireControls(changeHandler(store.drains()::resume))))
+                .add(
+                        instance + "/expire",
+                        MethodRouter.only(Methods.PUT, requireControls(changeHandler(store::expire))));
     }
 
-    void end() {
-        open.forEach(ServerSentEventConnection::shutdown);
+    void closeStreams() {
+        connections.forEach(ServerSentEventConnection::shutdown);
     }
 
-    private HttpHandler control(HttpHandler handler) {
+    private HttpHandler requireControls(HttpHandler handler) {
         return exchange -> {
-            if (!controls) {
+            if (!controlsEnabled) {
                 throw new ProblemException(
                         Kind.UNKNOWN_PATH,
                         "path: the web UI of this registry is read-only",
@@ -114,27 +120,35 @@ final class PageRoutes {
         };
     }
 
-    private void state(HttpServerExchange exchange) throws Exception {
-        if (open.size() >= MAX_PAGES) {
+    private void streamState(HttpServerExchange exchange) throws Exception {
+        if (connections.size() >= MAX_OPEN_PAGES) {
             throw new ProblemException(
                     Kind.TOO_MANY_SUBSCRIBERS,
-                    "pages: " + MAX_PAGES + " are open (expected: at most " + MAX_PAGES + ")",
+                    "pages: " + MAX_OPEN_PAGES + " are open (expected: at most " + MAX_OPEN_PAGES + ")",
                     "Close the web UI in another browser tab.");
         }
-        String text = Objects.requireNonNullElse(RequestParameters.query(exchange, "find"), "");
-        int page = number(RequestParameters.query(exchange, "page"));
+        String query = Objects.requireNonNullElse(RequestParameters.query(exchange, "find"), "");
+        int page = parsePageNumber(RequestParameters.query(exchange, "page"));
         exchange.getResponseHeaders().put(Headers.CACHE_CONTROL, "no-store");
         new ServerSentEventHandler((connection, lastEventId) -> {
-                    open.add(connection);
-                    connection.addCloseTask(open::remove);
-                    new PageFeed(store, writer, this::registry, connection, exchange.getIoThread(), unsent, text, page)
+                    connections.add(connection);
+                    connection.addCloseTask(connections::remove);
+                    new PageFeed(
+                                    store,
+                                    writer,
+                                    this::registry,
+                                    connection,
+                                    exchange.getIoThread(),
+                                    unsentBytes,
+                                    query,
+                                    page)
                             .start();
                 })
                 .handleRequest(exchange);
     }
 
     /** Parses a page number of up to six digits. Returns 0 for any other input. */
-    private static int number(@Nullable String text) {
+    private static int parsePageNumber(@Nullable String text) {
         return text != null && text.matches("[0-9]{1,6}") ? Integer.parseInt(text) : 0;
     }
 
@@ -143,23 +157,23 @@ final class PageRoutes {
                 writer.incarnation(),
                 leases.ttl().toMillis(),
                 leases.heartbeat().toMillis(),
-                controls,
-                controls ? store.drains().all() : Set.of(),
-                controls ? active() : List.of(),
-                controls
-                        ? journal.newest(REQUESTS).stream()
+                controlsEnabled,
+                controlsEnabled ? store.drains().all() : Set.of(),
+                controlsEnabled ? activeFaults() : List.of(),
+                controlsEnabled
+                        ? journal.newest(MAX_LISTED_REQUESTS).stream()
                                 .map(PageState.Request::of)
                                 .toList()
                         : List.of());
     }
 
-    private synchronized List<PageState.OrderedFault> active() {
-        List<PageState.OrderedFault> active = new ArrayList<>();
+    private synchronized List<PageState.ListedFault> activeFaults() {
+        List<PageState.ListedFault> activeFaults = new ArrayList<>();
         for (Fault fault : faults.active()) {
-            int number = numbers.computeIfAbsent(fault, added -> ++lastNumber);
-            active.add(new PageState.OrderedFault(number, fault.description(), fault.hits()));
+            int number = faultNumbers.computeIfAbsent(fault, ignored -> ++lastFaultNumber);
+            activeFaults.add(new PageState.ListedFault(number, fault.description(), fault.hits()));
         }
-        return active;
+        return activeFaults;
     }
 
     /**
@@ -186,65 +200,66 @@ final class PageRoutes {
          */
         private static final JsonMapper JSON = new JsonMapper();
 
-        private void order(FaultPlan faults) {
-            FaultBuilder requests = operation == null ? faults.on() : faults.on(operation);
-            FaultBuilder affected = service == null || service.isBlank() ? requests : requests.service(service.strip());
+        private void injectFault(FaultPlan faults) {
+            FaultBuilder operationBuilder = operation == null ? faults.on() : faults.on(operation);
+            FaultBuilder builder =
+                    service == null || service.isBlank() ? operationBuilder : operationBuilder.service(service.strip());
             Duration delay = Duration.ofMillis(delayMillis);
-            FaultSchedule ordered = (effect == FaultEffect.Kind.RESPOND
-                            ? affected.respond(status)
-                            : affected.effect(effect))
+            FaultSchedule schedule = (effect == FaultEffect.Kind.RESPOND
+                            ? builder.respond(status)
+                            : builder.effect(effect))
                     .after(delay);
             if (times > 0) {
-                ordered.times(times);
+                schedule.times(times);
             } else if (seconds > 0) {
-                ordered.lasting(Duration.ofSeconds(seconds));
+                schedule.lasting(Duration.ofSeconds(seconds));
             } else {
-                ordered.untilCleared();
+                schedule.untilCleared();
             }
         }
     }
 
-    private void order(HttpServerExchange exchange) throws Exception {
-        body.receive(exchange, (received, bytes) -> {
+    private void injectFault(HttpServerExchange exchange) throws Exception {
+        body.receive(exchange, (completeExchange, bytes) -> {
             try {
-                FaultForm.JSON.readValue(bytes, FaultForm.class).order(faults);
-            } catch (JacksonException | IllegalArgumentException | NullPointerException invalid) {
+                FaultForm.JSON.readValue(bytes, FaultForm.class).injectFault(faults);
+            } catch (JacksonException | IllegalArgumentException | NullPointerException e) {
                 throw new ProblemException(
                         Kind.INVALID_VALUE,
-                        ProblemDetail.displayText(String.valueOf(invalid.getMessage())),
+                        ProblemDetail.displayText(String.valueOf(e.getMessage())),
                         "Choose another effect, or another operation.");
             }
-            responder.empty(received, 204);
+            responder.sendEmpty(completeExchange, 204);
         });
     }
 
-    private void clear(HttpServerExchange exchange) {
+    private void clearFault(HttpServerExchange exchange) {
         String number = RequestParameters.parameter(exchange, "number");
         synchronized (this) {
-            numbers.forEach((fault, known) -> {
-                if (known.toString().equals(number)) {
+            faultNumbers.forEach((fault, faultNumber) -> {
+                if (faultNumber.toString().equals(number)) {
                     fault.clear();
                 }
             });
         }
-        responder.empty(exchange, 204);
+        responder.sendEmpty(exchange, 204);
     }
 
     private interface Change {
-        boolean of(String service, String id);
+        boolean apply(String service, String id);
     }
 
-    private HttpHandler change(Change change) {
+    private HttpHandler changeHandler(Change change) {
         return exchange -> {
             String service = RequestParameters.service(exchange);
             String id = RequestParameters.instanceId(exchange);
-            if (!change.of(service, id)) {
+            if (!change.apply(service, id)) {
                 throw new ProblemException(
                         Kind.UNKNOWN_INSTANCE,
                         "instance: " + id + " of " + service + " is not registered",
                         "The instance has already left. Reload the page.");
             }
-            responder.empty(exchange, 204);
+            responder.sendEmpty(exchange, 204);
         };
     }
 }

@@ -43,11 +43,11 @@ record PageState(
             long heartbeatMillis,
             boolean controls,
             Set<DrainedInstances.Instance> drained,
-            List<OrderedFault> faults,
+            List<ListedFault> faults,
             List<Request> requests) {}
 
     /** An active fault, as listed in the web UI. */
-    record OrderedFault(int id, String description, int hits) {}
+    record ListedFault(int id, String description, int hits) {}
 
     record Request(
             long time,

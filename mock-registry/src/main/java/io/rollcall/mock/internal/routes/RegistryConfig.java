@@ -23,30 +23,30 @@ import org.jspecify.annotations.Nullable;
  * values. Each registry gets a copy that is never modified.
  */
 public final class RegistryConfig implements Cloneable {
-    private static final long HEAP = Runtime.getRuntime().maxMemory();
+    private static final long MAX_HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     public String host = "127.0.0.1";
     public int port;
     public Set<String> allowedHosts = new TreeSet<>();
     public @Nullable String token;
     public @Nullable SSLContext tls;
-    public boolean pageControls = true;
+    public boolean webUiControls = true;
     public boolean refreshCallers = true;
     public Duration ttl = Duration.ofSeconds(30);
     public @Nullable Duration heartbeat;
-    public Duration sweep = Duration.ofSeconds(1);
-    public Duration preservation = Duration.ZERO;
-    public Duration streamBeat = Duration.ofSeconds(5);
+    public Duration sweepInterval = Duration.ofSeconds(1);
+    public Duration selfPreservation = Duration.ZERO;
+    public Duration streamKeepAlive = Duration.ofSeconds(5);
     public Duration streamStallTimeout = Duration.ofSeconds(30);
     /** The memory limit for registered instances, in bytes. */
-    public long instanceBytes = HEAP / 10 * 4;
+    public long instanceBytes = MAX_HEAP_BYTES / 10 * 4;
     /** The memory limit for event stream subscriptions, in bytes. */
-    public long subscriptionBytes = HEAP / 10;
+    public long subscriptionBytes = MAX_HEAP_BYTES / 10;
     /**
      * The memory limit for unsent responses and events, in bytes. Incomplete requests have a separate limit of 50% of
      * this value.
      */
-    public long unsentBytes = HEAP / 100 * 15;
+    public long unsentBytes = MAX_HEAP_BYTES / 100 * 15;
 
     public int maxInstances = 100_000;
     public int maxSubscribers = 10_000;
@@ -65,15 +65,15 @@ public final class RegistryConfig implements Cloneable {
     /**
      * Copies these settings for a new registry.
      *
-     * @param own the new registry's clock
+     * @param registryClock the new registry's clock
      */
-    public RegistryConfig copy(RegistryClock own) {
+    public RegistryConfig copy(RegistryClock registryClock) {
         try {
             RegistryConfig copy = (RegistryConfig) clone();
             copy.allowedHosts = new TreeSet<>(allowedHosts);
             copy.allowedHosts.add(host);
             copy.staticInstances = List.copyOf(staticInstances);
-            copy.clock = own;
+            copy.clock = registryClock;
             return copy;
         } catch (CloneNotSupportedException e) {
             throw new AssertionError(e);
@@ -82,12 +82,13 @@ public final class RegistryConfig implements Cloneable {
 
     /** @throws IllegalArgumentException if the lease durations are inconsistent */
     public LeaseConfig leases() {
-        Duration usual = Collections.min(List.of(Duration.ofSeconds(10), ttl.dividedBy(3)));
-        return new LeaseConfig(ttl, Objects.requireNonNullElse(heartbeat, usual), sweep, preservation);
+        Duration defaultHeartbeat = Collections.min(List.of(Duration.ofSeconds(10), ttl.dividedBy(3)));
+        return new LeaseConfig(
+                ttl, Objects.requireNonNullElse(heartbeat, defaultHeartbeat), sweepInterval, selfPreservation);
     }
 
     /** Returns whether the web UI may inject faults, modify instances and read the request journal. */
-    boolean controlsPage() throws UnknownHostException {
-        return pageControls && InetAddress.getByName(host).isLoopbackAddress();
+    boolean allowsWebUiControls() throws UnknownHostException {
+        return webUiControls && InetAddress.getByName(host).isLoopbackAddress();
     }
 }

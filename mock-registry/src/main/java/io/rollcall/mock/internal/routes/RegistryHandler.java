@@ -49,7 +49,7 @@ import java.util.List;
 
 /** The root HTTP handler, which checks each request and dispatches it to a route. The handler never blocks. */
 public final class RegistryHandler implements HttpHandler {
-    private static final byte[] ALIVE = "{\"status\":\"UP\"}".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] HEALTH_BODY = "{\"status\":\"UP\"}".getBytes(StandardCharsets.US_ASCII);
 
     private final String incarnation;
     private final Responder responder;
@@ -60,7 +60,7 @@ public final class RegistryHandler implements HttpHandler {
     private final HostPolicy hosts;
     private final TokenPolicy tokens;
     private final ConnectionGate gate;
-    private final PageRoutes page;
+    private final PageRoutes pageRoutes;
     private final GracefulShutdownHandler routes;
     private volatile boolean stopping;
 
@@ -72,7 +72,7 @@ public final class RegistryHandler implements HttpHandler {
      * @param faults the injected faults
      * @param journal the journal that records API requests
      * @param dialects the emulated APIs of other registries
-     * @param waiting the blocking queries that are waiting for a change
+     * @param waitingQueries the blocking queries that are waiting for a change
      * @throws UnknownHostException if the configured host cannot be resolved
      */
     public RegistryHandler(
@@ -80,7 +80,7 @@ public final class RegistryHandler implements HttpHandler {
             RegistryConfig config,
             InstanceStore store,
             PushHub hub,
-            WaitingQueries waiting,
+            WaitingQueries waitingQueries,
             ConnectionGate gate,
             FaultPlan faults,
             RequestJournal journal,
@@ -93,44 +93,45 @@ public final class RegistryHandler implements HttpHandler {
         LeaseConfig leases = config.leases();
         JsonWriter writer = new JsonWriter(incarnation);
         Deadlines deadlines = new Deadlines(config.requestTimeout);
-        UnsentBytes unsent = new UnsentBytes(clock, config.unsentBytes);
+        UnsentBytes unsentBytes = new UnsentBytes(clock, config.unsentBytes);
         this.gate = gate;
-        this.responder = new Responder(writer, deadlines, unsent, gate);
+        this.responder = new Responder(writer, deadlines, unsentBytes, gate);
         this.errors = new ErrorHandler(responder);
-        this.metrics = new RegistryMetrics(store, hub, gate, unsent);
+        this.metrics = new RegistryMetrics(store, hub, gate, unsentBytes);
         this.interceptor = new RequestInterceptor(faults, journal, errors, responder, store, config.source);
         JsonBody body = new JsonBody(errors, gate, deadlines);
         InstanceRoutes instances =
                 new InstanceRoutes(leases, writer, responder, body, metrics, interceptor, new HeartbeatGroups());
         ServiceRoutes services = new ServiceRoutes(leases, writer, responder, interceptor);
         EventRoutes events =
-                new EventRoutes(store, hub, writer, gate, unsent, clock, config.streamStallTimeout, interceptor);
-        StaticPages pages = new StaticPages(responder);
-        DialectRoutes others =
-                new DialectRoutes(dialects, store, waiting, gate, body, responder, errors, metrics, interceptor);
-        this.page =
-                new PageRoutes(store, leases, writer, responder, body, faults, journal, unsent, config.controlsPage());
-        PathTemplateHandler paths = new PathTemplateHandler(others.or(RegistryHandler::unknownPath), false)
-                .add("/services", MethodRouter.get(operation(SERVICES, services::services)))
+                new EventRoutes(store, hub, writer, gate, unsentBytes, clock, config.streamStallTimeout, interceptor);
+        StaticPages staticPages = new StaticPages(responder);
+        DialectRoutes dialectRoutes =
+                new DialectRoutes(dialects, store, waitingQueries, gate, body, responder, errors, metrics, interceptor);
+        this.pageRoutes = new PageRoutes(
+                store, leases, writer, responder, body, faults, journal, unsentBytes, config.allowsWebUiControls());
+        PathTemplateHandler paths = new PathTemplateHandler(
+                        dialectRoutes.createHandler(RegistryHandler::rejectUnknownPath), false)
+                .add("/services", MethodRouter.get(operation(SERVICES, services::listServices)))
                 .add("/services/register", MethodRouter.only(Methods.POST, operation(REGISTER, instances::register)))
                 .add(
                         "/services/heartbeats",
-                        MethodRouter.only(Methods.PUT, operation(HEARTBEAT, instances::heartbeats)))
-                .add(EventRoutes.PATH, MethodRouter.only(Methods.GET, operation(EVENTS, events::events)))
-                .add("/services/leases", MethodRouter.get(operation(LEASES, services::leases)))
-                .add("/services/{service}/instances", MethodRouter.get(operation(INSTANCES, services::instances)))
+                        MethodRouter.only(Methods.PUT, operation(HEARTBEAT, instances::renewBatch)))
+                .add(EventRoutes.PATH, MethodRouter.only(Methods.GET, operation(EVENTS, events::subscribe)))
+                .add("/services/leases", MethodRouter.get(operation(LEASES, services::listLeases)))
+                .add("/services/{service}/instances", MethodRouter.get(operation(INSTANCES, services::listInstances)))
                 .add(
                         "/services/{service}/instances/{id}",
                         MethodRouter.only(Methods.DELETE, operation(DEREGISTER, instances::deregister)))
                 .add(
                         "/services/{service}/instances/{id}/heartbeat",
                         MethodRouter.only(Methods.PUT, operation(HEARTBEAT, instances::heartbeat)))
-                .add("/healthz", MethodRouter.get(this::probe))
-                .add("/readyz", MethodRouter.get(this::probe))
-                .add("/metrics", MethodRouter.get(this::metrics))
-                .add("/openapi.yaml", MethodRouter.get(pages::contract))
-                .add("/", MethodRouter.get(pages::page));
-        page.addTo(paths);
+                .add("/healthz", MethodRouter.get(this::serveHealth))
+                .add("/readyz", MethodRouter.get(this::serveHealth))
+                .add("/metrics", MethodRouter.get(this::serveMetrics))
+                .add("/openapi.yaml", MethodRouter.get(staticPages::serveContract))
+                .add("/", MethodRouter.get(staticPages::servePage));
+        pageRoutes.addTo(paths);
         this.routes = new GracefulShutdownHandler(paths);
     }
 
@@ -144,7 +145,7 @@ public final class RegistryHandler implements HttpHandler {
     public void startShutdown() {
         stopping = true;
         routes.shutdown();
-        page.end();
+        pageRoutes.closeStreams();
     }
 
     /**
@@ -160,12 +161,12 @@ public final class RegistryHandler implements HttpHandler {
     @Override
     public void handleRequest(HttpServerExchange exchange) {
         long start = clock.nanos();
-        exchange.addExchangeCompleteListener((done, next) -> {
-            metrics.recordResponse(done, clock.nanos() - start);
-            interceptor.onExchangeEnd(done);
-            Responder.releaseReservation(done);
-            forget(done);
-            gate.markWaiting(done);
+        exchange.addExchangeCompleteListener((completedExchange, next) -> {
+            metrics.recordResponse(completedExchange, clock.nanos() - start);
+            interceptor.onExchangeEnd(completedExchange);
+            Responder.releaseReservation(completedExchange);
+            clearRequest(completedExchange);
+            gate.markWaiting(completedExchange);
             next.proceed();
         });
         if (gate.hasLargeHead(exchange)) {
@@ -194,21 +195,21 @@ public final class RegistryHandler implements HttpHandler {
      * Clears the query and headers of a completed request to free memory. An open connection keeps a reference to its
      * last request until the next request arrives.
      */
-    private static void forget(HttpServerExchange done) {
-        done.getQueryParameters().clear();
-        done.setQueryString("");
-        done.getRequestHeaders().clear();
+    private static void clearRequest(HttpServerExchange exchange) {
+        exchange.getQueryParameters().clear();
+        exchange.setQueryString("");
+        exchange.getRequestHeaders().clear();
     }
 
-    private void probe(HttpServerExchange exchange) {
-        responder.bytes(exchange, 200, Responder.JSON, ALIVE);
+    private void serveHealth(HttpServerExchange exchange) {
+        responder.sendBytes(exchange, 200, Responder.JSON, HEALTH_BODY);
     }
 
-    private void metrics(HttpServerExchange exchange) {
+    private void serveMetrics(HttpServerExchange exchange) {
         responder.write(exchange, 200, metrics.contentType(), metrics::write);
     }
 
-    private static void unknownPath(HttpServerExchange exchange) {
+    private static void rejectUnknownPath(HttpServerExchange exchange) {
         throw new ProblemException(
                 Kind.UNKNOWN_PATH,
                 "path: there is nothing at " + ProblemDetail.displayText(exchange.getRequestPath()),

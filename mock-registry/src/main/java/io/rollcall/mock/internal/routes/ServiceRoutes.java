@@ -25,14 +25,14 @@ record ServiceRoutes(LeaseConfig leaseConfig, JsonWriter writer, Responder respo
      */
     private static final int MIN_GZIP_INSTANCES = 5;
 
-    void services(HttpServerExchange exchange) throws Exception {
+    void listServices(HttpServerExchange exchange) throws Exception {
         interceptor.handle(exchange, List.of(), "", store -> {
             long revision = store.revision();
-            responder.json(exchange, 200, writer.services(revision, store.services()));
+            responder.sendJson(exchange, 200, writer.services(revision, store.services()));
         });
     }
 
-    void instances(HttpServerExchange exchange) throws Exception {
+    void listInstances(HttpServerExchange exchange) throws Exception {
         InstanceFilter filter = InstanceFilter.of(exchange.getQueryParameters());
         String service = RequestParameters.service(exchange);
         interceptor.handle(exchange, List.of(service), "", store -> {
@@ -47,7 +47,7 @@ record ServiceRoutes(LeaseConfig leaseConfig, JsonWriter writer, Responder respo
             if (store.altersLists() || ETagUtils.handleIfNoneMatch(exchange, tag, false)) {
                 respond(exchange, snapshot, filter, isCompressed);
             } else {
-                responder.empty(exchange, 304);
+                responder.sendEmpty(exchange, 304);
             }
         });
     }
@@ -56,13 +56,13 @@ record ServiceRoutes(LeaseConfig leaseConfig, JsonWriter writer, Responder respo
      * Lists the leases of the requested services. Lease times change with every heartbeat. If they were part of the
      * instance list, every heartbeat would invalidate the clients' cached lists.
      */
-    void leases(HttpServerExchange exchange) throws Exception {
+    void listLeases(HttpServerExchange exchange) throws Exception {
         List<String> services = EventRoutes.services(exchange);
         interceptor.handle(exchange, services, "", store -> {
             Map<String, List<LeaseInfo>> leases = new LinkedHashMap<>();
             services.forEach(service -> leases.put(service, store.leases(service)));
             exchange.getResponseHeaders().put(Headers.CACHE_CONTROL, "no-store");
-            responder.json(exchange, 200, writer.leases(leases, leaseConfig));
+            responder.sendJson(exchange, 200, writer.leases(leases, leaseConfig));
         });
     }
 
@@ -72,16 +72,16 @@ record ServiceRoutes(LeaseConfig leaseConfig, JsonWriter writer, Responder respo
      */
     private void respond(HttpServerExchange exchange, Snapshot snapshot, InstanceFilter filter, boolean isCompressed) {
         if (isCompressed) {
-            responder.json(exchange, snapshot.rendered().gzipList(), snapshot.size(), () -> {
-                Compression.announce(exchange);
+            responder.sendJson(exchange, snapshot.rendered().gzipList(), snapshot.size(), () -> {
+                Compression.setGzipEncoding(exchange);
                 return writer.gzip(snapshot);
             });
         } else if (filter.matchesAll()) {
-            responder.json(exchange, snapshot.rendered().event(), snapshot.size(), () -> writer.snapshot(snapshot));
+            responder.sendJson(exchange, snapshot.rendered().event(), snapshot.size(), () -> writer.snapshot(snapshot));
         } else {
-            List<RegisteredInstance> matching =
+            List<RegisteredInstance> matches =
                     snapshot.instances().stream().filter(filter).toList();
-            responder.json(exchange, 200, writer.instances(snapshot, matching));
+            responder.sendJson(exchange, 200, writer.instances(snapshot, matches));
         }
     }
 }

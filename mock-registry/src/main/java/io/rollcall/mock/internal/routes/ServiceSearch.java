@@ -15,47 +15,48 @@ import java.util.Map;
  */
 final class ServiceSearch {
     private final InstanceQueries store;
-    private final String text;
+    private final String query;
     private Map<String, Result> results = new HashMap<>();
 
-    /** @param text the search string, or an empty string to match all services */
-    ServiceSearch(InstanceQueries store, String text) {
+    /** @param query the search string, or an empty string to match all services */
+    ServiceSearch(InstanceQueries store, String query) {
         this.store = store;
-        this.text = text.strip().toLowerCase(Locale.ROOT);
+        this.query = query.strip().toLowerCase(Locale.ROOT);
     }
 
     private record Result(long revision, boolean found) {}
 
-    List<RegisteredService> among(List<RegisteredService> services) {
-        if (text.isEmpty()) {
+    List<RegisteredService> filter(List<RegisteredService> services) {
+        if (query.isEmpty()) {
             return services;
         }
-        Map<String, Result> before = results;
+        Map<String, Result> previousResults = results;
         results = new HashMap<>();
         return services.stream()
                 .filter(service -> {
-                    Result known = before.get(service.name());
-                    Result result = known != null && known.revision == service.revision()
-                            ? known
-                            : new Result(service.revision(), isIn(service.name()) || isInInstances(service.name()));
+                    Result cachedResult = previousResults.get(service.name());
+                    Result result = cachedResult != null && cachedResult.revision == service.revision()
+                            ? cachedResult
+                            : new Result(
+                                    service.revision(), matches(service.name()) || matchesAnyInstance(service.name()));
                     results.put(service.name(), result);
                     return result.found;
                 })
                 .toList();
     }
 
-    private boolean isInInstances(String service) {
+    private boolean matchesAnyInstance(String service) {
         Snapshot snapshot = store.snapshot(service);
-        return snapshot.instances().stream().anyMatch(this::isIn)
-                || (!snapshot.suspects().isEmpty() && isIn("suspect"));
+        return snapshot.instances().stream().anyMatch(this::matches)
+                || (!snapshot.suspects().isEmpty() && matches("suspect"));
     }
 
-    private boolean isIn(RegisteredInstance instance) {
-        return isIn(instance.id())
-                || isIn(address(instance))
-                || isIn(instance.status().name())
+    private boolean matches(RegisteredInstance instance) {
+        return matches(instance.id())
+                || matches(address(instance))
+                || matches(instance.status().name())
                 || instance.metadata().entrySet().stream()
-                        .anyMatch(entry -> isIn(entry.getKey() + "=" + entry.getValue()));
+                        .anyMatch(entry -> matches(entry.getKey() + "=" + entry.getValue()));
     }
 
     /** Formats the address as the web UI displays it. */
@@ -64,7 +65,7 @@ final class ServiceSearch {
         return (instance.secure() ? "https://" : "") + host + ":" + instance.port();
     }
 
-    private boolean isIn(String value) {
-        return value.toLowerCase(Locale.ROOT).contains(text);
+    private boolean matches(String value) {
+        return value.toLowerCase(Locale.ROOT).contains(query);
     }
 }

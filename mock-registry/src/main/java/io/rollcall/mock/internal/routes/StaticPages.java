@@ -19,25 +19,25 @@ final class StaticPages {
     private static final HttpString REFERRER_POLICY = new HttpString("Referrer-Policy");
 
     private final Responder responder;
-    private final byte[] contract = resource("/io/rollcall/mock/openapi.yaml");
-    private final byte[] page = resource("index.html");
+    private final byte[] contract = readResource("/io/rollcall/mock/openapi.yaml");
+    private final byte[] page = readResource("index.html");
     private final String policy = policyFor(new String(page, StandardCharsets.UTF_8));
 
     StaticPages(Responder responder) {
         this.responder = responder;
     }
 
-    void contract(HttpServerExchange exchange) {
-        responder.bytes(exchange, 200, "application/yaml", contract);
+    void serveContract(HttpServerExchange exchange) {
+        responder.sendBytes(exchange, 200, "application/yaml", contract);
     }
 
-    void page(HttpServerExchange exchange) {
+    void servePage(HttpServerExchange exchange) {
         exchange.getResponseHeaders()
                 .put(SECURITY_POLICY, policy)
                 .put(CONTENT_TYPE_OPTIONS, "nosniff")
                 .put(REFERRER_POLICY, "no-referrer")
                 .put(Headers.CACHE_CONTROL, "no-cache");
-        responder.bytes(exchange, 200, "text/html; charset=utf-8", page);
+        responder.sendBytes(exchange, 200, "text/html; charset=utf-8", page);
     }
 
     /** Builds a content security policy that allows only the page's inline script and style, identified by hash. */
@@ -52,19 +52,19 @@ final class StaticPages {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(content.getBytes(StandardCharsets.UTF_8));
             return "sha256-" + Base64.getEncoder().encodeToString(hash);
-        } catch (NoSuchAlgorithmException everyJdkHasIt) {
-            throw new IllegalStateException(everyJdkHasIt);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
         }
     }
 
-    private static byte[] resource(String name) {
+    private static byte[] readResource(String name) {
         try (InputStream in = StaticPages.class.getResourceAsStream(name)) {
             if (in == null) {
                 throw new IllegalStateException("resource " + name + " is missing from the jar");
             }
             return in.readAllBytes();
-        } catch (IOException broken) {
-            throw new UncheckedIOException(broken);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -19,23 +19,23 @@ import org.xnio.XnioExecutor;
  */
 final class WaitingExchange implements Waiters.Waiter {
     private final HttpServerExchange exchange;
-    private final Action.Change until;
+    private final Action.Change awaitedChange;
     private final InstanceQueries store;
-    private final WaitingQueries waiting;
+    private final WaitingQueries waitingQueries;
     private final Runnable respond;
     private XnioExecutor.@Nullable Key timer;
     private boolean done;
 
     WaitingExchange(
             HttpServerExchange exchange,
-            Action.Change until,
+            Action.Change awaitedChange,
             InstanceQueries store,
-            WaitingQueries waiting,
+            WaitingQueries waitingQueries,
             Runnable respond) {
         this.exchange = exchange;
-        this.until = until;
+        this.awaitedChange = awaitedChange;
         this.store = store;
-        this.waiting = waiting;
+        this.waitingQueries = waitingQueries;
         this.respond = respond;
     }
 
@@ -44,43 +44,43 @@ final class WaitingExchange implements Waiters.Waiter {
      */
     void start() {
         exchange.dispatch(exchange.getIoThread(), () -> {
-            if (!waiting.add(this)) {
+            if (!waitingQueries.add(this)) {
                 finish();
                 return;
             }
             timer = exchange.getIoThread()
-                    .executeAfter(this::finish, until.atMost().toMillis(), TimeUnit.MILLISECONDS);
-            check();
+                    .executeAfter(this::finish, awaitedChange.maxWait().toMillis(), TimeUnit.MILLISECONDS);
+            finishIfChanged();
         });
     }
 
     @Override
     public Collection<String> services() {
-        return List.of(until.service() == null ? Waiters.ANY : until.service());
+        return List.of(awaitedChange.service() == null ? Waiters.ANY_SERVICE : awaitedChange.service());
     }
 
     @Override
     public void wake() {
-        later(this::check);
+        runOnIoThread(this::finishIfChanged);
     }
 
     @Override
     public void end() {
-        later(this::finish);
+        runOnIoThread(this::finish);
     }
 
-    private void later(Runnable task) {
+    private void runOnIoThread(Runnable task) {
         try {
             exchange.getIoThread().execute(task);
-        } catch (RejectedExecutionException serverHasStopped) {
-            waiting.remove(this);
+        } catch (RejectedExecutionException e) {
+            waitingQueries.remove(this);
         }
     }
 
-    private void check() {
-        String service = until.service();
+    private void finishIfChanged() {
+        String service = awaitedChange.service();
         long revision = service == null ? store.revision() : store.revision(service);
-        if (revision > until.after()) {
+        if (revision > awaitedChange.lastRevision()) {
             finish();
         }
     }
@@ -90,7 +90,7 @@ final class WaitingExchange implements Waiters.Waiter {
             return;
         }
         done = true;
-        waiting.remove(this);
+        waitingQueries.remove(this);
         if (timer != null) {
             timer.remove();
         }

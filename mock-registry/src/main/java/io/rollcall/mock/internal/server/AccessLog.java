@@ -30,24 +30,24 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
             .build();
-    private static final int MAX_WAITING = 2_000;
-    private static final long LAST_LINES_MILLIS = 1_000;
+    private static final int MAX_QUEUED_LINES = 2_000;
+    private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
 
     private final OutputStream out;
     private final RegistryClock clock;
     private final HttpHandler next;
-    private final AtomicLong omitted = new AtomicLong();
+    private final AtomicLong droppedLines = new AtomicLong();
     private final ThreadPoolExecutor writer;
     /** Accessed only by the writer thread. */
-    private boolean failed;
+    private boolean lastWriteFailed;
 
     /**
      * Creates an access log.
      *
-     * @param thread the name of the writer thread
+     * @param threadName the name of the writer thread
      * @param next the handler that processes the requests
      */
-    public AccessLog(OutputStream out, RegistryClock clock, String thread, HttpHandler next) {
+    public AccessLog(OutputStream out, RegistryClock clock, String threadName, HttpHandler next) {
         this.out = out;
         this.clock = clock;
         this.next = next;
@@ -56,13 +56,13 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
                 1,
                 0,
                 TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_WAITING),
+                new ArrayBlockingQueue<>(MAX_QUEUED_LINES),
                 task -> {
-                    Thread writing = new Thread(task, thread);
-                    writing.setDaemon(true);
-                    return writing;
+                    Thread thread = new Thread(task, threadName);
+                    thread.setDaemon(true);
+                    return thread;
                 },
-                (line, full) -> omitted.incrementAndGet());
+                (line, executor) -> droppedLines.incrementAndGet());
     }
 
     /** One log line. The status is 0 if the registry sent no response. */
@@ -81,48 +81,48 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
 
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
-        long received = clock.millis();
-        long start = clock.nanos();
+        long receivedMillis = clock.millis();
+        long startNanos = clock.nanos();
         String agent = exchange.getRequestHeaders().getFirst(Headers.USER_AGENT);
-        exchange.addExchangeCompleteListener((done, proceed) -> {
+        exchange.addExchangeCompleteListener((completedExchange, nextListener) -> {
             Line line = new Line(
-                    Instant.ofEpochMilli(received).toString(),
-                    done.getSourceAddress().getAddress().getHostAddress(),
-                    done.getRequestMethod().toString(),
-                    done.getRequestPath(),
-                    done.isResponseStarted() ? done.getStatusCode() : 0,
-                    Math.round((clock.nanos() - start) / 1e3) / 1e3,
-                    done.getResponseBytesSent(),
+                    Instant.ofEpochMilli(receivedMillis).toString(),
+                    completedExchange.getSourceAddress().getAddress().getHostAddress(),
+                    completedExchange.getRequestMethod().toString(),
+                    completedExchange.getRequestPath(),
+                    completedExchange.isResponseStarted() ? completedExchange.getStatusCode() : 0,
+                    Math.round((clock.nanos() - startNanos) / 1e3) / 1e3,
+                    completedExchange.getResponseBytesSent(),
                     agent);
             writer.execute(() -> write(line));
-            proceed.proceed();
+            nextListener.proceed();
         });
         next.handleRequest(exchange);
     }
 
     /** Writes a line. Tries again even after an earlier failure, because disk space may have been freed. */
     private void write(Line line) {
-        long left = omitted.getAndSet(0);
+        long droppedCount = droppedLines.getAndSet(0);
         try {
-            if (left > 0) {
-                out.write(bytes(new Omitted(left)));
-                left = 0;
+            if (droppedCount > 0) {
+                out.write(encodeLine(new Omitted(droppedCount)));
+                droppedCount = 0;
             }
-            out.write(bytes(line));
+            out.write(encodeLine(line));
             if (writer.getQueue().isEmpty()) {
                 out.flush();
             }
-            failed = false;
+            lastWriteFailed = false;
         } catch (IOException e) {
-            omitted.addAndGet(left + 1);
-            if (!failed) {
+            droppedLines.addAndGet(droppedCount + 1);
+            if (!lastWriteFailed) {
                 LOG.log(Level.WARNING, "Failed to write the access log; dropping lines until writing succeeds", e);
             }
-            failed = true;
+            lastWriteFailed = true;
         }
     }
 
-    private static byte[] bytes(Object line) {
+    private static byte[] encodeLine(Object line) {
         return (JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
@@ -131,7 +131,7 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
     public void close() {
         writer.shutdown();
         try {
-            writer.awaitTermination(LAST_LINES_MILLIS, TimeUnit.MILLISECONDS);
+            writer.awaitTermination(CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -20,87 +20,87 @@ import org.xnio.conduits.StreamSourceConduit;
  * connection's I/O thread.
  */
 public final class AdmittedConnection extends AbstractStreamSourceConduit<StreamSourceConduit> {
-    static final long NEVER = Long.MAX_VALUE;
+    static final long NO_DEADLINE = Long.MAX_VALUE;
 
     private static final int BUFFER_BYTES = 8 * 1024;
     private static final long MAX_DROPPED_BYTES = 4 * 1024 * 1024;
 
     final InetSocketAddress peer;
-    final Object key;
+    final Object clientKey;
     /** The bytes received so far for the incomplete request. */
-    long unfinished;
+    long unfinishedBytes;
     /** The size of the request that is being served, in bytes. */
-    long request;
+    long requestBytes;
     /** The deadline of the connection, measured in timer ticks of the {@link ConnectionGate}. */
-    long closeAt = NEVER;
+    long deadlineTick = NO_DEADLINE;
     /** Whether the connection is sending its final response. */
-    boolean ending;
+    boolean closing;
 
     boolean removed;
 
     private final StreamConnection connection;
-    private LongConsumer count = bytes -> {};
+    private LongConsumer readListener = bytes -> {};
     private boolean dropping;
-    private long dropped;
+    private long droppedBytes;
 
-    /** @param key the key that identifies the client */
-    AdmittedConnection(StreamConnection connection, InetSocketAddress peer, Object key) {
+    /** @param clientKey the key that identifies the client */
+    AdmittedConnection(StreamConnection connection, InetSocketAddress peer, Object clientKey) {
         super(connection.getSourceChannel().getConduit());
         this.connection = connection;
         this.peer = peer;
-        this.key = key;
+        this.clientKey = clientKey;
     }
 
     /**
      * Installs this conduit on the connection. The conduit then passes the byte count of each non-empty read to
-     * {@code received}.
+     * {@code listener}.
      */
-    void open(LongConsumer received) {
-        count = received;
+    void install(LongConsumer listener) {
+        readListener = listener;
         connection.getSourceChannel().setConduit(this);
     }
 
     /** Discards all further input. After 4 MiB have been discarded, reads report the end of the stream. */
-    void dropRest() {
+    void dropFurtherInput() {
         dropping = true;
     }
 
     @Override
-    public int read(ByteBuffer to) throws IOException {
-        return dropping ? drop() : (int) recordBytesRead(next.read(to));
+    public int read(ByteBuffer destination) throws IOException {
+        return dropping ? dropInput() : (int) recordBytesRead(next.read(destination));
     }
 
     @Override
-    public long read(ByteBuffer[] to, int offset, int length) throws IOException {
-        return dropping ? drop() : recordBytesRead(next.read(to, offset, length));
+    public long read(ByteBuffer[] destination, int offset, int length) throws IOException {
+        return dropping ? dropInput() : recordBytesRead(next.read(destination, offset, length));
     }
 
-    private long recordBytesRead(long read) {
-        if (read > 0) {
-            count.accept(read);
+    private long recordBytesRead(long bytesRead) {
+        if (bytesRead > 0) {
+            readListener.accept(bytesRead);
         }
-        return read;
+        return bytesRead;
     }
 
     /** Discards the available input. Returns -1 at the end of the stream, or 0 if more input may follow. */
-    private int drop() throws IOException {
+    private int dropInput() throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-        int read = next.read(buffer);
-        while (read > 0 && dropped < MAX_DROPPED_BYTES) {
-            dropped += read;
+        int bytesRead = next.read(buffer);
+        while (bytesRead > 0 && droppedBytes < MAX_DROPPED_BYTES) {
+            droppedBytes += bytesRead;
             buffer.clear();
-            read = next.read(buffer);
+            bytesRead = next.read(buffer);
         }
-        return read > 0 ? -1 : read;
+        return bytesRead > 0 ? -1 : bytesRead;
     }
 
-    boolean isOfThisThread() {
+    boolean isOnIoThread() {
         return connection.getIoThread() == Thread.currentThread();
     }
 
     /** Closes the connection. Any thread may call this method. */
     void close() {
-        if (isOfThisThread()) {
+        if (isOnIoThread()) {
             IoUtils.safeClose(connection);
         } else {
             close(connection.getIoThread(), connection);
@@ -111,7 +111,7 @@ public final class AdmittedConnection extends AbstractStreamSourceConduit<Stream
     public static void close(XnioIoThread thread, Closeable connection) {
         try {
             thread.execute(() -> IoUtils.safeClose(connection));
-        } catch (RejectedExecutionException serverHasStopped) {
+        } catch (RejectedExecutionException e) {
             IoUtils.safeClose(connection);
         }
     }

@@ -16,14 +16,14 @@ final class ChunkDecoder {
 
     private static final int MAX_DIGITS = 15;
     private static final String TEXT = "[^\\x00-\\x08\\x0A-\\x1F\\x7F]*";
-    private static final Pattern SIZE = Pattern.compile("0*([0-9A-Fa-f]+)([ \t]*(?:;" + TEXT + ")?)");
-    private static final Pattern TRAILER = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+:" + TEXT);
+    private static final Pattern SIZE_LINE = Pattern.compile("0*([0-9A-Fa-f]+)([ \t]*(?:;" + TEXT + ")?)");
+    private static final Pattern TRAILER_LINE = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+:" + TEXT);
 
     private final long maxSize;
     private final StringBuilder line = new StringBuilder();
-    private Part part = Part.SIZE;
-    private long remaining;
-    private int overhead;
+    private Part expectedPart = Part.SIZE;
+    private long remainingBytes;
+    private int overheadBytes;
 
     /** @param maxSize the maximum chunk size, in bytes */
     ChunkDecoder(long maxSize) {
@@ -40,18 +40,18 @@ final class ChunkDecoder {
     }
 
     static final class BrokenChunkException extends IOException {
-        BrokenChunkException(String what) {
-            super("chunk: broken " + what);
+        BrokenChunkException(String element) {
+            super("chunk: broken " + element);
         }
     }
 
     /** Decodes until the input is empty, the output is full, or the body is complete. */
-    void decode(ByteBuffer from, ByteBuffer to) throws IOException {
-        while (!isDone() && from.hasRemaining()) {
-            if (part != Part.DATA) {
-                read(from.get());
-            } else if (to.hasRemaining()) {
-                copy(from, to);
+    void decode(ByteBuffer input, ByteBuffer output) throws IOException {
+        while (!isDone() && input.hasRemaining()) {
+            if (expectedPart != Part.DATA) {
+                read(input.get());
+            } else if (output.hasRemaining()) {
+                copy(input, output);
             } else {
                 return;
             }
@@ -60,57 +60,57 @@ final class ChunkDecoder {
 
     /** Returns whether the whole body has been decoded. */
     boolean isDone() {
-        return part == Part.NOTHING;
+        return expectedPart == Part.NOTHING;
     }
 
-    private void copy(ByteBuffer from, ByteBuffer to) {
-        int length = (int) Math.min(remaining, Math.min(from.remaining(), to.remaining()));
-        to.put(from.slice().limit(length));
-        from.position(from.position() + length);
-        remaining -= length;
-        if (remaining == 0) {
-            part = Part.END_OF_DATA;
+    private void copy(ByteBuffer input, ByteBuffer output) {
+        int length = (int) Math.min(remainingBytes, Math.min(input.remaining(), output.remaining()));
+        output.put(input.slice().limit(length));
+        input.position(input.position() + length);
+        remainingBytes -= length;
+        if (remainingBytes == 0) {
+            expectedPart = Part.END_OF_DATA;
         }
     }
 
-    private void read(byte next) throws IOException {
-        line.append((char) (next & 0xff));
-        if (line.length() + overhead > MAX_OVERHEAD) {
+    private void read(byte nextByte) throws IOException {
+        line.append((char) (nextByte & 0xff));
+        if (line.length() + overheadBytes > MAX_OVERHEAD) {
             throw new BrokenChunkException("extensions and trailers");
         }
         int end = line.length() - 2;
-        if (end >= 0 && line.charAt(end) == '\r' && next == '\n') {
+        if (end >= 0 && line.charAt(end) == '\r' && nextByte == '\n') {
             String text = line.substring(0, end);
             line.setLength(0);
-            part = after(text);
+            expectedPart = parseLine(text);
         }
     }
 
-    private Part after(String text) throws IOException {
-        if (part == Part.SIZE) {
-            return afterSize(text);
+    private Part parseLine(String text) throws IOException {
+        if (expectedPart == Part.SIZE) {
+            return parseSizeLine(text);
         }
         if (text.isEmpty()) {
-            return part == Part.TRAILER ? Part.NOTHING : Part.SIZE;
+            return expectedPart == Part.TRAILER ? Part.NOTHING : Part.SIZE;
         }
-        if (part != Part.TRAILER || !TRAILER.matcher(text).matches()) {
-            throw new BrokenChunkException(part == Part.TRAILER ? "trailer" : "end of data");
+        if (expectedPart != Part.TRAILER || !TRAILER_LINE.matcher(text).matches()) {
+            throw new BrokenChunkException(expectedPart == Part.TRAILER ? "trailer" : "end of data");
         }
-        overhead += text.length();
+        overheadBytes += text.length();
         return Part.TRAILER;
     }
 
-    private Part afterSize(String text) throws IOException {
-        Matcher size = SIZE.matcher(text);
+    private Part parseSizeLine(String text) throws IOException {
+        Matcher size = SIZE_LINE.matcher(text);
         if (!size.matches()) {
             throw new BrokenChunkException("size");
         }
-        overhead += size.group(2).length();
+        overheadBytes += size.group(2).length();
         String digits = size.group(1);
-        remaining = digits.length() > MAX_DIGITS ? Long.MAX_VALUE : Long.parseLong(digits, 16);
-        if (remaining > maxSize) {
+        remainingBytes = digits.length() > MAX_DIGITS ? Long.MAX_VALUE : Long.parseLong(digits, 16);
+        if (remainingBytes > maxSize) {
             throw new BodyTooLargeException();
         }
-        return remaining == 0 ? Part.TRAILER : Part.DATA;
+        return remainingBytes == 0 ? Part.TRAILER : Part.DATA;
     }
 }

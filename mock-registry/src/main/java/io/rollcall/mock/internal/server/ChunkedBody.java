@@ -25,8 +25,8 @@ final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceConduit>
     private final HttpServerConnection connection;
     private final ChunkDecoder decoder;
     private final long maxBytes;
-    private long received;
-    private boolean broken;
+    private long receivedBytes;
+    private boolean failed;
 
     private ChunkedBody(HttpServerExchange exchange, HttpServerConnection connection, long maxBytes) {
         super(new ReadDataStreamSourceConduit(connection.getOriginalSourceConduit(), connection));
@@ -45,17 +45,18 @@ final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceConduit>
         if (!exchange.isRequestComplete()
                 && exchange.getRequestHeaders().contains(Headers.TRANSFER_ENCODING)
                 && exchange.getConnection() instanceof HttpServerConnection connection) {
-            exchange.addRequestWrapper((undertows, of) -> new ChunkedBody(of, connection, maxBytes));
+            exchange.addRequestWrapper(
+                    (defaultConduit, wrappedExchange) -> new ChunkedBody(wrappedExchange, connection, maxBytes));
         }
     }
 
     @Override
-    public int read(ByteBuffer to) throws IOException {
-        int start = to.position();
-        while (!decoder.isDone() && to.hasRemaining() && decodeMore(to)) {
+    public int read(ByteBuffer destination) throws IOException {
+        int start = destination.position();
+        while (!decoder.isDone() && destination.hasRemaining() && decodeMore(destination)) {
             // Keep decoding until the buffer is full, no input is available, or the body is complete.
         }
-        int count = to.position() - start;
+        int count = destination.position() - start;
         if (count > 0 || !decoder.isDone()) {
             return count;
         }
@@ -66,45 +67,45 @@ final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceConduit>
     }
 
     /** Decodes the available input, and returns false if no input was available. */
-    private boolean decodeMore(ByteBuffer to) throws IOException {
-        PooledByteBuffer pooled = connection.getByteBufferPool().allocate();
+    private boolean decodeMore(ByteBuffer destination) throws IOException {
+        PooledByteBuffer pooledBuffer = connection.getByteBufferPool().allocate();
         try {
-            ByteBuffer buffer = pooled.getBuffer();
-            int count = broken ? -1 : next.read(buffer);
+            ByteBuffer buffer = pooledBuffer.getBuffer();
+            int count = failed ? -1 : next.read(buffer);
             if (count < 0) {
                 throw new ChunkDecoder.BrokenChunkException("end");
             }
             buffer.flip();
-            decoder.decode(buffer, to);
-            account(count - buffer.remaining());
+            decoder.decode(buffer, destination);
+            recordBytesRead(count - buffer.remaining());
             if (buffer.hasRemaining()) {
-                connection.ungetRequestBytes(pooled);
-                pooled = null;
+                connection.ungetRequestBytes(pooledBuffer);
+                pooledBuffer = null;
             }
             return count > 0;
         } catch (IOException e) {
-            broken = true;
+            failed = true;
             exchange.setPersistent(false);
             throw e;
         } finally {
-            if (pooled != null) {
-                pooled.close();
+            if (pooledBuffer != null) {
+                pooledBuffer.close();
             }
         }
     }
 
-    private void account(int count) throws IOException {
-        received += count;
-        if (received > maxBytes) {
+    private void recordBytesRead(int count) throws IOException {
+        receivedBytes += count;
+        if (receivedBytes > maxBytes) {
             throw new BodyTooLargeException();
         }
     }
 
     @Override
-    public long read(ByteBuffer[] to, int offset, int length) throws IOException {
+    public long read(ByteBuffer[] destination, int offset, int length) throws IOException {
         for (int i = offset; i < offset + length; i++) {
-            if (to[i].hasRemaining()) {
-                return read(to[i]);
+            if (destination[i].hasRemaining()) {
+                return read(destination[i]);
             }
         }
         return 0;

@@ -42,22 +42,22 @@ public final class ConnectionGate {
      * The smallest value for the per-client and idle connection limits when those limits are derived from the total
      * connection limit.
      */
-    private static final int MIN_SHARE = 64;
+    private static final int MIN_DERIVED_LIMIT = 64;
     /**
      * A size threshold in bytes. When incomplete requests use too much memory, the gate closes only connections that
      * have buffered more than this size. Closing other connections would free too little memory.
      */
-    private static final int SMALL = 4 * 1024;
+    private static final int SMALL_REQUEST_BYTES = 4 * 1024;
 
-    private static final int LARGE_HEAD = 8 * 1024;
+    private static final int LARGE_HEAD_BYTES = 8 * 1024;
     /**
      * The size above which the headers of a request with a body count as large. The value allows for the start of the
      * body, which is read into the same buffer as the headers.
      */
-    private static final int LARGE_HEAD_AND_BODY = 24 * 1024;
+    private static final int LARGE_HEAD_AND_BODY_BYTES = 24 * 1024;
 
     /** The estimated memory of an idle connection, including its buffers, parser and last exchange. */
-    private static final long WAITING_BYTES = 64 * 1024;
+    private static final long IDLE_CONNECTION_BYTES = 64 * 1024;
 
     static final int TICK_MILLIS = 500;
     private static final int LINGER_TICKS = 2;
@@ -71,11 +71,11 @@ public final class ConnectionGate {
     private final int maxPerClient;
     private final int maxWaiting;
     private final long maxUnfinishedBytes;
-    private final long unfinishedTicks;
+    private final long requestTimeoutTicks;
     /** The number of connections per client. */
-    private final Map<Object, Integer> clients = new HashMap<>();
+    private final Map<Object, Integer> connectionCounts = new HashMap<>();
 
-    private final Set<AdmittedConnection> waiting = new LinkedHashSet<>();
+    private final Set<AdmittedConnection> waitingConnections = new LinkedHashSet<>();
     private final Map<InetSocketAddress, AdmittedConnection> byPeer = new ConcurrentHashMap<>();
     private long unfinishedBytes;
     private long tick;
@@ -90,37 +90,39 @@ public final class ConnectionGate {
      *     a whole request may take twice as long.
      */
     public ConnectionGate(int maxConnections, int maxPerClient, long maxUnfinishedBytes, Duration requestTimeout) {
-        this.maxPerClient =
-                maxPerClient > 0 ? maxPerClient : Math.min(maxConnections, Math.max(MIN_SHARE, maxConnections / 2));
-        long heapShare = Runtime.getRuntime().maxMemory() / WAITING_BYTES;
-        this.maxWaiting = (int) Math.max(Math.min(MIN_SHARE, maxConnections), Math.min(maxConnections / 2, heapShare));
+        this.maxPerClient = maxPerClient > 0
+                ? maxPerClient
+                : Math.min(maxConnections, Math.max(MIN_DERIVED_LIMIT, maxConnections / 2));
+        long heapShare = Runtime.getRuntime().maxMemory() / IDLE_CONNECTION_BYTES;
+        this.maxWaiting =
+                (int) Math.max(Math.min(MIN_DERIVED_LIMIT, maxConnections), Math.min(maxConnections / 2, heapShare));
         this.maxUnfinishedBytes = maxUnfinishedBytes;
-        this.unfinishedTicks = (2 * requestTimeout.toMillis() + TICK_MILLIS - 1) / TICK_MILLIS + SLACK_TICKS;
+        this.requestTimeoutTicks = (2 * requestTimeout.toMillis() + TICK_MILLIS - 1) / TICK_MILLIS + SLACK_TICKS;
     }
 
-    /** Passes a new connection to {@code open}, or closes the connection if a limit is reached. */
-    void admit(StreamConnection connection, org.xnio.ChannelListener<StreamConnection> open) {
-        InetSocketAddress peer = connection.getPeerAddress(InetSocketAddress.class);
+    /** Passes a new connection to {@code openListener}, or closes the connection if a limit is reached. */
+    void admit(StreamConnection stream, org.xnio.ChannelListener<StreamConnection> openListener) {
+        InetSocketAddress peer = stream.getPeerAddress(InetSocketAddress.class);
         if (peer == null) {
-            IoUtils.safeClose(connection);
+            IoUtils.safeClose(stream);
             return;
         }
-        AdmittedConnection admitted = new AdmittedConnection(connection, peer, clientOf(peer.getAddress()));
-        if (!add(admitted)) {
-            IoUtils.safeClose(connection);
+        AdmittedConnection connection = new AdmittedConnection(stream, peer, clientOf(peer.getAddress()));
+        if (!add(connection)) {
+            IoUtils.safeClose(stream);
             return;
         }
-        admitted.open(bytes -> onBytesReceived(admitted, bytes));
-        open.handleEvent(connection);
-        org.xnio.ChannelListener<? super StreamConnection> closed = connection.getCloseListener();
-        connection.setCloseListener(channel -> {
-            remove(admitted);
-            if (closed != null) {
-                closed.handleEvent(channel);
+        connection.install(bytes -> onBytesReceived(connection, bytes));
+        openListener.handleEvent(stream);
+        org.xnio.ChannelListener<? super StreamConnection> closeListener = stream.getCloseListener();
+        stream.setCloseListener(channel -> {
+            remove(connection);
+            if (closeListener != null) {
+                closeListener.handleEvent(channel);
             }
         });
-        if (!connection.isOpen()) {
-            remove(admitted);
+        if (!stream.isOpen()) {
+            remove(connection);
         }
     }
 
@@ -129,28 +131,28 @@ public final class ConnectionGate {
      * connection.
      */
     public void markServing(HttpServerExchange exchange) {
-        AdmittedConnection admitted = of(exchange);
-        if (admitted != null) {
+        AdmittedConnection connection = connectionOf(exchange);
+        if (connection != null) {
             synchronized (this) {
-                admitted.request = admitted.unfinished;
-                finish(admitted);
-                waiting.remove(admitted);
+                connection.requestBytes = connection.unfinishedBytes;
+                finishRequest(connection);
+                waitingConnections.remove(connection);
             }
         }
     }
 
     /** Marks the connection as waiting, after its response has been sent. */
     public void markWaiting(HttpServerExchange exchange) {
-        AdmittedConnection admitted = of(exchange);
-        if (admitted != null) {
+        AdmittedConnection connection = connectionOf(exchange);
+        if (connection != null) {
             synchronized (this) {
-                finish(admitted);
-                admitted.request = 0;
-                if (!admitted.removed) {
-                    waiting.add(admitted);
+                finishRequest(connection);
+                connection.requestBytes = 0;
+                if (!connection.removed) {
+                    waitingConnections.add(connection);
                 }
             }
-            onBytesReceived(admitted, pipelinedBytes(exchange.getConnection()));
+            onBytesReceived(connection, pipelinedBytes(exchange.getConnection()));
         }
     }
 
@@ -158,22 +160,22 @@ public final class ConnectionGate {
      * Prepares to close the connection after the next response. Further input is read and discarded for a short time.
      * Closing a socket with unread data would reset the connection, and the client could lose the response.
      */
-    public void dropRest(HttpServerExchange exchange) {
-        AdmittedConnection admitted = of(exchange);
-        if (admitted != null) {
-            admitted.dropRest();
+    public void dropFurtherInput(HttpServerExchange exchange) {
+        AdmittedConnection connection = connectionOf(exchange);
+        if (connection != null) {
+            connection.dropFurtherInput();
             synchronized (this) {
-                admitted.ending = true;
-                admitted.closeAt = tick + LINGER_TICKS;
+                connection.closing = true;
+                connection.deadlineTick = tick + LINGER_TICKS;
             }
         }
     }
 
     /** Returns the approximate number of bytes received for the current request. */
     public long requestBytes(HttpServerExchange exchange) {
-        AdmittedConnection admitted = of(exchange);
+        AdmittedConnection connection = connectionOf(exchange);
         synchronized (this) {
-            return admitted == null ? 0 : Math.max(admitted.request, admitted.unfinished);
+            return connection == null ? 0 : Math.max(connection.requestBytes, connection.unfinishedBytes);
         }
     }
 
@@ -182,7 +184,7 @@ public final class ConnectionGate {
      * never shrinks its buffers, so a reused connection would keep the memory.
      */
     public boolean hasLargeHead(HttpServerExchange exchange) {
-        return requestBytes(exchange) > (exchange.isRequestComplete() ? LARGE_HEAD : LARGE_HEAD_AND_BODY);
+        return requestBytes(exchange) > (exchange.isRequestComplete() ? LARGE_HEAD_BYTES : LARGE_HEAD_AND_BODY_BYTES);
     }
 
     public int connections() {
@@ -193,106 +195,107 @@ public final class ConnectionGate {
         return address instanceof Inet6Address ? ByteBuffer.wrap(Arrays.copyOf(address.getAddress(), 8)) : address;
     }
 
-    private @Nullable AdmittedConnection of(HttpServerExchange exchange) {
-        ServerConnection connection = exchange.getConnection();
-        AdmittedConnection known = connection.getAttachment(ADMITTED);
-        if (known == null && connection.getPeerAddress() instanceof InetSocketAddress peer) {
-            known = byPeer.get(peer);
-            if (known != null) {
-                connection.putAttachment(ADMITTED, known);
+    private @Nullable AdmittedConnection connectionOf(HttpServerExchange exchange) {
+        ServerConnection serverConnection = exchange.getConnection();
+        AdmittedConnection connection = serverConnection.getAttachment(ADMITTED);
+        if (connection == null && serverConnection.getPeerAddress() instanceof InetSocketAddress peer) {
+            connection = byPeer.get(peer);
+            if (connection != null) {
+                serverConnection.putAttachment(ADMITTED, connection);
             }
         }
-        return known;
+        return connection;
     }
 
-    private boolean add(AdmittedConnection admitted) {
-        AdmittedConnection victim = null;
-        AdmittedConnection other = null;
+    private boolean add(AdmittedConnection connection) {
+        AdmittedConnection clientVictim = null;
+        AdmittedConnection globalVictim = null;
         synchronized (this) {
-            if (clients.getOrDefault(admitted.key, 0) >= maxPerClient) {
-                victim = longestWaiting(each -> each.key.equals(admitted.key));
-                if (victim == null) {
+            if (connectionCounts.getOrDefault(connection.clientKey, 0) >= maxPerClient) {
+                clientVictim = longestWaiting(candidate -> candidate.clientKey.equals(connection.clientKey));
+                if (clientVictim == null) {
                     return false;
                 }
-                forget(victim);
+                untrack(clientVictim);
             }
-            if (waiting.size() >= maxWaiting) {
-                other = longestWaiting(any -> true);
-                forget(other);
+            if (waitingConnections.size() >= maxWaiting) {
+                globalVictim = longestWaiting(candidate -> true);
+                untrack(globalVictim);
             }
-            clients.merge(admitted.key, 1, Integer::sum);
-            waiting.add(admitted);
-            byPeer.put(admitted.peer, admitted);
+            connectionCounts.merge(connection.clientKey, 1, Integer::sum);
+            waitingConnections.add(connection);
+            byPeer.put(connection.peer, connection);
         }
-        close(victim);
-        close(other);
+        close(clientVictim);
+        close(globalVictim);
         return true;
     }
 
-    private @Nullable AdmittedConnection longestWaiting(Predicate<AdmittedConnection> which) {
-        return waiting.stream().filter(which).findFirst().orElse(null);
+    private @Nullable AdmittedConnection longestWaiting(Predicate<AdmittedConnection> filter) {
+        return waitingConnections.stream().filter(filter).findFirst().orElse(null);
     }
 
     /** Returns the number of buffered bytes that belong to pipelined requests. */
     private static int pipelinedBytes(ServerConnection connection) {
-        PooledByteBuffer next = connection instanceof AbstractServerConnection http ? http.getExtraBytes() : null;
-        return next == null ? 0 : next.getBuffer().remaining();
+        PooledByteBuffer extraBytes = connection instanceof AbstractServerConnection http ? http.getExtraBytes() : null;
+        return extraBytes == null ? 0 : extraBytes.getBuffer().remaining();
     }
 
-    private void onBytesReceived(AdmittedConnection admitted, long bytes) {
+    private void onBytesReceived(AdmittedConnection connection, long bytes) {
         AdmittedConnection victim = null;
         synchronized (this) {
-            if (admitted.removed || bytes == 0) {
+            if (connection.removed || bytes == 0) {
                 return;
             }
-            if (admitted.unfinished == 0 && !admitted.ending) {
-                admitted.closeAt = tick + unfinishedTicks;
+            if (connection.unfinishedBytes == 0 && !connection.closing) {
+                connection.deadlineTick = tick + requestTimeoutTicks;
             }
-            admitted.unfinished += bytes;
+            connection.unfinishedBytes += bytes;
             unfinishedBytes += bytes;
-            if (admitted.unfinished > RequestLimits.MAX_REQUEST) {
-                victim = admitted;
-                forget(victim);
+            if (connection.unfinishedBytes > RequestLimits.MAX_REQUEST_BYTES) {
+                victim = connection;
+                untrack(victim);
             } else if (unfinishedBytes > maxUnfinishedBytes) {
-                victim = longestWaiting(each -> each.unfinished > SMALL && each.isOfThisThread());
-                forget(victim);
+                victim = longestWaiting(
+                        candidate -> candidate.unfinishedBytes > SMALL_REQUEST_BYTES && candidate.isOnIoThread());
+                untrack(victim);
             }
         }
         close(victim);
     }
 
     /** Closes the connections whose deadline has passed. Call this method every {@value #TICK_MILLIS} ms. */
-    void closeLate() {
-        List<AdmittedConnection> late;
+    void closeOverdue() {
+        List<AdmittedConnection> overdueConnections;
         synchronized (this) {
             tick++;
-            late = byPeer.values().stream()
-                    .filter(admitted -> admitted.closeAt < tick)
+            overdueConnections = byPeer.values().stream()
+                    .filter(connection -> connection.deadlineTick < tick)
                     .toList();
         }
-        late.forEach(AdmittedConnection::close);
+        overdueConnections.forEach(AdmittedConnection::close);
     }
 
-    private synchronized void remove(AdmittedConnection admitted) {
-        forget(admitted);
+    private synchronized void remove(AdmittedConnection connection) {
+        untrack(connection);
     }
 
-    private void forget(@Nullable AdmittedConnection admitted) {
-        if (admitted == null || admitted.removed) {
+    private void untrack(@Nullable AdmittedConnection connection) {
+        if (connection == null || connection.removed) {
             return;
         }
-        admitted.removed = true;
-        finish(admitted);
-        waiting.remove(admitted);
-        byPeer.remove(admitted.peer, admitted);
-        clients.computeIfPresent(admitted.key, (client, count) -> count == 1 ? null : count - 1);
+        connection.removed = true;
+        finishRequest(connection);
+        waitingConnections.remove(connection);
+        byPeer.remove(connection.peer, connection);
+        connectionCounts.computeIfPresent(connection.clientKey, (client, count) -> count == 1 ? null : count - 1);
     }
 
-    private void finish(AdmittedConnection admitted) {
-        unfinishedBytes -= admitted.unfinished;
-        admitted.unfinished = 0;
-        if (!admitted.ending) {
-            admitted.closeAt = AdmittedConnection.NEVER;
+    private void finishRequest(AdmittedConnection connection) {
+        unfinishedBytes -= connection.unfinishedBytes;
+        connection.unfinishedBytes = 0;
+        if (!connection.closing) {
+            connection.deadlineTick = AdmittedConnection.NO_DEADLINE;
         }
     }
 

@@ -11,30 +11,30 @@ import org.xnio.XnioExecutor;
 /** Closes the connection if a client sends a request body or reads a response too slowly. Immutable. */
 public final class Deadlines {
     /** The minimum rate at which a client must read a response, averaged over one timeout period. */
-    static final int BYTES_PER_SECOND = 64 * 1024;
+    static final int MIN_BYTES_PER_SECOND = 64 * 1024;
 
-    private final long millis;
+    private final long timeoutMillis;
 
     public Deadlines(Duration timeout) {
-        this.millis = timeout.toMillis();
+        this.timeoutMillis = timeout.toMillis();
     }
 
     /**
      * Starts the timeout for the request body. Call this method after the request headers have arrived.
      *
-     * @param whenLate a task that sends an error response and closes the connection
+     * @param onTimeout a task that sends an error response and closes the connection
      */
-    public void awaitBody(HttpServerExchange exchange, Runnable whenLate) {
+    public void startBodyTimer(HttpServerExchange exchange, Runnable onTimeout) {
         new Timer(exchange).start(() -> {
             if (!exchange.isRequestComplete() && !exchange.isResponseStarted()) {
-                whenLate.run();
+                onTimeout.run();
             }
         });
     }
 
     /** Starts monitoring how fast the client reads the response. */
-    public void awaitResponse(HttpServerExchange exchange) {
-        new Timer(exchange).awaitProgress(0);
+    public void startResponseTimer(HttpServerExchange exchange) {
+        new Timer(exchange).scheduleProgressCheck(0);
     }
 
     /** Runs a task on the I/O thread after the timeout, unless the exchange has completed. */
@@ -44,7 +44,7 @@ public final class Deadlines {
 
         private Timer(HttpServerExchange exchange) {
             this.exchange = exchange;
-            exchange.addExchangeCompleteListener((done, next) -> {
+            exchange.addExchangeCompleteListener((completedExchange, next) -> {
                 if (key != null) {
                     key.remove();
                 }
@@ -52,29 +52,29 @@ public final class Deadlines {
             });
         }
 
-        private void start(Runnable whenLate) {
+        private void start(Runnable onTimeout) {
             try {
                 key = exchange.getIoThread()
                         .executeAfter(
                                 () -> {
                                     if (!exchange.isComplete()) {
-                                        whenLate.run();
+                                        onTimeout.run();
                                     }
                                 },
-                                millis,
+                                timeoutMillis,
                                 TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException serverHasStopped) {
+            } catch (RejectedExecutionException e) {
                 IoUtils.safeClose(exchange.getConnection());
             }
         }
 
-        private void awaitProgress(long sentBefore) {
+        private void scheduleProgressCheck(long previousBytesSent) {
             start(() -> {
-                long sent = exchange.getResponseBytesSent();
-                if (sent - sentBefore < BYTES_PER_SECOND * millis / 1_000) {
+                long bytesSent = exchange.getResponseBytesSent();
+                if (bytesSent - previousBytesSent < MIN_BYTES_PER_SECOND * timeoutMillis / 1_000) {
                     IoUtils.safeClose(exchange.getConnection());
                 } else {
-                    awaitProgress(sent);
+                    scheduleProgressCheck(bytesSent);
                 }
             });
         }

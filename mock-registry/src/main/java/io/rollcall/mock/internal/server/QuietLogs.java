@@ -24,7 +24,7 @@ final class QuietLogs {
      * The loggers that report Undertow's read errors. Each logger needs its own log filter, because java.util.logging
      * does not apply the filter of a parent logger.
      */
-    private static final List<Logger> FAILURES =
+    private static final List<Logger> READ_ERROR_LOGGERS =
             List.of(Logger.getLogger("io.undertow.request.io"), Logger.getLogger("org.xnio.listener"));
 
     /**
@@ -41,21 +41,21 @@ final class QuietLogs {
                 logger.setLevel(Level.WARNING);
             }
         }
-        for (Logger logger : FAILURES) {
+        for (Logger logger : READ_ERROR_LOGGERS) {
             if (logger.getFilter() == null) {
-                logger.setFilter(logged -> !isOfStop(logged) && !isOfTrailers(logged));
+                logger.setFilter(logRecord -> !isCausedByShutdown(logRecord) && !isCausedByTrailers(logRecord));
             }
         }
     }
 
     /** Returns whether the log record comes from a connection that was interrupted by shutdown. */
-    private static boolean isOfStop(LogRecord logged) {
-        return logged.getThrown() instanceof ClosedChannelException
-                || logged.getThrown() instanceof RejectedExecutionException;
+    private static boolean isCausedByShutdown(LogRecord logRecord) {
+        return logRecord.getThrown() instanceof ClosedChannelException
+                || logRecord.getThrown() instanceof RejectedExecutionException;
     }
 
-    private static boolean isOfTrailers(LogRecord logged) {
-        return logged.getThrown() instanceof IllegalArgumentException failure
+    private static boolean isCausedByTrailers(LogRecord logRecord) {
+        return logRecord.getThrown() instanceof IllegalArgumentException failure
                 && Arrays.stream(failure.getStackTrace())
                         .anyMatch(frame -> frame.getClassName().startsWith(TRAILER_READER));
     }

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLContext;
 
 /** Loads a server certificate and private key from PEM files. */
 public final class ServerIdentity {
-    private static final Pattern KEY =
+    private static final Pattern PEM_KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
     private static final char[] NO_PASSWORD = {};
 
@@ -36,15 +36,15 @@ public final class ServerIdentity {
      */
     public static SSLContext of(Path chain, Path key) {
         try {
-            Certificate[] certificates = certificates(chain);
+            Certificate[] certificates = readCertificates(chain);
             String algorithm = certificates[0].getPublicKey().getAlgorithm();
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
-            store.setKeyEntry("registry", key(key, algorithm), NO_PASSWORD, certificates);
-            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(store, NO_PASSWORD);
+            store.setKeyEntry("registry", readKey(key, algorithm), NO_PASSWORD, certificates);
+            KeyManagerFactory keyManagers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keyManagers.init(store, NO_PASSWORD);
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys.getKeyManagers(), null, null);
+            context.init(keyManagers.getKeyManagers(), null, null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException(
@@ -54,22 +54,22 @@ public final class ServerIdentity {
         }
     }
 
-    private static Certificate[] certificates(Path chain) throws IOException, GeneralSecurityException {
-        Collection<? extends Certificate> found = CertificateFactory.getInstance("X.509")
+    private static Certificate[] readCertificates(Path chain) throws IOException, GeneralSecurityException {
+        Collection<? extends Certificate> certificates = CertificateFactory.getInstance("X.509")
                 .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(chain)));
-        if (found.isEmpty()) {
+        if (certificates.isEmpty()) {
             throw new IllegalArgumentException("certificate: " + chain + " has no BEGIN CERTIFICATE block.");
         }
-        return found.toArray(Certificate[]::new);
+        return certificates.toArray(Certificate[]::new);
     }
 
-    private static PrivateKey key(Path file, String algorithm) throws IOException, GeneralSecurityException {
-        Matcher pem = KEY.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+    private static PrivateKey readKey(Path file, String algorithm) throws IOException, GeneralSecurityException {
+        Matcher pem = PEM_KEY.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
         if (!pem.find()) {
             throw new IllegalArgumentException("key: " + file + " has no BEGIN PRIVATE KEY block."
                     + " Next: openssl pkcs8 -topk8 -nocrypt -in " + file + " -out key.pem");
         }
-        byte[] encoded = Base64.getMimeDecoder().decode(pem.group(1));
-        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
+        byte[] keyBytes = Base64.getMimeDecoder().decode(pem.group(1));
+        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(keyBytes));
     }
 }

@@ -15,7 +15,7 @@ final class Capacity {
         this.limits = limits;
     }
 
-    void returnInstances(int count, long memory) {
+    void release(int count, long memory) {
         instances.addAndGet(-count);
         bytes.addAndGet(-memory);
     }
@@ -34,16 +34,16 @@ final class Capacity {
      *
      * @throws RejectedRequestException if a limit would be exceeded, in which case nothing is reserved
      */
-    void take(ServiceEntry entry, InstanceSize size, @Nullable Lease existing) {
-        InstanceSize before = existing == null ? new InstanceSize(0, 0) : existing.size();
-        if (entry.jsonBytes() + size.json() - before.json() > limits.serviceBytes()) {
+    void reserve(ServiceEntry entry, InstanceSize size, @Nullable Lease existing) {
+        InstanceSize previousSize = existing == null ? new InstanceSize(0, 0) : existing.size();
+        if (entry.jsonBytes() + size.json() - previousSize.json() > limits.serviceBytes()) {
             throw RejectedRequestException.full(
                     "serviceName",
                     "the list of " + entry.name() + " is full",
                     limits.serviceBytes() + " bytes of instances",
                     "Deregister instances of the service, or send less metadata.");
         }
-        long memory = size.memory() - before.memory();
+        long memory = size.memory() - previousSize.memory();
         if (bytes.addAndGet(memory) > limits.bytes() && memory > 0) {
             bytes.addAndGet(-memory);
             throw RejectedRequestException.full(
@@ -53,7 +53,7 @@ final class Capacity {
                     "Deregister instances or send less metadata, or start the registry with a larger heap.");
         }
         if (existing == null && instances.incrementAndGet() > limits.instances()) {
-            returnInstances(1, memory);
+            release(1, memory);
             throw RejectedRequestException.full(
                     "instances",
                     limits.instances() + " are registered",

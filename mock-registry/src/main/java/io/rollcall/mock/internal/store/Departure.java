@@ -6,9 +6,9 @@ package io.rollcall.mock.internal.store;
  * @param id the instance ID
  * @param generation the generation of the instance
  * @param reason the reason why the instance left
- * @param at the time of the departure on the store's clock
+ * @param timeNanos the time of the departure on the store's clock
  */
-public record Departure(String id, long generation, Reason reason, long at) {
+public record Departure(String id, long generation, Reason reason, long timeNanos) {
 
     /** The reason why an instance left the registry. */
     public enum Reason {

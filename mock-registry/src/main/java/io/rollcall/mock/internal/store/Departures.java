@@ -14,38 +14,38 @@ import java.util.function.Predicate;
  */
 final class Departures {
     /** The maximum number of departure records across all services. This many records use a few megabytes. */
-    static final int MAX = 20_000;
+    static final int MAX_TOTAL = 20_000;
 
-    private static final int MAX_OF_SERVICE = 32;
+    private static final int MAX_PER_SERVICE = 32;
 
-    private final AtomicInteger all;
-    private final Deque<Departure> newest = new ArrayDeque<>(0);
+    private final AtomicInteger totalCount;
+    private final Deque<Departure> departures = new ArrayDeque<>(0);
 
-    /** @param all the shared counter of departures across all services */
-    Departures(AtomicInteger all) {
-        this.all = all;
+    /** @param totalCount the shared counter of departures across all services */
+    Departures(AtomicInteger totalCount) {
+        this.totalCount = totalCount;
     }
 
     synchronized void add(Departure departure) {
-        if (newest.size() == MAX_OF_SERVICE || (all.get() >= MAX && !newest.isEmpty())) {
-            newest.removeFirst();
-            all.decrementAndGet();
+        if (departures.size() == MAX_PER_SERVICE || (totalCount.get() >= MAX_TOTAL && !departures.isEmpty())) {
+            departures.removeFirst();
+            totalCount.decrementAndGet();
         }
-        if (all.incrementAndGet() <= MAX) {
-            newest.addLast(departure);
+        if (totalCount.incrementAndGet() <= MAX_TOTAL) {
+            departures.addLast(departure);
         } else {
-            all.decrementAndGet();
+            totalCount.decrementAndGet();
         }
     }
 
-    synchronized void forget(Predicate<Departure> which) {
-        int before = newest.size();
-        if (before > 0 && newest.removeIf(which)) {
-            all.addAndGet(newest.size() - before);
+    synchronized void removeIf(Predicate<Departure> filter) {
+        int previousSize = departures.size();
+        if (previousSize > 0 && departures.removeIf(filter)) {
+            totalCount.addAndGet(departures.size() - previousSize);
         }
     }
 
     synchronized List<Departure> list() {
-        return List.copyOf(newest);
+        return List.copyOf(departures);
     }
 }

@@ -44,8 +44,8 @@ final class Expiry {
         return expirations.sum();
     }
 
-    void count(int expired) {
-        expirations.add(expired);
+    void recordExpirations(int count) {
+        expirations.add(count);
     }
 
     void sweep(Collection<ServiceEntry> entries) {
@@ -68,14 +68,14 @@ final class Expiry {
      * changed, this method notifies the listener after releasing the lock.
      */
     <T extends @Nullable Object> T expireAndChange(ServiceEntry entry, Supplier<T> change) {
-        long before = entry.revision();
+        long previousRevision = entry.revision();
         try {
             return entry.withLock(() -> {
                 expire(entry);
                 return change.get();
             });
         } finally {
-            if (entry.revision() != before) {
+            if (entry.revision() != previousRevision) {
                 listener.onServiceChanged(entry.name());
             }
         }
@@ -86,8 +86,8 @@ final class Expiry {
      * overdue.
      */
     void updateSuspects(ServiceEntry entry) {
-        boolean preserves = isSuspended(entry);
-        if (preserves || entry.hasGrace() || entry.suspects() > 0) {
+        boolean suspended = isSuspended(entry);
+        if (suspended || entry.hasGrace() || entry.suspects() > 0) {
             expireAndChange(entry, () -> {
                 publishSuspects(entry);
                 return null;
@@ -113,12 +113,13 @@ final class Expiry {
         if (isSuspended(entry)) {
             return;
         }
-        List<Lease> removed = entry.removeExpired(time);
-        if (!removed.isEmpty()) {
-            long memory =
-                    removed.stream().mapToLong(lease -> lease.size().memory()).sum();
-            capacity.returnInstances(removed.size(), memory);
-            count(removed.size());
+        List<Lease> expiredLeases = entry.removeExpired(time);
+        if (!expiredLeases.isEmpty()) {
+            long memory = expiredLeases.stream()
+                    .mapToLong(lease -> lease.size().memory())
+                    .sum();
+            capacity.release(expiredLeases.size(), memory);
+            recordExpirations(expiredLeases.size());
             revisions.publish(entry);
         }
     }

@@ -19,7 +19,7 @@ public abstract sealed class InstanceQueries permits InstanceStore {
     final LeaseTime time;
     final Expiry expiry;
     /** The services that are still waiting for an instance list from the upstream registry. */
-    final Set<String> awaited = ConcurrentHashMap.newKeySet();
+    final Set<String> awaitedServices = ConcurrentHashMap.newKeySet();
 
     InstanceQueries(LeaseTime time, LeaseConfig leases, StoreLimits limits, ChangeListener listener) {
         this.time = time;
@@ -39,16 +39,16 @@ public abstract sealed class InstanceQueries permits InstanceStore {
     /** Returns the current instances of a service. The snapshot of an unknown service is empty. */
     public Snapshot snapshot(String service) {
         ServiceEntry entry = entry(service);
-        return entry == null ? Snapshot.empty(service, revisions.ofUnknown()) : entry.snapshot();
+        return entry == null ? Snapshot.empty(service, revisions.unknownServiceRevision()) : entry.snapshot();
     }
 
     /**
      * Returns the changes to a service since a revision. Returns null if the caller needs a full snapshot instead. A
      * snapshot is needed if the revision is too old, or if more than 50% of the instances have changed.
      */
-    public @Nullable ServiceChanges changes(String service, long since) {
+    public @Nullable ServiceChanges changes(String service, long baseRevision) {
         ServiceEntry entry = entry(service);
-        return entry == null ? null : entry.changes(since);
+        return entry == null ? null : entry.changes(baseRevision);
     }
 
     /** Finds a registered instance by ID. */
@@ -63,21 +63,21 @@ public abstract sealed class InstanceQueries permits InstanceStore {
             return List.of();
         }
         long now = time.now();
-        List<LeaseInfo> found = new ArrayList<>();
-        entry.leases().forEach(lease -> lease.info(time, now).ifPresent(found::add));
-        found.sort(Comparator.comparing(LeaseInfo::id));
-        return found;
+        List<LeaseInfo> result = new ArrayList<>();
+        entry.leases().forEach(lease -> lease.info(time, now).ifPresent(result::add));
+        result.sort(Comparator.comparing(LeaseInfo::id));
+        return result;
     }
 
     /** Returns the services that have instances, sorted by name. */
     public List<RegisteredService> services() {
-        List<RegisteredService> found = new ArrayList<>();
+        List<RegisteredService> result = new ArrayList<>();
         for (ServiceEntry entry : entries.values()) {
             expiry.expireIfDue(entry);
-            entry.summary().ifPresent(found::add);
+            entry.summary().ifPresent(result::add);
         }
-        found.sort(Comparator.comparing(RegisteredService::name));
-        return found;
+        result.sort(Comparator.comparing(RegisteredService::name));
+        return result;
     }
 
     /** Returns a live view of all service names, including some services that no longer have instances. */
@@ -96,16 +96,16 @@ public abstract sealed class InstanceQueries permits InstanceStore {
         if (isAwaited(service)) {
             return -1;
         }
-        return entry == null ? revisions.ofUnknown() : entry.revision();
+        return entry == null ? revisions.unknownServiceRevision() : entry.revision();
     }
 
     /** Returns whether the registry is still waiting for the upstream registry to report the service. */
     public boolean isAwaited(String service) {
-        if (!awaited.contains(service)) {
+        if (!awaitedServices.contains(service)) {
             return false;
         }
         ServiceEntry entry = entry(service);
-        return entry == null || entry.isForgotten(time);
+        return entry == null || entry.isInactive(time);
     }
 
     /** Returns the number of instances that are still listed although their lease is overdue. */
@@ -134,7 +134,7 @@ public abstract sealed class InstanceQueries permits InstanceStore {
     }
 
     /** Returns the number of services in memory, including empty services. */
-    int rememberedServices() {
+    int entryCount() {
         return entries.size();
     }
 }

@@ -10,24 +10,24 @@ import java.util.Map;
  * @param memory the heap size of the instance, including its lease and its serialized JSON
  */
 record InstanceSize(int json, int memory) {
-    private static final int JSON_FRAME = 260;
-    private static final int JSON_ENTRY = 6;
-    private static final int MEMORY_FRAME = 320;
-    private static final int MEMORY_ENTRY = 32;
-    private static final int STRING = 48;
+    private static final int JSON_BASE_BYTES = 260;
+    private static final int JSON_ENTRY_BYTES = 6;
+    private static final int MEMORY_BASE_BYTES = 320;
+    private static final int MEMORY_ENTRY_BYTES = 32;
+    private static final int STRING_OVERHEAD_BYTES = 48;
 
     static InstanceSize of(RegisteredInstance instance) {
-        int names = instance.serviceName().length()
+        int nameBytes = instance.serviceName().length()
                 + instance.id().length()
                 + instance.ip().length();
-        int json = JSON_FRAME + names;
-        int memory = MEMORY_FRAME + 3 * STRING + names;
+        int json = JSON_BASE_BYTES + nameBytes;
+        int memory = MEMORY_BASE_BYTES + 3 * STRING_OVERHEAD_BYTES + nameBytes;
         for (Map.Entry<String, String> entry : instance.metadata().entrySet()) {
             String key = entry.getKey();
             String value = entry.getValue();
-            int content = json(key) + json(value);
-            json += JSON_ENTRY + content;
-            memory += MEMORY_ENTRY + memory(key, value, content);
+            int contentBytes = json(key) + json(value);
+            json += JSON_ENTRY_BYTES + contentBytes;
+            memory += MEMORY_ENTRY_BYTES + memory(key, value, contentBytes);
         }
         return new InstanceSize(json, memory + json);
     }
@@ -51,6 +51,6 @@ record InstanceSize(int json, int memory) {
     /** An ASCII string takes one byte per character. Any other string takes at most two bytes per character. */
     private static int memory(String key, String value, int json) {
         int characters = key.length() + value.length();
-        return 2 * STRING + (json == characters ? characters : 2 * characters);
+        return 2 * STRING_OVERHEAD_BYTES + (json == characters ? characters : 2 * characters);
     }
 }

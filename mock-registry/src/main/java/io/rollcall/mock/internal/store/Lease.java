@@ -22,34 +22,34 @@ final class Lease {
     private final RegisteredInstance instance;
     private final InstanceSize size;
     private final LeaseTerms terms;
-    private final long since;
-    private final boolean held;
+    private final long registeredNanos;
+    private final boolean isHeld;
     private volatile long deadline;
     /** The time when the instance last contacted this registry directly, or {@link #ENDED} if it never has. */
-    private volatile long heardHere;
+    private volatile long lastContactNanos;
 
     /**
      * Creates a lease that starts at {@code now}.
      *
-     * @param since the time when this generation of the instance first registered
+     * @param registeredNanos the time when this generation of the instance first registered
      * @param origin who registered the instance
-     * @param replaced the previous lease of the same generation, or null
+     * @param previousLease the previous lease of the same generation, or null
      */
     Lease(
             RegisteredInstance instance,
             InstanceSize size,
             LeaseTime time,
-            long since,
+            long registeredNanos,
             long now,
             Origin origin,
-            @Nullable Lease replaced) {
+            @Nullable Lease previousLease) {
         this.instance = instance;
         this.size = size;
-        this.held = origin == Origin.HELD;
-        this.terms = held ? LeaseTerms.UNLIMITED : time.terms(instance);
-        this.since = since;
-        long heardBefore = replaced == null ? ENDED : replaced.heardHere;
-        this.heardHere = origin == Origin.CLIENT ? now : heardBefore;
+        this.isHeld = origin == Origin.HELD;
+        this.terms = isHeld ? LeaseTerms.UNLIMITED : time.terms(instance);
+        this.registeredNanos = registeredNanos;
+        long previousContactNanos = previousLease == null ? ENDED : previousLease.lastContactNanos;
+        this.lastContactNanos = origin == Origin.CLIENT ? now : previousContactNanos;
         this.deadline = now + terms.ttl();
     }
 
@@ -58,16 +58,16 @@ final class Lease {
      * heartbeats and never expires.
      */
     boolean isHeld() {
-        return held;
+        return isHeld;
     }
 
     /** Returns whether the instance contacted this registry directly, not through a relay, within the last TTL. */
-    boolean isHeardHere(LeaseTime time) {
-        return heardHere != ENDED && time.isWithin(1, heardHere, time.now());
+    boolean hasRecentDirectContact(LeaseTime time) {
+        return lastContactNanos != ENDED && time.isWithin(1, lastContactNanos, time.now());
     }
 
     void recordContact(LeaseTime time) {
-        heardHere = time.now();
+        lastContactNanos = time.now();
     }
 
     RegisteredInstance instance() {
@@ -80,32 +80,32 @@ final class Lease {
 
     /** Returns the state of the lease. The result is empty if the lease has ended or the instance needs no lease. */
     Optional<LeaseInfo> info(LeaseTime time, long now) {
-        long current = deadline;
-        if (current == ENDED || held) {
+        long currentDeadline = deadline;
+        if (currentDeadline == ENDED || isHeld) {
             return Optional.empty();
         }
-        long silent = Math.max(0, now - (current - terms.ttl()));
-        long left = Math.max(0, time.notBefore(current, terms) - now);
-        return Optional.of(new LeaseInfo(instance.id(), silent / 1_000_000, left / 1_000_000));
+        long idleNanos = Math.max(0, now - (currentDeadline - terms.ttl()));
+        long remainingNanos = Math.max(0, time.effectiveDeadline(currentDeadline, terms) - now);
+        return Optional.of(new LeaseInfo(instance.id(), idleNanos / 1_000_000, remainingNanos / 1_000_000));
     }
 
-    long since() {
-        return since;
+    long registeredNanos() {
+        return registeredNanos;
     }
 
     /** Returns the earliest time at which the instance can be removed, including its grace period. */
-    long end(LeaseTime time) {
-        return time.notBefore(deadline, terms) + terms.grace();
+    long removalTime(LeaseTime time) {
+        return time.effectiveDeadline(deadline, terms) + terms.grace();
     }
 
     /** Returns whether the instance's heartbeat is late, according to the threshold that self-preservation uses. */
     boolean isLate(LeaseTime time, long now) {
-        return now >= end(time) - time.lateBefore(terms);
+        return now >= removalTime(time) - time.lateMarginNanos(terms);
     }
 
     /** Returns whether the lease will expire within two sweep intervals unless it is renewed. */
-    boolean isDue(LeaseTime time, long now) {
-        return now + 2 * time.sweep() >= end(time);
+    boolean isAboutToExpire(LeaseTime time, long now) {
+        return now + 2 * time.sweepIntervalNanos() >= removalTime(time);
     }
 
     boolean hasGrace() {
@@ -114,7 +114,7 @@ final class Lease {
 
     /** Returns whether the deadline has passed, even if the instance is still listed. */
     boolean isOverdue(LeaseTime time, long now) {
-        return !time.isPaused(now) && now >= time.notBefore(deadline, terms);
+        return !time.isPaused(now) && now >= time.effectiveDeadline(deadline, terms);
     }
 
     /**
@@ -123,8 +123,9 @@ final class Lease {
      */
     Holder holder(LeaseTime time) {
         long now = time.now();
-        long left = Math.max(0, time.notBefore(deadline, terms) - now);
-        return new Holder(instance.generation(), Duration.ofNanos(now - since), Duration.ofNanos(left));
+        long remainingNanos = Math.max(0, time.effectiveDeadline(deadline, terms) - now);
+        return new Holder(
+                instance.generation(), Duration.ofNanos(now - registeredNanos), Duration.ofNanos(remainingNanos));
     }
 
     /** Extends the deadline to one TTL from now. Returns false if the lease has ended or expired. */
@@ -136,11 +137,11 @@ final class Lease {
     boolean renew(LeaseTime time, boolean preserved) {
         long now = time.now();
         while (true) {
-            long current = deadline;
-            if (current == ENDED || !preserved && isExpired(current, time, now)) {
+            long currentDeadline = deadline;
+            if (currentDeadline == ENDED || !preserved && isExpired(currentDeadline, time, now)) {
                 return false;
             }
-            if (DEADLINE.compareAndSet(this, current, Math.max(current, now + terms.ttl()))) {
+            if (DEADLINE.compareAndSet(this, currentDeadline, Math.max(currentDeadline, now + terms.ttl()))) {
                 return true;
             }
         }
@@ -148,13 +149,13 @@ final class Lease {
 
     /** Ends the lease if it has expired, and returns whether it did so. */
     boolean endIfExpired(LeaseTime time, long now) {
-        long current = deadline;
-        return isExpired(current, time, now) && DEADLINE.compareAndSet(this, current, ENDED);
+        long currentDeadline = deadline;
+        return isExpired(currentDeadline, time, now) && DEADLINE.compareAndSet(this, currentDeadline, ENDED);
     }
 
     /** Returns whether both the lease and its grace period have elapsed. */
-    private boolean isExpired(long current, LeaseTime time, long now) {
-        return !time.isPaused(now) && now >= time.notBefore(current, terms) + terms.grace();
+    private boolean isExpired(long currentDeadline, LeaseTime time, long now) {
+        return !time.isPaused(now) && now >= time.effectiveDeadline(currentDeadline, terms) + terms.grace();
     }
 
     void end() {

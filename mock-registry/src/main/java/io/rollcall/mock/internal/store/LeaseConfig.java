@@ -20,9 +20,9 @@ public record LeaseConfig(Duration ttl, Duration heartbeat, Duration sweep, Dura
      *     TTL
      */
     public LeaseConfig {
-        atLeastOneMilli("ttl", ttl);
-        atLeastOneMilli("heartbeat", heartbeat);
-        atLeastOneMilli("sweepInterval", sweep);
+        requireAtLeastOneMilli("ttl", ttl);
+        requireAtLeastOneMilli("heartbeat", heartbeat);
+        requireAtLeastOneMilli("sweepInterval", sweep);
         Require.that(!preservation.isNegative(), "selfPreservation", preservation, "at least 0");
         Require.that(
                 heartbeat.compareTo(ttl) < 0,
@@ -35,7 +35,7 @@ public record LeaseConfig(Duration ttl, Duration heartbeat, Duration sweep, Dura
      * Returns how long a lease may go without a heartbeat before it counts as late. The threshold is halfway between
      * the heartbeat interval and the TTL.
      */
-    Duration lateAfter() {
+    Duration lateThreshold() {
         return heartbeat.plus(ttl.minus(heartbeat).dividedBy(2));
     }
 
@@ -48,7 +48,7 @@ public record LeaseConfig(Duration ttl, Duration heartbeat, Duration sweep, Dura
         return sweep.plus(ttl.minus(heartbeat).dividedBy(2));
     }
 
-    private static void atLeastOneMilli(String name, Duration duration) {
+    private static void requireAtLeastOneMilli(String name, Duration duration) {
         Require.that(duration.compareTo(Duration.ofMillis(1)) >= 0, name, duration, "at least 1 ms");
     }
 }

@@ -15,46 +15,48 @@ import org.jspecify.annotations.Nullable;
  */
 public record LeaseTerms(long ttl, long grace) {
     /** The metadata key for the TTL in milliseconds. */
-    public static final String TTL = "lease.ttlMillis";
+    public static final String TTL_KEY = "lease.ttlMillis";
     /** The metadata key for the grace period in milliseconds. The default is 0. */
-    public static final String GRACE = "lease.graceMillis";
+    public static final String GRACE_KEY = "lease.graceMillis";
     /** A duration of 100 years, which represents no limit. */
-    public static final Duration FOREVER = Duration.ofDays(36_500);
+    public static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
     /** The terms for an instance that never expires. */
-    static final LeaseTerms UNLIMITED = new LeaseTerms(FOREVER.toNanos(), 0);
+    static final LeaseTerms UNLIMITED = new LeaseTerms(MAX_DURATION.toNanos(), 0);
 
     private static final int MAX_DIGITS = 13;
 
-    /** Returns the metadata entries for a TTL and a grace period, each capped at {@link #FOREVER}. */
+    /** Returns the metadata entries for a TTL and a grace period, each capped at {@link #MAX_DURATION}. */
     public static Map<String, String> entries(Duration ttl, Duration grace) {
-        Map.Entry<String, String> lease = Map.entry(TTL, millis(ttl));
-        return grace.isZero() ? Map.ofEntries(lease) : Map.ofEntries(lease, Map.entry(GRACE, millis(grace)));
+        Map.Entry<String, String> ttlEntry = Map.entry(TTL_KEY, formatMillis(ttl));
+        return grace.isZero()
+                ? Map.ofEntries(ttlEntry)
+                : Map.ofEntries(ttlEntry, Map.entry(GRACE_KEY, formatMillis(grace)));
     }
 
-    private static String millis(Duration time) {
-        return Long.toString((time.compareTo(FOREVER) < 0 ? time : FOREVER).toMillis());
+    private static String formatMillis(Duration time) {
+        return Long.toString((time.compareTo(MAX_DURATION) < 0 ? time : MAX_DURATION).toMillis());
     }
 
-    /** Returns the TTL from the instance's metadata, or {@code standard} if the metadata has no TTL. */
-    public static Duration ttl(RegisteredInstance instance, Duration standard) {
-        return Duration.ofNanos(of(instance, new LeaseTerms(standard.toNanos(), 0)).ttl);
+    /** Returns the TTL from the instance's metadata, or {@code defaultTtl} if the metadata has no TTL. */
+    public static Duration ttl(RegisteredInstance instance, Duration defaultTtl) {
+        return Duration.ofNanos(of(instance, new LeaseTerms(defaultTtl.toNanos(), 0)).ttl);
     }
 
-    /** Returns the terms from the instance's metadata, or {@code standard} if the metadata has no TTL. */
-    static LeaseTerms of(RegisteredInstance instance, LeaseTerms standard) {
-        long ttl = nanos(instance.metadata().get(TTL));
+    /** Returns the terms from the instance's metadata, or {@code defaultTerms} if the metadata has no TTL. */
+    static LeaseTerms of(RegisteredInstance instance, LeaseTerms defaultTerms) {
+        long ttl = parseMillisAsNanos(instance.metadata().get(TTL_KEY));
         return ttl == 0
-                ? standard
-                : new LeaseTerms(ttl, nanos(instance.metadata().get(GRACE)));
+                ? defaultTerms
+                : new LeaseTerms(ttl, parseMillisAsNanos(instance.metadata().get(GRACE_KEY)));
     }
 
     /** Converts a millisecond string to nanoseconds. Returns 0 if the string is not a number. */
-    private static long nanos(@Nullable String millis) {
+    private static long parseMillisAsNanos(@Nullable String millis) {
         if (millis == null || millis.isEmpty() || millis.length() > MAX_DIGITS || !isNumber(millis)) {
             return 0;
         }
-        return TimeUnit.MILLISECONDS.toNanos(Math.min(Long.parseLong(millis), FOREVER.toMillis()));
+        return TimeUnit.MILLISECONDS.toNanos(Math.min(Long.parseLong(millis), MAX_DURATION.toMillis()));
     }
 
     private static boolean isNumber(String text) {

@@ -17,17 +17,17 @@ import java.util.Collection;
  * <p><b>Concurrency.</b> Only the sweeper calls {@link #update}, and the result is volatile.
  */
 final class Preservation {
-    private static final double SHARE = 0.15;
-    private static final int SMALLEST_SERVICE = 3;
+    private static final double LOSS_THRESHOLD = 0.15;
+    private static final int MIN_SERVICE_SIZE = 3;
 
-    private final long bound;
+    private final long maxDurationNanos;
     private volatile boolean active;
     private volatile long activations;
     private long activeSince;
 
     /** @param config the lease settings, which contain the maximum duration of self-preservation */
     Preservation(LeaseConfig config) {
-        this.bound = config.preservation().toNanos();
+        this.maxDurationNanos = config.preservation().toNanos();
     }
 
     /** Returns whether expiry is suspended for the service. */
@@ -42,59 +42,61 @@ final class Preservation {
 
     /** Counts the lost leases, and starts or stops self-preservation. */
     void update(Collection<ServiceEntry> entries, LeaseTime time) {
-        if (bound == 0) {
+        if (maxDurationNanos == 0) {
             return;
         }
         long now = time.now();
-        Census all = new Census();
+        LeaseCounts totals = new LeaseCounts();
         for (ServiceEntry entry : entries) {
-            Census service = entry.census(time, now);
-            decide(entry, service, now);
-            all.add(service);
+            LeaseCounts counts = entry.countLeases(time, now);
+            updateService(entry, counts, now);
+            totals.add(counts);
         }
         if (active) {
-            active = now - activeSince < bound && all.areTooMany();
-        } else if (all.due > 0 && all.areTooMany()) {
+            active = now - activeSince < maxDurationNanos && totals.exceedsLossThreshold();
+        } else if (totals.expiringLeases > 0 && totals.exceedsLossThreshold()) {
             active = true;
             activeSince = now;
             activations++;
         }
     }
 
-    private void decide(ServiceEntry entry, Census service, long now) {
+    private void updateService(ServiceEntry entry, LeaseCounts counts, long now) {
         if (entry.isPreserved()) {
-            if (now - entry.preservedSince() >= bound || !service.areTooMany()) {
-                entry.preserve(false, now);
+            if (now - entry.preservedSince() >= maxDurationNanos || !counts.exceedsLossThreshold()) {
+                entry.setPreserved(false, now);
             }
-        } else if (service.due > 0 && service.before() >= SMALLEST_SERVICE && 2 * service.losses() > service.before()) {
-            entry.preserve(true, now);
+        } else if (counts.expiringLeases > 0
+                && counts.total() >= MIN_SERVICE_SIZE
+                && 2 * counts.losses() > counts.total()) {
+            entry.setPreserved(true, now);
         }
     }
 
     /** Counts leases in four categories: total, late, about to expire, and expired within the last TTL. */
-    static final class Census {
+    static final class LeaseCounts {
         long leases;
-        long late;
-        long due;
-        long expired;
+        long lateLeases;
+        long expiringLeases;
+        long expiredLeases;
 
-        private void add(Census other) {
+        private void add(LeaseCounts other) {
             leases += other.leases;
-            late += other.late;
-            due += other.due;
-            expired += other.expired;
+            lateLeases += other.lateLeases;
+            expiringLeases += other.expiringLeases;
+            expiredLeases += other.expiredLeases;
         }
 
-        private long before() {
-            return leases + expired;
+        private long total() {
+            return leases + expiredLeases;
         }
 
         private long losses() {
-            return late + expired;
+            return lateLeases + expiredLeases;
         }
 
-        private boolean areTooMany() {
-            return losses() > Math.max(1, (long) (SHARE * before()));
+        private boolean exceedsLossThreshold() {
+            return losses() > Math.max(1, (long) (LOSS_THRESHOLD * total()));
         }
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * entries are dropped. If a subscriber needs a change that has been dropped, the subscriber receives a full snapshot
  * instead.
  *
- * <p><b>Concurrency.</b> Callers hold the service entry's lock, but {@link #forget} is called without that lock. This
+ * <p><b>Concurrency.</b> Callers hold the service entry's lock, but {@link #clear} is called without that lock. This
  * object's monitor therefore also guards the log. No other lock is acquired while the monitor is held.
  */
 final class RecentChanges {
@@ -21,54 +21,54 @@ final class RecentChanges {
     static final int MAX_PER_SERVICE = 512;
 
     /** The estimated memory of one logged change, in bytes. */
-    private static final int BYTES = 250;
+    private static final int BYTES_PER_CHANGE = 250;
     /** The maximum number of logged changes across all services. The logs use at most 5% of the heap. */
-    static final long MAX_TOTAL = Math.min(200_000, Runtime.getRuntime().maxMemory() / 20 / BYTES);
+    static final long MAX_TOTAL = Math.min(200_000, Runtime.getRuntime().maxMemory() / 20 / BYTES_PER_CHANGE);
 
-    private final AtomicInteger all;
+    private final AtomicInteger totalCount;
     private final Deque<Change> changes = new ArrayDeque<>(0);
     /** The IDs of the instances that changed since the last published revision. */
-    private final Set<String> unpublished = new HashSet<>(0);
+    private final Set<String> unpublishedIds = new HashSet<>(0);
     /** The log contains every change after this revision. */
-    private long complete;
+    private long baseRevision;
 
     private record Change(long revision, String id) {}
 
-    /** @param all the shared counter of logged changes across all services */
-    RecentChanges(AtomicInteger all, long revision) {
-        this.all = all;
-        this.complete = revision;
+    /** @param totalCount the shared counter of logged changes across all services */
+    RecentChanges(AtomicInteger totalCount, long revision) {
+        this.totalCount = totalCount;
+        this.baseRevision = revision;
     }
 
     void add(String id) {
-        unpublished.add(id);
+        unpublishedIds.add(id);
     }
 
     synchronized void publish(long revision) {
-        unpublished.forEach(id -> changes.addLast(new Change(revision, id)));
-        all.addAndGet(unpublished.size());
-        unpublished.clear();
-        while (changes.size() > MAX_PER_SERVICE || all.get() > MAX_TOTAL && !changes.isEmpty()) {
-            forgetOldest();
+        unpublishedIds.forEach(id -> changes.addLast(new Change(revision, id)));
+        totalCount.addAndGet(unpublishedIds.size());
+        unpublishedIds.clear();
+        while (changes.size() > MAX_PER_SERVICE || totalCount.get() > MAX_TOTAL && !changes.isEmpty()) {
+            evictOldest();
         }
     }
 
-    private void forgetOldest() {
-        complete = changes.removeFirst().revision;
-        all.decrementAndGet();
+    private void evictOldest() {
+        baseRevision = changes.removeFirst().revision;
+        totalCount.decrementAndGet();
     }
 
     /** Clears the log when the service is evicted. */
-    synchronized void forget() {
+    synchronized void clear() {
         while (!changes.isEmpty()) {
-            forgetOldest();
+            evictOldest();
         }
     }
 
     /** Returns the sorted IDs of the instances that changed after a revision, or null if the revision is too old. */
     @Nullable
-    synchronized Set<String> since(long revision) {
-        if (revision < complete) {
+    synchronized Set<String> changedIdsSince(long revision) {
+        if (revision < baseRevision) {
             return null;
         }
         Set<String> ids = new TreeSet<>();

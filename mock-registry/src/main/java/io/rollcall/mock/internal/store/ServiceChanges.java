@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The incremental changes to one service between two revisions. Immutable.
  *
- * @param since the revision that the changes apply to
+ * @param baseRevision the revision that the changes apply to
  * @param removed the removed instances, sorted by ID
  */
 public record ServiceChanges(
         String serviceName,
         long revision,
-        long since,
+        long baseRevision,
         List<RegisteredInstance> instances,
         Set<String> suspects,
         List<Removed> removed,

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The mutable state of one service, including its leases.
  *
- * <p><b>Concurrency.</b> Call {@link #put}, {@link #remove}, {@link #removeExpired} and {@link #publishedAs} only
- * inside {@link #withLock}. Leases and the revision are read without the lock. Writes take constant time because they
- * do not build the snapshot. The first reader after a change builds the snapshot.
+ * <p><b>Concurrency.</b> Call {@link #put}, {@link #remove}, {@link #removeExpired} and {@link #publish} only inside
+ * {@link #withLock}. Leases and the revision are read without the lock. Writes take constant time because they do not
+ * build the snapshot. The first reader after a change builds the snapshot.
  */
 final class ServiceEntry {
     private static final Comparator<RegisteredInstance> BY_ID = Comparator.comparing(RegisteredInstance::id);
@@ -55,16 +55,16 @@ final class ServiceEntry {
     private volatile boolean published;
     private volatile @Nullable Snapshot snapshot;
     /** The log of recently changed instances. Guarded by the lock. */
-    private final RecentChanges recent;
+    private final RecentChanges recentChanges;
     /** The last computed changes, cached because most subscribers request the same range of revisions. */
     private volatile @Nullable ServiceChanges changes;
 
     /** @param revision the revision to report until the first change is published */
-    ServiceEntry(String name, Departures departures, RecentChanges recent, long revision) {
+    ServiceEntry(String name, Departures departures, RecentChanges recentChanges, long revision) {
         this.name = name;
         this.departures = departures;
         this.revision = revision;
-        this.recent = recent;
+        this.recentChanges = recentChanges;
     }
 
     String name() {
@@ -85,8 +85,10 @@ final class ServiceEntry {
     }
 
     /** Returns whether the service is empty and no instance has left within the last two TTLs. */
-    boolean isForgotten(LeaseTime time) {
-        return leases.isEmpty() && departures.list().stream().noneMatch(one -> time.isWithin(2, one.at(), time.now()));
+    boolean isInactive(LeaseTime time) {
+        return leases.isEmpty()
+                && departures.list().stream()
+                        .noneMatch(departure -> time.isWithin(2, departure.timeNanos(), time.now()));
     }
 
     @Nullable
@@ -112,27 +114,37 @@ final class ServiceEntry {
     /** Adds an instance, replacing any instance with the same ID. The caller must hold the lock. */
     void put(RegisteredInstance instance, InstanceSize size, LeaseTime time, Origin origin) {
         long now = time.now();
-        Lease replaced = leases.get(instance.id());
-        Lease same = replaced != null && replaced.instance().generation() == instance.generation() ? replaced : null;
-        Lease lease = new Lease(instance, size, time, same == null ? now : same.since(), now, origin, same);
+        Lease previousLease = leases.get(instance.id());
+        Lease sameGenerationLease =
+                previousLease != null && previousLease.instance().generation() == instance.generation()
+                        ? previousLease
+                        : null;
+        Lease lease = new Lease(
+                instance,
+                size,
+                time,
+                sameGenerationLease == null ? now : sameGenerationLease.registeredNanos(),
+                now,
+                origin,
+                sameGenerationLease);
         if (lease.hasGrace()) {
             hasGrace = true;
         }
         leases.put(instance.id(), lease);
-        recent.add(instance.id());
+        recentChanges.add(instance.id());
         jsonBytes += size.json();
-        departures.forget(departure -> departure.id().equals(instance.id()));
-        if (replaced != null) {
-            replaced.end();
-            jsonBytes -= replaced.size().json();
+        departures.removeIf(departure -> departure.id().equals(instance.id()));
+        if (previousLease != null) {
+            previousLease.end();
+            jsonBytes -= previousLease.size().json();
         }
-        nextExpiry = Math.min(nextExpiry, lease.end(time));
+        nextExpiry = Math.min(nextExpiry, lease.removalTime(time));
     }
 
     /** Ends a lease and removes its instance. The caller must hold the lock. */
     void remove(Lease lease, Departure.Reason reason, long now) {
         lease.end();
-        drop(lease);
+        removeLease(lease);
         recordDeparture(lease, reason, now);
     }
 
@@ -142,14 +154,14 @@ final class ServiceEntry {
     }
 
     /** Discards the departure records and the change log when the service is evicted. */
-    void forget() {
-        departures.forget(departure -> true);
-        recent.forget();
+    void clearHistory() {
+        departures.removeIf(departure -> true);
+        recentChanges.clear();
     }
 
-    private void drop(Lease lease) {
+    private void removeLease(Lease lease) {
         leases.remove(lease.instance().id(), lease);
-        recent.add(lease.instance().id());
+        recentChanges.add(lease.instance().id());
         jsonBytes -= lease.size().json();
     }
 
@@ -169,44 +181,44 @@ final class ServiceEntry {
         if (!mayHaveExpired(now)) {
             return List.of();
         }
-        long next = Long.MAX_VALUE;
-        List<Lease> removed = new ArrayList<>();
+        long earliestExpiry = Long.MAX_VALUE;
+        List<Lease> expiredLeases = new ArrayList<>();
         for (Lease lease : leases.values()) {
             if (lease.endIfExpired(time, now)) {
-                drop(lease);
-                removed.add(lease);
+                removeLease(lease);
+                expiredLeases.add(lease);
                 recordDeparture(lease, time.expiryReason(), now);
                 expiries.addLast(now);
             } else {
-                next = Math.min(next, lease.end(time));
+                earliestExpiry = Math.min(earliestExpiry, lease.removalTime(time));
             }
         }
-        nextExpiry = next;
-        return removed;
+        nextExpiry = earliestExpiry;
+        return expiredLeases;
     }
 
     /** Counts the leases for self-preservation, and discards old departures. */
-    Preservation.Census census(LeaseTime time, long now) {
+    Preservation.LeaseCounts countLeases(LeaseTime time, long now) {
         return withLock(() -> {
-            departures.forget(departure -> !time.isWithin(2, departure.at(), now));
-            expiries.removeIf(moment -> !time.isWithin(1, moment, now));
-            Preservation.Census census = new Preservation.Census();
-            census.expired = expiries.size();
+            departures.removeIf(departure -> !time.isWithin(2, departure.timeNanos(), now));
+            expiries.removeIf(expiryNanos -> !time.isWithin(1, expiryNanos, now));
+            Preservation.LeaseCounts counts = new Preservation.LeaseCounts();
+            counts.expiredLeases = expiries.size();
             for (Lease lease : leases.values()) {
-                census.leases += lease.isHeld() ? 0 : 1;
+                counts.leases += lease.isHeld() ? 0 : 1;
                 if (lease.isLate(time, now)) {
-                    census.late++;
-                    census.due += lease.isDue(time, now) ? 1 : 0;
+                    counts.lateLeases++;
+                    counts.expiringLeases += lease.isAboutToExpire(time, now) ? 1 : 0;
                 }
             }
-            return census;
+            return counts;
         });
     }
 
     /** Suspends or resumes expiry for this service. Only the sweeper calls this method. */
-    void preserve(boolean now, long since) {
-        preserved = now;
-        preservedSince = since;
+    void setPreserved(boolean preserved, long now) {
+        this.preserved = preserved;
+        preservedSince = now;
     }
 
     boolean isPreserved() {
@@ -218,22 +230,22 @@ final class ServiceEntry {
     }
 
     /** Recomputes which instances are suspect, and returns whether that set changed. The caller must hold the lock. */
-    boolean updateSuspects(LeaseTime time, boolean preserves) {
-        Set<String> found = new TreeSet<>();
-        if (preserves || hasGrace) {
+    boolean updateSuspects(LeaseTime time, boolean expirySuspended) {
+        Set<String> overdueIds = new TreeSet<>();
+        if (expirySuspended || hasGrace) {
             long now = time.now();
             leases.forEach((id, lease) -> {
-                if ((preserves || lease.hasGrace()) && lease.isOverdue(time, now)) {
-                    found.add(id);
+                if ((expirySuspended || lease.hasGrace()) && lease.isOverdue(time, now)) {
+                    overdueIds.add(id);
                 }
             });
         }
-        boolean changed = !found.equals(suspects);
+        boolean changed = !overdueIds.equals(suspects);
         if (changed) {
-            suspects.stream().filter(id -> !found.contains(id)).forEach(recent::add);
-            found.stream().filter(id -> !isSuspect(id)).forEach(recent::add);
+            suspects.stream().filter(id -> !overdueIds.contains(id)).forEach(recentChanges::add);
+            overdueIds.stream().filter(id -> !isSuspect(id)).forEach(recentChanges::add);
         }
-        suspects = changed ? Set.copyOf(found) : suspects;
+        suspects = changed ? Set.copyOf(overdueIds) : suspects;
         return changed;
     }
 
@@ -253,9 +265,9 @@ final class ServiceEntry {
     /**
      * Publishes the pending changes as {@code newRevision}. {@link Revisions} calls this method under the entry's lock.
      */
-    void publishedAs(long newRevision) {
+    void publish(long newRevision) {
         published = true;
-        recent.publish(newRevision);
+        recentChanges.publish(newRevision);
         revision = newRevision;
     }
 
@@ -268,17 +280,17 @@ final class ServiceEntry {
 
     /** Returns the snapshot for the current revision. */
     Snapshot snapshot() {
-        Snapshot current = snapshot;
-        if (current != null && current.revision() == revision) {
-            return current;
+        Snapshot cachedSnapshot = snapshot;
+        if (cachedSnapshot != null && cachedSnapshot.revision() == revision) {
+            return cachedSnapshot;
         }
         return withLock(() -> {
             List<RegisteredInstance> instances =
                     leases.values().stream().map(Lease::instance).sorted(BY_ID).toList();
-            Snapshot built = new Snapshot(
+            Snapshot newSnapshot = new Snapshot(
                     name, revision, instances, suspects, departures.list(), jsonBytes, new ServiceState.Rendered());
-            snapshot = built;
-            return built;
+            snapshot = newSnapshot;
+            return newSnapshot;
         });
     }
 
@@ -287,35 +299,37 @@ final class ServiceEntry {
      * needed if the revision is too old, or if more than 50% of the instances have changed.
      */
     @Nullable
-    ServiceChanges changes(long since) {
-        ServiceChanges known = changes;
-        if (known != null && known.since() == since && known.revision() == revision) {
-            return known;
+    ServiceChanges changes(long baseRevision) {
+        ServiceChanges cachedChanges = changes;
+        if (cachedChanges != null
+                && cachedChanges.baseRevision() == baseRevision
+                && cachedChanges.revision() == revision) {
+            return cachedChanges;
         }
         return withLock(() -> {
-            Set<String> ids = recent.since(since);
-            return ids == null || 2 * ids.size() > leases.size() ? null : changes(since, ids);
+            Set<String> ids = recentChanges.changedIdsSince(baseRevision);
+            return ids == null || 2 * ids.size() > leases.size() ? null : buildChanges(baseRevision, ids);
         });
     }
 
-    private ServiceChanges changes(long since, Set<String> ids) {
+    private ServiceChanges buildChanges(long baseRevision, Set<String> ids) {
         Map<String, Departure.Reason> reasons = new HashMap<>();
         departures.list().forEach(departure -> reasons.put(departure.id(), departure.reason()));
-        List<RegisteredInstance> changed = new ArrayList<>();
-        List<ServiceChanges.Removed> removed = new ArrayList<>();
+        List<RegisteredInstance> changedInstances = new ArrayList<>();
+        List<ServiceChanges.Removed> removals = new ArrayList<>();
         long size = 0;
         for (String id : ids) {
             Lease lease = leases.get(id);
             if (lease == null) {
-                removed.add(new ServiceChanges.Removed(id, reasons.get(id)));
+                removals.add(new ServiceChanges.Removed(id, reasons.get(id)));
             } else {
-                changed.add(lease.instance());
+                changedInstances.add(lease.instance());
                 size += lease.size().json();
             }
         }
-        ServiceChanges built = new ServiceChanges(
-                name, revision, since, changed, suspects, removed, size, new ServiceState.Rendered());
-        changes = built;
-        return built;
+        ServiceChanges newChanges = new ServiceChanges(
+                name, revision, baseRevision, changedInstances, suspects, removals, size, new ServiceState.Rendered());
+        changes = newChanges;
+        return newChanges;
     }
 }

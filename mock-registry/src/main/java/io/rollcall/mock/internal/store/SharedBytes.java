@@ -9,20 +9,20 @@ import org.jspecify.annotations.Nullable;
  * garbage collected. Thread-safe: concurrent callers wait for one computation.
  */
 public final class SharedBytes {
-    private @Nullable SoftReference<byte[]> kept;
+    private @Nullable SoftReference<byte[]> cache;
 
     SharedBytes() {}
 
     /**
      * Returns the bytes. Callers must not modify the array.
      *
-     * @param maker a function that computes the bytes and must always produce the same content
+     * @param supplier a function that computes the bytes and must always produce the same content
      */
-    public synchronized byte[] get(Supplier<byte[]> maker) {
-        byte[] bytes = kept == null ? null : kept.get();
+    public synchronized byte[] get(Supplier<byte[]> supplier) {
+        byte[] bytes = cache == null ? null : cache.get();
         if (bytes == null) {
-            bytes = maker.get();
-            kept = new SoftReference<>(bytes);
+            bytes = supplier.get();
+            cache = new SoftReference<>(bytes);
         }
         return bytes;
     }

@@ -14,11 +14,11 @@ public record StoreLimits(int instances, long bytes, long serviceBytes) {
      */
     private static final long MAX_SERVICE_BYTES = 24L << 20;
 
-    private static final int HEAP_SHARE_OF_SERVICE = 24;
+    private static final int SERVICE_HEAP_DIVISOR = 24;
 
     /** Creates limits that also cap each service at 24 MiB or 1/24 of the heap, whichever is smaller. */
     public static StoreLimits of(int instances, long bytes) {
-        long heapShare = Runtime.getRuntime().maxMemory() / HEAP_SHARE_OF_SERVICE;
+        long heapShare = Runtime.getRuntime().maxMemory() / SERVICE_HEAP_DIVISOR;
         return new StoreLimits(instances, bytes, Math.min(MAX_SERVICE_BYTES, heapShare));
     }
 }

@@ -25,7 +25,7 @@ final class Client {
         this.uri = registry.uri();
     }
 
-    record Answer(int status, String body, String index) {
+    record Response(int status, String body, String index) {
         JsonNode json() {
             return JSON.readTree(body);
         }
@@ -36,19 +36,19 @@ final class Client {
         }
     }
 
-    Answer get(String path) {
+    Response get(String path) {
         return send("GET", path, "", "Accept", "application/json");
     }
 
-    Answer put(String path) {
+    Response put(String path) {
         return send("PUT", path, "");
     }
 
-    Answer json(String method, String path, String json) {
+    Response json(String method, String path, String json) {
         return send(method, path, json.replace('\'', '"'), "Content-Type", "application/json");
     }
 
-    Answer send(String method, String path, String body, String... headers) {
+    Response send(String method, String path, String body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(uri.resolve(path))
                 .timeout(Duration.ofSeconds(60))
                 .method(method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
@@ -57,7 +57,7 @@ final class Client {
         }
         try {
             HttpResponse<String> response = HTTP.send(request.build(), BodyHandlers.ofString());
-            return new Answer(
+            return new Response(
                     response.statusCode(),
                     response.body(),
                     response.headers().firstValue("X-Consul-Index").orElse(""));

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsulHttpTest {
     private static final String ORDERS = "/v1/health/service/orders";
-    private static final String PASS = "/v1/agent/check/pass/service:o-1";
+    private static final String PASS_PATH = "/v1/agent/check/pass/service:o-1";
 
     private final VirtualClock clock = VirtualClock.create();
     private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
@@ -37,30 +37,30 @@ class ConsulHttpTest {
                 .isEqualTo(200);
     }
 
-    private int passing() {
+    private int countPassing() {
         return client.get(ORDERS + "?passing").json().size();
     }
 
     @Test
-    void aCheckThatIsNotRenewedIsCriticalUntilTheServiceIsRemoved() {
+    void marksExpiredCheckCriticalThenRemovesService() {
         register("'Check':{'TTL':'10s','DeregisterCriticalServiceAfter':'2m'},");
-        assertThat(passing()).as("before the first renewal").isZero();
-        client.put(PASS);
-        assertThat(passing()).isEqualTo(1);
+        assertThat(countPassing()).as("before the first renewal").isZero();
+        client.put(PASS_PATH);
+        assertThat(countPassing()).isEqualTo(1);
 
         clock.advance(Duration.ofSeconds(12));
-        assertThat(passing()).isZero();
+        assertThat(countPassing()).isZero();
         assertThat(client.get(ORDERS).at("/0/Checks/1/Output")).isEqualTo("TTL expired");
         assertThat(registry.instances("orders")).hasSize(1);
 
-        assertThat(client.put(PASS).status()).isEqualTo(200);
-        assertThat(passing()).isEqualTo(1);
+        assertThat(client.put(PASS_PATH).status()).isEqualTo(200);
+        assertThat(countPassing()).isEqualTo(1);
 
         clock.advance(Duration.ofSeconds(125));
         assertThat(registry.instances("orders")).hasSize(1);
         clock.advance(Duration.ofSeconds(6));
         assertThat(registry.instances("orders")).isEmpty();
-        assertThat(client.put(PASS).body()).startsWith("Unknown check ID \"service:o-1\"");
+        assertThat(client.put(PASS_PATH).body()).startsWith("Unknown check ID \"service:o-1\"");
     }
 
     @Test
@@ -69,7 +69,7 @@ class ConsulHttpTest {
 
         clock.advance(Duration.ofDays(1));
 
-        assertThat(passing()).isEqualTo(1);
+        assertThat(countPassing()).isEqualTo(1);
     }
 
     @Test
@@ -82,7 +82,7 @@ class ConsulHttpTest {
         assertThat(client.get(ORDERS).at("/0/Checks/1/Output")).isEqualTo("broken");
         client.json("PUT", "/v1/agent/check/update/service:o-1:1", "{'Status':'warning'}");
         assertThat(status()).isEqualTo(RegisteredStatus.UP);
-        assertThat(passing()).isZero();
+        assertThat(countPassing()).isZero();
         assertThat(client.put("/v1/agent/check/pass/service:o-1:2").status())
                 .as("no TTL check")
                 .isEqualTo(404);
@@ -104,33 +104,33 @@ class ConsulHttpTest {
     @Test
     void blockingQueryReturnsOnChangeOrTimeout() throws Exception {
         register("");
-        String known = client.get(ORDERS).index();
+        String index = client.get(ORDERS).index();
 
-        assertThat(client.get(ORDERS + "?wait=10ms&index=" + known).index()).isEqualTo(known);
-        CompletableFuture<Client.Answer> waiting =
-                CompletableFuture.supplyAsync(() -> client.get(ORDERS + "?wait=10m&index=" + known));
-        CompletableFuture<Client.Answer> names =
-                CompletableFuture.supplyAsync(() -> client.get("/v1/catalog/services?index=" + known));
+        assertThat(client.get(ORDERS + "?wait=10ms&index=" + index).index()).isEqualTo(index);
+        CompletableFuture<Client.Response> blockingQuery =
+                CompletableFuture.supplyAsync(() -> client.get(ORDERS + "?wait=10m&index=" + index));
+        CompletableFuture<Client.Response> catalogQuery =
+                CompletableFuture.supplyAsync(() -> client.get("/v1/catalog/services?index=" + index));
         registry.register(RegistrationRequest.of("users", "10.0.0.2", 1).build());
-        assertThat(names.get(60, TimeUnit.SECONDS).json().has("users")).isTrue();
-        assertThat(waiting).isNotDone();
+        assertThat(catalogQuery.get(60, TimeUnit.SECONDS).json().has("users")).isTrue();
+        assertThat(blockingQuery).isNotDone();
         registry.register(RegistrationRequest.of("orders", "10.0.0.2", 1).build());
 
-        assertThat(waiting.get(60, TimeUnit.SECONDS).json()).hasSize(2);
+        assertThat(blockingQuery.get(60, TimeUnit.SECONDS).json()).hasSize(2);
     }
 
     @Test
     void stoppingEndsBlockingQueries() throws Exception {
         register("");
-        String known = client.get(ORDERS).index();
-        int before = registry.requests().size();
-        CompletableFuture<Client.Answer> waiting =
-                CompletableFuture.supplyAsync(() -> client.get(ORDERS + "?index=" + known));
-        org.awaitility.Awaitility.await().until(() -> registry.requests().size() > before);
+        String index = client.get(ORDERS).index();
+        int previousRequests = registry.requests().size();
+        CompletableFuture<Client.Response> blockingQuery =
+                CompletableFuture.supplyAsync(() -> client.get(ORDERS + "?index=" + index));
+        org.awaitility.Awaitility.await().until(() -> registry.requests().size() > previousRequests);
 
         registry.stop();
 
-        assertThat(waiting.handle((answer, failure) -> true).get(60, TimeUnit.SECONDS))
+        assertThat(blockingQuery.handle((response, failure) -> true).get(60, TimeUnit.SECONDS))
                 .isTrue();
     }
 
@@ -165,7 +165,7 @@ class ConsulHttpTest {
         String id = "web" + slash + "1";
 
         assertThat(client.put("/v1/agent/check/pass/service:" + id).status()).isEqualTo(200);
-        assertThat(passing()).isEqualTo(1);
+        assertThat(countPassing()).isEqualTo(1);
         assertThat(client.get("/v1/agent/service/" + id).at("/ID")).isEqualTo("web/1");
         assertThat(client.put("/v1/agent/service/deregister/" + id).status()).isEqualTo(200);
         assertThat(registry.instances()).isEmpty();
@@ -175,10 +175,10 @@ class ConsulHttpTest {
     void preservesWeightsAndTags() {
         register("'Tags':['a','b'],'Weights':{'Passing':5,'Warning':2},'Meta':{'v':'1'},");
 
-        Client.Answer answer = client.get(ORDERS + "?tag=a");
+        Client.Response response = client.get(ORDERS + "?tag=a");
 
-        assertThat(answer.json().at("/0/Service/Weights")).hasToString("{\"Passing\":5,\"Warning\":2}");
-        assertThat(answer.json().at("/0/Service/Meta")).hasToString("{\"v\":\"1\"}");
+        assertThat(response.json().at("/0/Service/Weights")).hasToString("{\"Passing\":5,\"Warning\":2}");
+        assertThat(response.json().at("/0/Service/Meta")).hasToString("{\"v\":\"1\"}");
         assertThat(registry.instances("orders").get(0).metadata()).containsEntry("weight", "500");
         assertThat(client.get(ORDERS + "?tag=c").json()).isEmpty();
         assertThat(client.get("/v1/catalog/services").json().at("/orders")).hasToString("[\"a\",\"b\"]");

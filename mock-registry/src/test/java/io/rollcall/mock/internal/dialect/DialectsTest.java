@@ -119,10 +119,10 @@ class DialectsTest {
     @ParameterizedTest
     @ValueSource(strings = {"/eureka/peerreplication/batch", "/v1/kv/a", "/v1/session/list", "/nacos/v1/cs/configs"})
     void reportsUnsupportedEndpoint(String path) {
-        Client.Answer answer = client.get(path);
+        Client.Response response = client.get(path);
 
-        assertThat(answer.status()).isEqualTo(501);
-        assertThat(answer.at("/detail")).contains("does not support");
+        assertThat(response.status()).isEqualTo(501);
+        assertThat(response.at("/detail")).contains("does not support");
         assertThat(client.get("/v1beta").status()).isEqualTo(404);
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EurekaHttpTest {
     private static final String ORDERS = "/eureka/apps/ORDERS";
-    private static final String ID = ORDERS + "/host:orders:8080";
+    private static final String INSTANCE_PATH = ORDERS + "/host:orders:8080";
 
     private final VirtualClock clock = VirtualClock.create();
     private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
@@ -35,7 +35,7 @@ class EurekaHttpTest {
                 .status();
     }
 
-    private RegisteredInstance registered() {
+    private RegisteredInstance registeredInstance() {
         return registry.instances("orders").get(0);
     }
 
@@ -45,13 +45,13 @@ class EurekaHttpTest {
                         "'vipAddress':'orders','homePageUrl':'http://host/','metadata':{'zone':'a','weight':'heavy'},"))
                 .isEqualTo(204);
 
-        assertThat(registered().ip()).isEqualTo("host");
-        assertThat(registered().metadata()).containsEntry("zone", "a").doesNotContainKey("weight");
-        Client.Answer answer = client.get(ID);
-        assertThat(answer.at("/instance/instanceId")).isEqualTo("host:orders:8080");
-        assertThat(answer.at("/instance/ipAddr")).isEqualTo("10.0.0.1");
-        assertThat(answer.at("/instance/homePageUrl")).isEqualTo("http://host/");
-        assertThat(answer.json().at("/instance/metadata")).hasToString("{\"weight\":\"heavy\",\"zone\":\"a\"}");
+        assertThat(registeredInstance().ip()).isEqualTo("host");
+        assertThat(registeredInstance().metadata()).containsEntry("zone", "a").doesNotContainKey("weight");
+        Client.Response response = client.get(INSTANCE_PATH);
+        assertThat(response.at("/instance/instanceId")).isEqualTo("host:orders:8080");
+        assertThat(response.at("/instance/ipAddr")).isEqualTo("10.0.0.1");
+        assertThat(response.at("/instance/homePageUrl")).isEqualTo("http://host/");
+        assertThat(response.json().at("/instance/metadata")).hasToString("{\"weight\":\"heavy\",\"zone\":\"a\"}");
     }
 
     @Test
@@ -69,8 +69,8 @@ class EurekaHttpTest {
                 .status();
 
         assertThat(status).isEqualTo(204);
-        assertThat(registered().port()).isEqualTo(8443);
-        assertThat(registered().secure()).isTrue();
+        assertThat(registeredInstance().port()).isEqualTo(8443);
+        assertThat(registeredInstance().secure()).isTrue();
         assertThat(client.send("GET", "/eureka/apps", "").body())
                 .contains("<note>a &amp; b</note>", "<securePort enabled=\"true\">8443</securePort>");
     }
@@ -87,24 +87,24 @@ class EurekaHttpTest {
                 "<a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a/></a></a></a></a></a></a></a></a></a></a></a></a></a></a></a></a>"
             })
     void rejectsMalformedXmlAndCustomEntities(String xml) {
-        Client.Answer answer = client.send("POST", ORDERS, xml, "Content-Type", "application/xml");
+        Client.Response response = client.send("POST", ORDERS, xml, "Content-Type", "application/xml");
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.at("/detail")).contains("expected: one XML element without a DTD");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.at("/detail")).contains("expected: one XML element without a DTD");
     }
 
     @Test
     void usesLeaseDurationFromClient() {
         register("'leaseInfo':{'durationInSecs':90},");
         clock.advance(Duration.ofSeconds(80));
-        assertThat(client.put(ID).status()).isEqualTo(200);
+        assertThat(client.put(INSTANCE_PATH).status()).isEqualTo(200);
 
         clock.advance(Duration.ofSeconds(89));
         assertThat(registry.instances("orders")).hasSize(1);
         clock.advance(Duration.ofSeconds(2));
 
         assertThat(registry.instances("orders")).isEmpty();
-        assertThat(client.put(ID).status()).isEqualTo(404);
+        assertThat(client.put(INSTANCE_PATH).status()).isEqualTo(404);
     }
 
     @Test
@@ -114,52 +114,59 @@ class EurekaHttpTest {
         registry.restart();
         clock.advance(Duration.ofSeconds(80));
 
-        assertThat(client.put(ID).status()).isEqualTo(200);
+        assertThat(client.put(INSTANCE_PATH).status()).isEqualTo(200);
     }
 
     @Test
     void rejectsRenewalWithNewerDirtyTimestamp() {
         register("'lastDirtyTimestamp':'1000',");
 
-        assertThat(client.put(ID + "?lastDirtyTimestamp=999").status()).isEqualTo(200);
-        assertThat(client.put(ID + "?lastDirtyTimestamp=1000").status()).isEqualTo(200);
-        assertThat(client.put(ID + "?lastDirtyTimestamp=1001").status()).isEqualTo(404);
+        assertThat(client.put(INSTANCE_PATH + "?lastDirtyTimestamp=999").status())
+                .isEqualTo(200);
+        assertThat(client.put(INSTANCE_PATH + "?lastDirtyTimestamp=1000").status())
+                .isEqualTo(200);
+        assertThat(client.put(INSTANCE_PATH + "?lastDirtyTimestamp=1001").status())
+                .isEqualTo(404);
     }
 
     @Test
-    void anOverriddenStatusOutlivesRegistrationsUntilItIsRemoved() {
+    void keepsStatusOverrideUntilRemoved() {
         register("'status':'UP',");
 
-        assertThat(client.put(ID + "/status?value=OUT_OF_SERVICE").status()).isEqualTo(200);
+        assertThat(client.put(INSTANCE_PATH + "/status?value=OUT_OF_SERVICE").status())
+                .isEqualTo(200);
         register("'status':'UP',");
-        assertThat(registered().status()).isEqualTo(RegisteredStatus.DRAINING);
-        assertThat(client.get(ID).at("/instance/status")).isEqualTo("OUT_OF_SERVICE");
+        assertThat(registeredInstance().status()).isEqualTo(RegisteredStatus.DRAINING);
+        assertThat(client.get(INSTANCE_PATH).at("/instance/status")).isEqualTo("OUT_OF_SERVICE");
         register("'status':'DOWN',");
-        assertThat(registered().status()).isEqualTo(RegisteredStatus.DOWN);
+        assertThat(registeredInstance().status()).isEqualTo(RegisteredStatus.DOWN);
 
-        assertThat(client.send("DELETE", ID + "/status", "").status()).isEqualTo(200);
-        assertThat(client.put(ID).status()).as("it has to say what it is").isEqualTo(404);
+        assertThat(client.send("DELETE", INSTANCE_PATH + "/status", "").status())
+                .isEqualTo(200);
+        assertThat(client.put(INSTANCE_PATH).status())
+                .as("it has to say what it is")
+                .isEqualTo(404);
         register("'status':'UP',");
-        assertThat(registered().status()).isEqualTo(RegisteredStatus.UP);
-        assertThat(client.put(ID).status()).isEqualTo(200);
+        assertThat(registeredInstance().status()).isEqualTo(RegisteredStatus.UP);
+        assertThat(client.put(INSTANCE_PATH).status()).isEqualTo(200);
     }
 
     @Test
-    void aDeltaHasTheChangesOfThreeMinutes() {
+    void listsChangesOfLastThreeMinutesInDelta() {
         register("");
-        Client.Answer added = client.get("/eureka/apps/delta");
-        assertThat(added.at("/applications/application/0/instance/0/actionType"))
+        Client.Response additionDelta = client.get("/eureka/apps/delta");
+        assertThat(additionDelta.at("/applications/application/0/instance/0/actionType"))
                 .isEqualTo("ADDED");
-        assertThat(added.at("/applications/apps__hashcode")).isEqualTo("UP_1_");
+        assertThat(additionDelta.at("/applications/apps__hashcode")).isEqualTo("UP_1_");
 
-        client.put(ID + "/metadata?color=blue");
+        client.put(INSTANCE_PATH + "/metadata?color=blue");
         assertThat(client.get("/eureka/apps/delta").at("/applications/application/0/instance/0/actionType"))
                 .isEqualTo("MODIFIED");
-        client.send("DELETE", ID, "");
-        Client.Answer deleted = client.get("/eureka/apps/delta");
-        assertThat(deleted.at("/applications/application/0/instance/0/actionType"))
+        client.send("DELETE", INSTANCE_PATH, "");
+        Client.Response deletionDelta = client.get("/eureka/apps/delta");
+        assertThat(deletionDelta.at("/applications/application/0/instance/0/actionType"))
                 .isEqualTo("DELETED");
-        assertThat(deleted.at("/applications/apps__hashcode")).isEmpty();
+        assertThat(deletionDelta.at("/applications/apps__hashcode")).isEmpty();
 
         clock.advance(Duration.ofSeconds(181));
         assertThat(client.get("/eureka/apps/delta").json().at("/applications/application"))
@@ -179,7 +186,7 @@ class EurekaHttpTest {
     }
 
     @Test
-    void theApplicationOfThePathAndOfTheBodyMustBeTheSame() {
+    void rejectsMismatchedAppOrMissingHost() {
         assertThat(client.json(
                                 "POST",
                                 "/eureka/apps/USERS",

@@ -37,14 +37,14 @@ class AccessLogTest {
         }
 
         assertThat(lines()).hasSize(2);
-        JsonNode first = lines().get(0);
-        assertThat(first.propertyNames())
+        JsonNode firstLine = lines().get(0);
+        assertThat(firstLine.propertyNames())
                 .containsExactly("time", "client", "method", "path", "status", "millis", "bytes", "agent");
-        assertThat(first.get("client").stringValue()).isEqualTo("127.0.0.1");
-        assertThat(first.get("path").stringValue()).isEqualTo("/services/orders/instances");
-        assertThat(first.get("status").intValue()).isEqualTo(200);
-        assertThat(first.get("bytes").longValue()).isPositive();
-        assertThat(first.get("agent").stringValue()).isEqualTo("a \"test\"");
+        assertThat(firstLine.get("client").stringValue()).isEqualTo("127.0.0.1");
+        assertThat(firstLine.get("path").stringValue()).isEqualTo("/services/orders/instances");
+        assertThat(firstLine.get("status").intValue()).isEqualTo(200);
+        assertThat(firstLine.get("bytes").longValue()).isPositive();
+        assertThat(firstLine.get("agent").stringValue()).isEqualTo("a \"test\"");
         assertThat(lines().get(1).get("status").intValue()).isEqualTo(404);
         assertThat(out.toString(StandardCharsets.UTF_8)).doesNotContain("s3cret");
     }
@@ -52,24 +52,24 @@ class AccessLogTest {
     @Test
     @Tag("extended")
     void blockedOutputDoesNotBlockRequests() {
-        CountDownLatch goesOn = new CountDownLatch(1);
-        OutputStream stuck = new OutputStream() {
+        CountDownLatch release = new CountDownLatch(1);
+        OutputStream blockedOutput = new OutputStream() {
             @Override
-            public void write(int one) throws IOException {
+            public void write(int value) throws IOException {
                 try {
-                    goesOn.await();
+                    release.await();
                 } catch (InterruptedException e) {
                     throw new IOException(e);
                 }
-                out.write(one);
+                out.write(value);
             }
         };
         try (MockRegistry registry =
-                MockRegistry.builder().accessLog(stuck).journalSize(0).start()) {
+                MockRegistry.builder().accessLog(blockedOutput).journalSize(0).start()) {
             for (int i = 0; i < 2_200; i++) {
                 Api.of(registry).get("/healthz");
             }
-            goesOn.countDown();
+            release.countDown();
         }
 
         assertThat(lines()).anyMatch(line -> line.has("omitted"));
@@ -77,15 +77,15 @@ class AccessLogTest {
 
     @Test
     @Tag("F71")
-    void anOutputThatFailsIsTriedAgain() {
+    void resumesWritingAfterOutputFailure() {
         AtomicBoolean isFull = new AtomicBoolean(true);
         OutputStream disk = new OutputStream() {
             @Override
-            public void write(int one) throws IOException {
+            public void write(int value) throws IOException {
                 if (isFull.get()) {
                     throw new IOException("No space left on device");
                 }
-                out.write(one);
+                out.write(value);
             }
         };
         try (MockRegistry registry = MockRegistry.builder().accessLog(disk).start()) {
@@ -101,7 +101,7 @@ class AccessLogTest {
     }
 
     @Test
-    void aRequestWithoutAResponseHasStatusZero() {
+    void logsStatusZeroWithoutResponse() {
         try (MockRegistry registry = MockRegistry.builder().accessLog(out).start()) {
             registry.faults().on(REGISTER).reset().once();
             assertThatThrownBy(() -> Api.of(registry).register("{'serviceName':'a','ip':'10.0.0.1','port':1}"))

@@ -37,7 +37,7 @@ public final class Api {
     }
 
     /** A fully read HTTP response. */
-    public record Answer(int status, HttpHeaders headers, String body) {
+    public record Response(int status, HttpHeaders headers, String body) {
         public JsonNode json() {
             return JSON.readTree(body);
         }
@@ -53,25 +53,25 @@ public final class Api {
         }
     }
 
-    public Answer get(String path, String... headers) {
+    public Response get(String path, String... headers) {
         return send("GET", path, "", headers);
     }
 
-    public Answer delete(String path) {
+    public Response delete(String path) {
         return send("DELETE", path, "");
     }
 
     /** Registers an instance. The JSON may use single quotes. */
-    public Answer register(String json) {
+    public Response register(String json) {
         return send("POST", "/services/register", json, "Content-Type", "application/json");
     }
 
-    public Answer heartbeat(String service, String id, String json) {
+    public Response heartbeat(String service, String id, String json) {
         String path = "/services/" + service + "/instances/" + id + "/heartbeat";
         return send("PUT", path, json, "Content-Type", "application/json");
     }
 
-    public Answer send(String method, String path, String text, String... headers) {
+    public Response send(String method, String path, String text, String... headers) {
         String body = text.replace('\'', '"');
         HttpRequest.Builder request = HttpRequest.newBuilder(uri.resolve(path))
                 .timeout(Duration.ofSeconds(60))
@@ -79,18 +79,18 @@ public final class Api {
         if (headers.length > 0) {
             request.headers(headers);
         }
-        Answer answer = exchange(request.build());
-        String type = answer.header("Content-Type");
-        assertThat(CONTRACT.responseFaults(method, path, answer.status, type, answer.body))
-                .as("%s %s → %s", method, path, answer)
+        Response response = exchange(request.build());
+        String type = response.header("Content-Type");
+        assertThat(CONTRACT.responseFaults(method, path, response.status, type, response.body))
+                .as("%s %s → %s", method, path, response)
                 .isEmpty();
-        assertThat(answer.header("X-Rollcall-Incarnation")).isNotEmpty();
-        if (answer.status < 400) {
+        assertThat(response.header("X-Rollcall-Incarnation")).isNotEmpty();
+        if (response.status < 400) {
             assertThat(CONTRACT.requestFaults(method, path, body))
                     .as("accepted, although the contract forbids it: %s", body)
                     .isEmpty();
         }
-        return answer;
+        return response;
     }
 
     /** Returns the status of a GET request for a path outside the contract. */
@@ -99,10 +99,10 @@ public final class Api {
                 .status();
     }
 
-    private static Answer exchange(HttpRequest request) {
+    private static Response exchange(HttpRequest request) {
         try {
             HttpResponse<String> response = CLIENT.send(request, BodyHandlers.ofString());
-            return new Answer(response.statusCode(), response.headers(), response.body());
+            return new Response(response.statusCode(), response.headers(), response.body());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that an invalid request registers nothing, and that the response names the invalid field and its rule. */
 @Tag("extended")
 class BadInputHttpTest {
-    private static final String GOOD = "{'serviceName':'orders','ip':'10.0.0.1','port':8080}";
+    private static final String VALID_BODY = "{'serviceName':'orders','ip':'10.0.0.1','port':8080}";
 
     private final MockRegistry registry = MockRegistry.builder().maxInstances(2).start();
     private final Api api = Api.of(registry);
@@ -60,15 +60,16 @@ class BadInputHttpTest {
             })
     void namesTheFieldTheValueAndTheRule(String change, String field, String detail) {
         String name = change.substring(0, change.indexOf(':'));
-        String rest = GOOD.substring(1).replaceFirst(name + ":[^,}]+[,]?", "").replaceFirst(",}$", "}");
+        String otherFields =
+                VALID_BODY.substring(1).replaceFirst(name + ":[^,}]+[,]?", "").replaceFirst(",}$", "}");
 
-        Api.Answer answer = api.register("{" + change + (rest.equals("}") ? "" : ",") + rest);
+        Api.Response response = api.register("{" + change + (otherFields.equals("}") ? "" : ",") + otherFields);
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.problem("detail")).isEqualTo(detail);
-        assertThat(answer.problem("field")).isEqualTo(field);
-        assertThat(answer.problem("rule")).isNotEmpty();
-        assertThat(answer.problem("action")).isNotEmpty();
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.problem("detail")).isEqualTo(detail);
+        assertThat(response.problem("field")).isEqualTo(field);
+        assertThat(response.problem("rule")).isNotEmpty();
+        assertThat(response.problem("action")).isNotEmpty();
         assertThat(registry.services()).isEmpty();
     }
 
@@ -92,17 +93,17 @@ class BadInputHttpTest {
                 "a\\tb",
                 "ä.example"
             })
-    void refusesHostsThatCouldChangeAUrl(String host) {
-        Api.Answer answer = api.register("{'serviceName':'orders','ip':'" + host + "','port':8080}");
+    void rejectsHostsThatCouldChangeUrl(String host) {
+        Api.Response response = api.register("{'serviceName':'orders','ip':'" + host + "','port':8080}");
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.problem("field")).isEqualTo("ip");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.problem("field")).isEqualTo("ip");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"10.0.0.1", "::1", "2001:db8::1", "::ffff:10.0.0.1", "localhost", "my_host", "a.example.", "1a"})
-    void takesHostNamesAndAddresses(String host) {
+    void acceptsHostNamesAndAddresses(String host) {
         assertThat(api.register("{'serviceName':'orders','ip':'" + host + "','port':8080}")
                         .status())
                 .isEqualTo(201);
@@ -122,49 +123,49 @@ class BadInputHttpTest {
                 "nonsense"
             })
     void rejectsBodyThatIsNotAJsonObject(String body) {
-        Api.Answer answer = api.register(body);
+        Api.Response response = api.register(body);
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.problem("type")).isEqualTo("urn:rollcall:problem:malformed-json");
-        assertThat(answer.problem("detail")).startsWith("body: ").contains("(expected: one JSON object");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.problem("type")).isEqualTo("urn:rollcall:problem:malformed-json");
+        assertThat(response.problem("detail")).startsWith("body: ").contains("(expected: one JSON object");
     }
 
     @Test
-    void refusesAnEmptyBodyAndDeepNesting() {
-        String deep = "[".repeat(17) + "]".repeat(17);
+    void rejectsEmptyBodyAndDeepNesting() {
+        String nestedArrays = "[".repeat(17) + "]".repeat(17);
 
         assertThat(api.register("").problem("detail")).startsWith("body: is empty");
-        assertThat(api.register("{'x':" + deep + "}").status()).isEqualTo(400);
-        assertThat(api.register("{'x':" + "[".repeat(14) + "]".repeat(14) + "," + GOOD.substring(1))
+        assertThat(api.register("{'x':" + nestedArrays + "}").status()).isEqualTo(400);
+        assertThat(api.register("{'x':" + "[".repeat(14) + "]".repeat(14) + "," + VALID_BODY.substring(1))
                         .status())
                 .isEqualTo(201);
     }
 
     @Test
     void invalidInstanceCannotCorruptList() {
-        api.register(GOOD);
-        Api.Answer value = api.register(metadata("'a':'" + "x".repeat(63) + "\\ud83d'"));
-        Api.Answer key = api.register(metadata("'\\ud800':'" + "x" + "'"));
-        Api.Answer twice = api.register("{'\\ud800':1,'\\ud800':2}");
-        Api.Answer emoji = api.register(metadata("'a':'\\ud83d\\ude00'"));
+        api.register(VALID_BODY);
+        Api.Response value = api.register(metadata("'a':'" + "x".repeat(63) + "\\ud83d'"));
+        Api.Response key = api.register(metadata("'\\ud800':'" + "x" + "'"));
+        Api.Response duplicateKey = api.register("{'\\ud800':1,'\\ud800':2}");
+        Api.Response emoji = api.register(metadata("'a':'\\ud83d\\ude00'"));
 
         assertThat(value.problem("field")).isEqualTo("metadata.a");
         assertThat(key.status()).isEqualTo(400);
-        assertThat(twice.status()).isEqualTo(400);
+        assertThat(duplicateKey.status()).isEqualTo(400);
         assertThat(emoji.status()).isEqualTo(201);
         assertThat(api.get("/services/orders/instances").body()).contains("\"a\":\"😀\"");
     }
 
     @Test
-    void namesAValueThatIsCutInTheMiddleOfACharacter() {
-        Api.Answer answer = api.register("{'serviceName':'" + "x".repeat(63) + "😀','ip':'10.0.0.1','port':1}");
+    void sanitizesValueTruncatedInsideSurrogatePair() {
+        Api.Response response = api.register("{'serviceName':'" + "x".repeat(63) + "😀','ip':'10.0.0.1','port':1}");
 
-        assertThat(answer.problem("detail")).startsWith("serviceName: " + "x".repeat(63) + "?…");
+        assertThat(response.problem("detail")).startsWith("serviceName: " + "x".repeat(63) + "?…");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"1.10", "1e400", "1E5", "-0", "12345678901234567890123", "0.1000", "7"})
-    void numbersInMetadataKeepTheTextTheyWereSentAs(String number) {
+    void preservesSpellingOfMetadataNumbers(String number) {
         assertThat(api.register(metadata("'version':" + number + ",'nested':'no'"))
                         .status())
                 .isEqualTo(201);
@@ -175,7 +176,7 @@ class BadInputHttpTest {
     @Test
     void keepsNumbersOutsideMetadataNumeric() {
         assertThat(api.register("{'x':{'metadata':{'a':2.20}},'metadata':{'a':1.10,'b':true,'c':'d'},"
-                                + GOOD.substring(1))
+                                + VALID_BODY.substring(1))
                         .status())
                 .isEqualTo(201);
 
@@ -194,27 +195,27 @@ class BadInputHttpTest {
             connection.send("POST /services/register HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
                     + "Content-Length: " + (head.length + bytes.length + end.length) + "\r\n\r\n");
             connection.send(head).send(bytes).send(end);
-            assertThat(connection.line()).isEqualTo("HTTP/1.1 400 Bad Request");
+            assertThat(connection.readLine()).isEqualTo("HTTP/1.1 400 Bad Request");
         }
         assertThat(registry.services()).isEmpty();
     }
 
     @Test
     void ignoresUnknownFields() {
-        assertThat(api.register("{'new':{'a':[1]}," + GOOD.substring(1)).status())
+        assertThat(api.register("{'new':{'a':[1]}," + VALID_BODY.substring(1)).status())
                 .isEqualTo(201);
     }
 
     @Test
-    void refusesOtherMediaTypes() {
-        Api.Answer text = api.send("POST", "/services/register", GOOD, "Content-Type", "text/plain");
-        Api.Answer none = api.send("POST", "/services/register", GOOD);
-        Api.Answer json =
-                api.send("POST", "/services/register", GOOD, "Content-Type", "Application/JSON; charset=utf-8");
+    void rejectsOtherMediaTypes() {
+        Api.Response text = api.send("POST", "/services/register", VALID_BODY, "Content-Type", "text/plain");
+        Api.Response missingType = api.send("POST", "/services/register", VALID_BODY);
+        Api.Response json =
+                api.send("POST", "/services/register", VALID_BODY, "Content-Type", "Application/JSON; charset=utf-8");
 
         assertThat(text.status()).isEqualTo(415);
         assertThat(text.problem("detail")).isEqualTo("Content-Type: text/plain (expected: application/json)");
-        assertThat(none.status()).isEqualTo(415);
+        assertThat(missingType.status()).isEqualTo(415);
         assertThat(json.status()).isEqualTo(201);
     }
 
@@ -242,10 +243,10 @@ class BadInputHttpTest {
         api.register("{'serviceName':'a','ip':'10.0.0.1','port':1}");
         api.register("{'serviceName':'a','ip':'10.0.0.1','port':2}");
 
-        Api.Answer answer = api.register("{'serviceName':'b','ip':'10.0.0.1','port':3}");
+        Api.Response response = api.register("{'serviceName':'b','ip':'10.0.0.1','port':3}");
 
-        assertThat(answer.status()).isEqualTo(507);
-        assertThat(answer.problem("type")).isEqualTo("urn:rollcall:problem:registry-full");
+        assertThat(response.status()).isEqualTo(507);
+        assertThat(response.problem("type")).isEqualTo("urn:rollcall:problem:registry-full");
         assertThat(api.register("{'serviceName':'a','ip':'10.0.0.1','port':2}").status())
                 .isEqualTo(201);
         api.delete("/services/a/instances/a-10.0.0.1-1");
@@ -265,11 +266,11 @@ class BadInputHttpTest {
         "OPTIONS,/services/events?service=a,          405, GET",
     })
     void rejectsUnknownPathsAndMethods(String method, String path, int status, String allow) {
-        Api.Answer answer = api.send(method, path, "");
+        Api.Response response = api.send(method, path, "");
 
-        assertThat(answer.status()).isEqualTo(status);
-        assertThat(answer.header("Allow")).isEqualTo(allow);
-        assertThat(answer.problem("action")).isNotEmpty();
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.header("Allow")).isEqualTo(allow);
+        assertThat(response.problem("action")).isNotEmpty();
     }
 
     @ParameterizedTest
@@ -286,13 +287,13 @@ class BadInputHttpTest {
         "GET,    /services/events?service=a%0Ab",
     })
     void checksPathsAndQueries(String method, String path) {
-        Api.Answer answer = api.send(method, path, "");
+        Api.Response response = api.send(method, path, "");
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.problem("type")).isEqualTo("urn:rollcall:problem:invalid-value");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.problem("type")).isEqualTo("urn:rollcall:problem:invalid-value");
     }
 
     private static String metadata(String entries) {
-        return "{'metadata':{" + entries + "}," + GOOD.substring(1);
+        return "{'metadata':{" + entries + "}," + VALID_BODY.substring(1);
     }
 }

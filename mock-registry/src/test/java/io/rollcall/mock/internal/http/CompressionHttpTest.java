@@ -40,66 +40,68 @@ class CompressionHttpTest {
         registry.close();
     }
 
-    private HttpURLConnection open(String path, String accepted) throws IOException {
+    private HttpURLConnection open(String path, String acceptEncoding) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) registry.uri().resolve(path).toURL().openConnection();
-        connection.setRequestProperty("Accept-Encoding", accepted);
+        connection.setRequestProperty("Accept-Encoding", acceptEncoding);
         return connection;
     }
 
     @Test
     void compressesLargeListBelow25Percent() throws IOException {
         HttpURLConnection connection = open(LIST, "br, gzip;q=0.5");
-        byte[] packed = connection.getInputStream().readAllBytes();
-        String plain = api.get(LIST).body();
+        byte[] gzipBody = connection.getInputStream().readAllBytes();
+        String plainBody = api.get(LIST).body();
 
         assertThat(connection.getContentEncoding()).isEqualTo("gzip");
-        assertThat(packed).hasSizeLessThan(plain.length() / 4);
-        assertThat(new GZIPInputStream(new ByteArrayInputStream(packed)).readAllBytes())
-                .isEqualTo(plain.getBytes(UTF_8));
+        assertThat(gzipBody).hasSizeLessThan(plainBody.length() / 4);
+        assertThat(new GZIPInputStream(new ByteArrayInputStream(gzipBody)).readAllBytes())
+                .isEqualTo(plainBody.getBytes(UTF_8));
     }
 
     @Test
     void compressedListHasDifferentEtag() throws IOException {
-        String packed = open(LIST, "gzip").getHeaderField("ETag");
-        String plain = api.get(LIST).header("ETag");
+        String gzipTag = open(LIST, "gzip").getHeaderField("ETag");
+        String plainTag = api.get(LIST).header("ETag");
 
-        assertThat(packed).isNotEqualTo(plain);
-        HttpURLConnection again = open(LIST, "gzip");
-        again.setRequestProperty("If-None-Match", packed);
-        assertThat(again.getResponseCode()).isEqualTo(304);
+        assertThat(gzipTag).isNotEqualTo(plainTag);
+        HttpURLConnection revalidation = open(LIST, "gzip");
+        revalidation.setRequestProperty("If-None-Match", gzipTag);
+        assertThat(revalidation.getResponseCode()).isEqualTo(304);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"identity", "gzip;q=0", "br"})
-    void compressesOnlyIfClientAcceptsGzip(String accepted) throws IOException {
-        assertThat(open(LIST, accepted).getContentEncoding()).isNull();
-        try (EventStream stream = EventStream.open(registry.uri(), "service=orders", "Accept-Encoding", accepted)) {
+    void compressesOnlyIfClientAcceptsGzip(String acceptEncoding) throws IOException {
+        assertThat(open(LIST, acceptEncoding).getContentEncoding()).isNull();
+        try (EventStream stream =
+                EventStream.open(registry.uri(), "service=orders", "Accept-Encoding", acceptEncoding)) {
             assertThat(stream.next().instanceIds()).hasSize(20);
         }
     }
 
     @Test
-    void aStreamIsOneGzipStreamToItsEnd() throws IOException {
+    void compressesEventsAsOneGzipStream() throws IOException {
         HttpURLConnection connection = open("/services/events?service=orders&changes=true", "gzip");
         assertThat(connection.getContentEncoding()).isEqualTo("gzip");
         connection.setReadTimeout(10_000);
         GZIPInputStream stream = new GZIPInputStream(connection.getInputStream());
-        assertThat(until(stream, "]}\n\n")).contains("event: snapshot", "o-10", "o-29");
+        assertThat(readUntil(stream, "]}\n\n")).contains("event: snapshot", "o-10", "o-29");
 
         register("o-99");
-        assertThat(until(stream, "]}\n\n")).contains("event: changes", "o-99").doesNotContain("o-10");
+        assertThat(readUntil(stream, "]}\n\n"))
+                .contains("event: changes", "o-99")
+                .doesNotContain("o-10");
 
         registry.stop();
         assertThat(new String(stream.readAllBytes(), UTF_8)).endsWith("retry: 1000\n\n"); // Also verifies the checksum.
     }
 
-    /** Reads up to the given string. This fails if the registry delays a part until the next part. */
-    private static String until(GZIPInputStream stream, String end) throws IOException {
-        StringBuilder read = new StringBuilder();
-        while (read.indexOf(end) < 0) {
-            read.append((char) stream.read());
+    private static String readUntil(GZIPInputStream stream, String end) throws IOException {
+        StringBuilder text = new StringBuilder();
+        while (text.indexOf(end) < 0) {
+            text.append((char) stream.read());
         }
-        return read.toString();
+        return text.toString();
     }
 }

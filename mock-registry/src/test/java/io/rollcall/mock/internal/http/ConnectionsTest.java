@@ -30,7 +30,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void aBodyThatIsCutOffRegistersNothing() throws IOException {
+    void registersNothingIfBodyIsTruncated() throws IOException {
         try (Socket socket = connect()) {
             send(socket, HEAD + "Content-Length: " + BODY.length() + "\r\n\r\n" + BODY.substring(0, 40));
             socket.shutdownOutput();
@@ -68,13 +68,13 @@ class ConnectionsTest {
 
     @Test
     void timesOutWaitingForChunk() throws IOException {
-        try (MockRegistry hasty = MockRegistry.builder()
+        try (MockRegistry shortTimeoutRegistry = MockRegistry.builder()
                         .requestTimeout(Duration.ofSeconds(1))
                         .start();
-                Socket socket = connect(hasty)) {
+                Socket socket = connect(shortTimeoutRegistry)) {
             send(socket, HEAD + "Transfer-Encoding: chunked\r\n\r\n1\r\nx");
             assertThat(statusLine(socket)).isEqualTo("HTTP/1.1 408 Request Time-out");
-            assertThat(hasty.services()).isEmpty();
+            assertThat(shortTimeoutRegistry.services()).isEmpty();
         }
     }
 
@@ -85,7 +85,7 @@ class ConnectionsTest {
             try {
                 send(socket, "x".repeat(2_000_000) + "\r\n{\r\n0\r\n\r\n");
                 assertThat(statusLine(socket)).isEqualTo("HTTP/1.1 400 Bad Request");
-            } catch (SocketException closed) {
+            } catch (SocketException e) {
                 // The registry may also close the connection. The exception's text depends on the operating system.
             }
         }
@@ -130,16 +130,16 @@ class ConnectionsTest {
     }
 
     @Test
-    void moreConnectionsThanTheMaximumWait() throws IOException {
-        String question = "GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    void queuesConnectionsAboveLimit() throws IOException {
+        String request = "GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n";
         try (Socket first = connect();
                 Socket second = connect();
                 Socket third = connect()) {
             for (Socket socket : new Socket[] {first, second}) {
-                send(socket, question);
+                send(socket, request);
                 assertThat(statusLine(socket)).isEqualTo("HTTP/1.1 200 OK");
             }
-            send(third, question);
+            send(third, request);
             third.setSoTimeout(200);
             assertThatThrownBy(() -> statusLine(third)).isInstanceOf(SocketTimeoutException.class);
 

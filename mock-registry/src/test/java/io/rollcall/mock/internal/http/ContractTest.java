@@ -32,15 +32,15 @@ class ContractTest {
     @Test
     void findsViolationsInResponses() {
         String path = "/services/orders/instances";
-        String good = "{\"serviceName\":\"orders\",\"revision\":1,\"incarnation\":\"i\",\"instances\":[]}";
+        String validBody = "{\"serviceName\":\"orders\",\"revision\":1,\"incarnation\":\"i\",\"instances\":[]}";
 
-        assertThat(contract.responseFaults("GET", path, 200, "application/json", good))
+        assertThat(contract.responseFaults("GET", path, 200, "application/json", validBody))
                 .isEmpty();
         assertThat(contract.responseFaults("GET", path, 200, "application/json", "{}"))
                 .isNotEmpty();
-        assertThat(contract.responseFaults("GET", path, 200, "text/plain", good))
+        assertThat(contract.responseFaults("GET", path, 200, "text/plain", validBody))
                 .isNotEmpty();
-        assertThat(contract.responseFaults("GET", path, 201, "application/json", good))
+        assertThat(contract.responseFaults("GET", path, 201, "application/json", validBody))
                 .isNotEmpty();
     }
 
@@ -64,10 +64,10 @@ class ContractTest {
     @Test
     void servesContractUnchanged() {
         try (MockRegistry registry = MockRegistry.start()) {
-            Api.Answer answer = Api.of(registry).get("/openapi.yaml");
+            Api.Response response = Api.of(registry).get("/openapi.yaml");
 
-            assertThat(answer.header("Content-Type")).isEqualTo("application/yaml");
-            assertThat(answer.body()).startsWith("openapi: 3.1.0");
+            assertThat(response.header("Content-Type")).isEqualTo("application/yaml");
+            assertThat(response.body()).startsWith("openapi: 3.1.0");
         }
     }
 }

@@ -41,15 +41,16 @@ class CrossOriginCheckTest {
                 "Sec-Fetch-Site: cross-site\r\nSec-Fetch-Mode: navigate"
             })
     @Tag("F65")
-    void aForeignPageChangesNothing(String header) throws IOException {
-        for (String sent : new String[] {header, "none: "}) {
-            int status = sent.equals(header) ? 403 : 200;
-            assertThat(post("/nacos/v1/ns/instance", "application/x-www-form-urlencoded", FORM, sent))
+    void rejectsCrossOriginWrites(String header) throws IOException {
+        for (String sentHeader : new String[] {header, "none: "}) {
+            int status = sentHeader.equals(header) ? 403 : 200;
+            assertThat(post("/nacos/v1/ns/instance", "application/x-www-form-urlencoded", FORM, sentHeader))
                     .isEqualTo(status);
-            assertThat(post("/nacos/v1/ns/instance?" + FORM, "text/plain", "", sent))
+            assertThat(post("/nacos/v1/ns/instance?" + FORM, "text/plain", "", sentHeader))
                     .isEqualTo(status);
-            assertThat(post("/eureka/apps/ORDERS", "text/plain", EUREKA, sent)).isEqualTo(status == 403 ? 403 : 204);
-            assertThat(post("/services/register", "application/json", JSON, sent))
+            assertThat(post("/eureka/apps/ORDERS", "text/plain", EUREKA, sentHeader))
+                    .isEqualTo(status == 403 ? 403 : 204);
+            assertThat(post("/services/register", "application/json", JSON, sentHeader))
                     .isEqualTo(status == 403 ? 403 : 201);
             assertThat(registry.instances().isEmpty()).isEqualTo(status == 403);
         }
@@ -58,7 +59,7 @@ class CrossOriginCheckTest {
     @ParameterizedTest
     @ValueSource(strings = {"/services", "/services/orders/instances", "/eureka/apps", "/v1/health/service/orders"})
     @Tag("F65")
-    void aForeignPageReadsNothing(String path) throws IOException {
+    void rejectsCrossOriginReads(String path) throws IOException {
         assertThat(status("GET " + path, "Sec-Fetch-Site: cross-site\r\nSec-Fetch-Mode: no-cors", ""))
                 .isEqualTo(403);
         assertThat(status("GET " + path, "Sec-Fetch-Site: none", "")).isEqualTo(200);
@@ -73,9 +74,11 @@ class CrossOriginCheckTest {
     @ParameterizedTest
     @CsvSource({"http, same-origin", "https, same-origin", "HTTP, none"})
     void allowsSameOriginRequests(String scheme, String site) throws IOException {
-        String own = "Origin: " + scheme + "://127.0.0.1:" + registry.port() + "\r\nSec-Fetch-Site: " + site;
+        String sameOriginHeaders =
+                "Origin: " + scheme + "://127.0.0.1:" + registry.port() + "\r\nSec-Fetch-Site: " + site;
 
-        assertThat(post("/services/register", "application/json", JSON, own)).isEqualTo(201);
+        assertThat(post("/services/register", "application/json", JSON, sameOriginHeaders))
+                .isEqualTo(201);
     }
 
     private int post(String path, String type, String body, String header) throws IOException {

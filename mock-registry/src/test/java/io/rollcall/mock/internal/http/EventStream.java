@@ -71,9 +71,9 @@ public final class EventStream implements AutoCloseable {
 
     /** Returns the next event, or fails after a timeout. */
     public Event next() throws IOException {
-        List<String> lines = block();
+        List<String> lines = readBlock();
         while (lines.get(0).startsWith(":")) {
-            lines = block();
+            lines = readBlock();
         }
         Event event = new Event(Long.parseLong(value(lines, "id")), value(lines, "event"), value(lines, "data"));
         assertThat(CONTRACT.faultsBySchema("Instances", event.data)).isEmpty();
@@ -83,14 +83,14 @@ public final class EventStream implements AutoCloseable {
 
     /** Returns the next comment line, or fails if an event arrives first. */
     public String nextComment() throws IOException {
-        List<String> lines = block();
+        List<String> lines = readBlock();
         assertThat(lines).hasSize(1);
         return lines.get(0);
     }
 
     /** Returns whether the registry sends a retry hint and closes the stream instead of sending another event. */
-    public boolean ends() throws IOException {
-        return block().equals(List.of("retry: 1000")) && reader.readLine() == null;
+    public boolean closesGracefully() throws IOException {
+        return readBlock().equals(List.of("retry: 1000")) && reader.readLine() == null;
     }
 
     @Override
@@ -98,7 +98,7 @@ public final class EventStream implements AutoCloseable {
         connection.disconnect();
     }
 
-    private List<String> block() throws IOException {
+    private List<String> readBlock() throws IOException {
         List<String> lines = new ArrayList<>();
         @Nullable String line = reader.readLine();
         while (line != null && !line.isEmpty()) {

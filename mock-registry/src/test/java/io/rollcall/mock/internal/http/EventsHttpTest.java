@@ -123,10 +123,11 @@ class EventsHttpTest {
     @Test
     void ignoresLastEventIdOfAnotherIncarnation() throws IOException {
         register("a", "a-1");
-        String earlier = registry.incarnation();
+        String previousIncarnation = registry.incarnation();
         registry.restart();
 
-        try (EventStream stream = open("service=a", "Last-Event-ID", "1", "X-Rollcall-Incarnation", earlier)) {
+        try (EventStream stream =
+                open("service=a", "Last-Event-ID", "1", "X-Rollcall-Incarnation", previousIncarnation)) {
             assertThat(stream.next().instanceIds()).containsExactly("a-1");
             assertThat(stream.header("X-Rollcall-Incarnation")).isEqualTo(registry.incarnation());
         }
@@ -141,9 +142,9 @@ class EventsHttpTest {
                 EventStream second = open("service=a")) {
             first.next();
             second.next();
-            Api.Answer answer = api.get("/services/events?service=a");
-            assertThat(answer.status()).isEqualTo(503);
-            assertThat(answer.problem("type")).isEqualTo("urn:rollcall:problem:too-many-subscribers");
+            Api.Response response = api.get("/services/events?service=a");
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.problem("type")).isEqualTo("urn:rollcall:problem:too-many-subscribers");
         }
         clock.advance(Duration.ofSeconds(5));
         await().untilAsserted(() -> {
@@ -154,11 +155,11 @@ class EventsHttpTest {
     }
 
     @Test
-    void endsStreamsWhenItStops() throws IOException {
+    void closesStreamsOnStop() throws IOException {
         try (EventStream stream = open("service=a")) {
             stream.next();
             registry.stop();
-            assertThat(stream.ends()).isTrue();
+            assertThat(stream.closesGracefully()).isTrue();
         }
     }
 

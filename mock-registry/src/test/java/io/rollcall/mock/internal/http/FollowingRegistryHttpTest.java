@@ -20,13 +20,13 @@ class FollowingRegistryHttpTest {
     private static final String LIST = "/services/users/instances";
 
     /** The outcome of requests to the upstream registry. */
-    private volatile CompletableFuture<?> loading = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<?> loadFuture = CompletableFuture.completedFuture(null);
 
     private final MockRegistry registry = MockRegistry.builder()
             .source(new InstanceSource() {
                 @Override
                 public CompletionStage<?> load(String service) {
-                    return loading;
+                    return loadFuture;
                 }
 
                 @Override
@@ -46,9 +46,9 @@ class FollowingRegistryHttpTest {
 
     @Test
     void doesNotReturnEmptyListForUnloadedService() {
-        Api.Answer early = api.get(LIST);
-        assertThat(early.status()).isEqualTo(202);
-        assertThat(early.problem("detail")).contains("The instances of users are not known yet");
+        Api.Response response = api.get(LIST);
+        assertThat(response.status()).isEqualTo(202);
+        assertThat(response.problem("detail")).contains("The instances of users are not known yet");
 
         registry.hold("users", List.of());
 
@@ -57,7 +57,7 @@ class FollowingRegistryHttpTest {
 
     @Test
     void reportsUnresponsiveUpstreamSeparately() {
-        loading = CompletableFuture.failedFuture(new TimeoutException());
+        loadFuture = CompletableFuture.failedFuture(new TimeoutException());
 
         assertThat(api.get(LIST).status()).isEqualTo(424);
 

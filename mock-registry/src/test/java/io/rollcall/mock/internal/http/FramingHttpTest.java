@@ -21,7 +21,7 @@ class FramingHttpTest {
     private static final String HEAD =
             "POST /services/register HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n";
     private static final String CHUNKED = HEAD + "Transfer-Encoding: chunked\r\n\r\n";
-    private static final String SECOND = "GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    private static final String NEXT_REQUEST = "GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n";
     private static final String BAD_REQUEST = "HTTP/1.1 400 Bad Request";
 
     private final MockRegistry registry = MockRegistry.start();
@@ -54,10 +54,10 @@ class FramingHttpTest {
             })
     void rejectsMalformedChunks(String chunks) throws IOException {
         try (RawConnection connection = RawConnection.to(registry.port())) {
-            connection.send(CHUNKED + chunks + SECOND);
+            connection.send(CHUNKED + chunks + NEXT_REQUEST);
 
-            assertThat(connection.line()).isEqualTo(BAD_REQUEST);
-            assertThat(connection.rest())
+            assertThat(connection.readLine()).isEqualTo(BAD_REQUEST);
+            assertThat(connection.readRemaining())
                     .contains("urn:rollcall:problem:malformed-body")
                     .doesNotContain("HTTP/1.1 200");
         }
@@ -71,34 +71,34 @@ class FramingHttpTest {
                 "0\r\nno colon\r\n\r\n",
                 "ffffff\r\n",
             })
-    void rejectsBodyThatBreaksMidwayOnce(String broken) throws IOException {
-        List<String> noise = noiseOf(() -> {
+    void rejectsBodyThatBreaksMidwayOnce(String malformedChunk) throws IOException {
+        List<String> logs = captureLogs(() -> {
             try (RawConnection connection = RawConnection.to(registry.port())) {
                 connection.send(HEAD + "Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n");
-                assertThat(connection.line()).isEqualTo("HTTP/1.1 100 Continue");
-                assertThat(connection.line()).isEmpty();
-                connection.send(Integer.toHexString(BODY.length()) + "\r\n" + BODY + "\r\n" + broken);
+                assertThat(connection.readLine()).isEqualTo("HTTP/1.1 100 Continue");
+                assertThat(connection.readLine()).isEmpty();
+                connection.send(Integer.toHexString(BODY.length()) + "\r\n" + BODY + "\r\n" + malformedChunk);
 
-                assertThat(connection.line()).startsWith("HTTP/1.1 4");
-                assertThat(connection.rest()).doesNotContain("HTTP/1.1 ");
+                assertThat(connection.readLine()).startsWith("HTTP/1.1 4");
+                assertThat(connection.readRemaining()).doesNotContain("HTTP/1.1 ");
             }
         });
 
         assertThat(registry.services()).isEmpty();
-        assertThat(noise).isEmpty();
+        assertThat(logs).isEmpty();
     }
 
     @Test
-    void aBodyThatIsCutOffAfterWholeJsonIsRefusedEachTime() throws IOException {
+    void rejectsTruncatedBodyWithCompleteJson() throws IOException {
         for (int i = 0; i < 300; i++) {
             try (RawConnection connection = RawConnection.to(registry.port())) {
                 connection.send(HEAD + "Expect: 100-continue\r\nContent-Length: " + (BODY.length() + 9) + "\r\n\r\n");
-                assertThat(connection.line()).isEqualTo("HTTP/1.1 100 Continue");
-                assertThat(connection.line()).isEmpty();
+                assertThat(connection.readLine()).isEqualTo("HTTP/1.1 100 Continue");
+                assertThat(connection.readLine()).isEmpty();
                 connection.send(BODY);
                 connection.socket().shutdownOutput();
 
-                assertThat(connection.line()).isEqualTo(BAD_REQUEST);
+                assertThat(connection.readLine()).isEqualTo(BAD_REQUEST);
             }
         }
         assertThat(registry.services()).isEmpty();
@@ -106,61 +106,61 @@ class FramingHttpTest {
 
     @Test
     void disconnectDuringBodyCausesNoServerError() throws IOException {
-        List<String> noise = noiseOf(() -> {
+        List<String> logs = captureLogs(() -> {
             for (int i = 0; i < 200; i++) {
                 try (RawConnection connection = RawConnection.to(registry.port())) {
                     connection.send(HEAD + "Content-Length: 100\r\n\r\n{");
                     connection.socket().setSoLinger(true, 0);
                 }
             }
-            assertThat(statusOf(SECOND)).isEqualTo("HTTP/1.1 200 OK");
+            assertThat(statusOf(NEXT_REQUEST)).isEqualTo("HTTP/1.1 200 OK");
         });
 
-        assertThat(noise).isEmpty();
+        assertThat(logs).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {5_000, 2_000_000})
-    void longExtensionsAndTrailersAreAnsweredAndNotPrinted(int length) throws IOException {
-        List<String> noise = noiseOf(() -> {
+    void rejectsLongExtensionsAndTrailersWithoutLogging(int length) throws IOException {
+        List<String> logs = captureLogs(() -> {
             assertThat(statusOf(CHUNKED + "1;" + "x".repeat(length) + "\r\n{\r\n0\r\n\r\n"))
                     .isEqualTo(BAD_REQUEST);
             assertThat(statusOf(CHUNKED + "0\r\nX: " + "x".repeat(length) + "\r\n\r\n"))
                     .isEqualTo(BAD_REQUEST);
         });
 
-        assertThat(noise).isEmpty();
+        assertThat(logs).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"186a0", "ffffff", "7fffffffffffffff", "ffffffffffffffff", "10000000000000005"})
-    void aChunkThatIsTooLargeIsAnsweredAndNotPrinted(String size) throws IOException {
-        List<String> noise = noiseOf(() -> assertThat(statusOf(CHUNKED + size + "\r\n" + "x".repeat(100_000)))
+    void rejectsOversizedChunkWithoutLogging(String size) throws IOException {
+        List<String> logs = captureLogs(() -> assertThat(statusOf(CHUNKED + size + "\r\n" + "x".repeat(100_000)))
                 .isEqualTo("HTTP/1.1 413 Request Entity Too Large"));
 
-        assertThat(noise).isEmpty();
+        assertThat(logs).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Transfer-Encoding: chunked\r\n\r\nffffff\r\n", "Content-Length: 16777215\r\n\r\n"})
     void boundsAndDoesNotLogRequestThatUndertowRejects(String start) throws IOException {
-        List<String> noise = noiseOf(() -> {
+        List<String> logs = captureLogs(() -> {
             try (RawConnection connection = RawConnection.to(registry.port())) {
                 connection.send(HEAD + "Host: localhost\r\n" + start);
                 assertThat(connection.isClosedWithin(16_000_000)).isTrue();
             }
         });
 
-        assertThat(noise).isEmpty();
+        assertThat(logs).isEmpty();
     }
 
     @Test
-    void brokenTrailersOfARequestThatUndertowRefusesAreNotLogged() throws IOException {
-        List<String> noise = noiseOf(() -> assertThat(
+    void doesNotLogMalformedTrailersOfRejectedRequest() throws IOException {
+        List<String> logs = captureLogs(() -> assertThat(
                         statusOf(HEAD + "Host: localhost\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\u00ff: a\r\n\r\n"))
                 .isEmpty());
 
-        assertThat(noise).isEmpty();
+        assertThat(logs).isEmpty();
     }
 
     @Test
@@ -169,11 +169,11 @@ class FramingHttpTest {
                 + BODY.substring(10, 11) + "\r\n" + Integer.toHexString(BODY.length() - 11) + "\r\n"
                 + BODY.substring(11) + "\r\n000\r\nX-Checksum: 1\r\nContent-Length: 5\r\n\r\n";
         try (RawConnection connection = RawConnection.to(registry.port())) {
-            connection.send(CHUNKED + chunks + SECOND);
+            connection.send(CHUNKED + chunks + NEXT_REQUEST);
 
-            assertThat(connection.line()).isEqualTo("HTTP/1.1 201 Created");
+            assertThat(connection.readLine()).isEqualTo("HTTP/1.1 201 Created");
             connection.socket().shutdownOutput();
-            assertThat(connection.rest()).contains("HTTP/1.1 200 OK");
+            assertThat(connection.readRemaining()).contains("HTTP/1.1 200 OK");
         }
         assertThat(registry.instances("orders")).hasSize(1);
     }
@@ -183,27 +183,27 @@ class FramingHttpTest {
         try (RawConnection connection = RawConnection.to(registry.port())) {
             connection.send(
                     "POST /nope HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n");
-            assertThat(connection.line()).isEqualTo("HTTP/1.1 404 Not Found");
-            connection.send("0\r\n\r\n" + SECOND);
+            assertThat(connection.readLine()).isEqualTo("HTTP/1.1 404 Not Found");
+            connection.send("0\r\n\r\n" + NEXT_REQUEST);
             connection.socket().shutdownOutput();
 
-            assertThat(connection.rest()).contains("HTTP/1.1 200 OK");
+            assertThat(connection.readRemaining()).contains("HTTP/1.1 200 OK");
         }
     }
 
     @Test
     void closesConnectionOnMalformedUnreadChunks() throws IOException {
-        List<String> noise = noiseOf(() -> {
+        List<String> logs = captureLogs(() -> {
             try (RawConnection connection = RawConnection.to(registry.port())) {
-                connection.send(
-                        "POST /nope HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n" + SECOND);
+                connection.send("POST /nope HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n"
+                        + NEXT_REQUEST);
 
-                assertThat(connection.line()).isEqualTo("HTTP/1.1 404 Not Found");
-                assertThat(connection.rest()).doesNotContain("HTTP/1.1 200");
+                assertThat(connection.readLine()).isEqualTo("HTTP/1.1 404 Not Found");
+                assertThat(connection.readRemaining()).doesNotContain("HTTP/1.1 200");
             }
         });
 
-        assertThat(noise).isEmpty();
+        assertThat(logs).isEmpty();
     }
 
     @ParameterizedTest
@@ -219,12 +219,12 @@ class FramingHttpTest {
                 "",
                 ",chunked"
             })
-    void transferEncodingsOtherThanChunkedAreRefused(String encoding) throws IOException {
+    void rejectsTransferEncodingsOtherThanChunked(String encoding) throws IOException {
         try (RawConnection connection = RawConnection.to(registry.port())) {
-            connection.send(HEAD + "Transfer-Encoding: " + encoding + "\r\n\r\n0\r\n\r\n" + SECOND);
+            connection.send(HEAD + "Transfer-Encoding: " + encoding + "\r\n\r\n0\r\n\r\n" + NEXT_REQUEST);
 
-            assertThat(connection.line()).isEqualTo(BAD_REQUEST);
-            assertThat(connection.rest()).doesNotContain("HTTP/1.1 200");
+            assertThat(connection.readLine()).isEqualTo(BAD_REQUEST);
+            assertThat(connection.readRemaining()).doesNotContain("HTTP/1.1 200");
         }
     }
 
@@ -246,61 +246,64 @@ class FramingHttpTest {
             })
     void rejectsConflictingLengths(String headers) throws IOException {
         try (RawConnection connection = RawConnection.to(registry.port())) {
-            connection.send(HEAD + headers + "\r\n\r\n0\r\n\r\n" + SECOND);
+            connection.send(HEAD + headers + "\r\n\r\n0\r\n\r\n" + NEXT_REQUEST);
 
-            assertThat(connection.line()).isEqualTo(BAD_REQUEST);
-            assertThat(connection.rest()).doesNotContain("HTTP/1.1 200");
+            assertThat(connection.readLine()).isEqualTo(BAD_REQUEST);
+            assertThat(connection.readRemaining()).doesNotContain("HTTP/1.1 200");
         }
     }
 
     @Test
     void http10HasNoChunks() throws IOException {
         try (RawConnection connection = RawConnection.to(registry.port())) {
-            connection.send("POST /services/register HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n" + SECOND);
+            connection.send(
+                    "POST /services/register HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n" + NEXT_REQUEST);
 
-            assertThat(connection.line()).isEqualTo("HTTP/1.0 400 Bad Request");
-            assertThat(connection.rest()).doesNotContain("HTTP/1.1 200");
+            assertThat(connection.readLine()).isEqualTo("HTTP/1.0 400 Bad Request");
+            assertThat(connection.readRemaining()).doesNotContain("HTTP/1.1 200");
         }
     }
 
     @Test
     void doesNotWaitForUnusedBody() throws IOException {
-        try (MockRegistry hasty = MockRegistry.builder()
+        try (MockRegistry shortTimeoutRegistry = MockRegistry.builder()
                         .requestTimeout(Duration.ofSeconds(1))
                         .start();
-                RawConnection connection = RawConnection.to(hasty.port())) {
-            hasty.register(
+                RawConnection connection = RawConnection.to(shortTimeoutRegistry.port())) {
+            shortTimeoutRegistry.register(
                     RegistrationRequest.of("orders", "10.0.0.1", 1).id("a").build());
             connection.send(
                     "DELETE /services/orders/instances/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n");
 
-            assertThat(connection.line()).isEqualTo("HTTP/1.1 204 No Content");
-            assertThat(connection.rest()).as("until it is closed for its body").doesNotContain("HTTP/1.1 200");
+            assertThat(connection.readLine()).isEqualTo("HTTP/1.1 204 No Content");
+            assertThat(connection.readRemaining())
+                    .as("until it is closed for its body")
+                    .doesNotContain("HTTP/1.1 200");
         }
     }
 
     @Test
-    void anEventStreamAfterPipelinedRequestsHasItsEvents() throws IOException {
+    void streamsEventsAfterPipelinedRequests() throws IOException {
         try (RawConnection connection = RawConnection.to(registry.port())) {
-            connection.send(SECOND + SECOND + "GET /services/events?service=orders HTTP/1.1\r\nHost: localhost\r\n\r\n"
-                    + SECOND);
+            connection.send(NEXT_REQUEST + NEXT_REQUEST
+                    + "GET /services/events?service=orders HTTP/1.1\r\nHost: localhost\r\n\r\n" + NEXT_REQUEST);
 
-            String line = connection.line();
+            String line = connection.readLine();
             while (!line.startsWith("id: ")) {
-                line = connection.line();
+                line = connection.readLine();
             }
-            assertThat(connection.line()).isEqualTo("event: snapshot");
+            assertThat(connection.readLine()).isEqualTo("event: snapshot");
         }
     }
 
     @Test
-    void problemsShowTheBeginningOfALongPath() throws IOException {
+    void truncatesLongPathInProblem() throws IOException {
         try (RawConnection connection = RawConnection.to(registry.port())) {
             connection.send("GET /" + "x".repeat(200_000) + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
             connection.socket().shutdownOutput();
 
-            assertThat(connection.line()).isEqualTo("HTTP/1.1 404 Not Found");
-            assertThat(connection.rest()).hasSizeLessThan(1_000).contains("path: there is nothing at /xxx");
+            assertThat(connection.readLine()).isEqualTo("HTTP/1.1 404 Not Found");
+            assertThat(connection.readRemaining()).hasSizeLessThan(1_000).contains("path: there is nothing at /xxx");
         }
     }
 
@@ -308,10 +311,10 @@ class FramingHttpTest {
         try (RawConnection connection = RawConnection.to(registry.port())) {
             try {
                 connection.send(request);
-            } catch (SocketException closedMeanwhile) {
+            } catch (SocketException e) {
                 // The response that was already sent is still readable.
             }
-            return connection.line();
+            return connection.readLine();
         }
     }
 
@@ -319,10 +322,10 @@ class FramingHttpTest {
         void run() throws IOException;
     }
 
-    private static List<String> noiseOf(Action action) throws IOException {
-        try (Noise noise = Noise.listen()) {
+    private static List<String> captureLogs(Action action) throws IOException {
+        try (LogCapture logs = LogCapture.start()) {
             action.run();
-            return noise.heard();
+            return logs.messages();
         }
     }
 }

@@ -27,18 +27,18 @@ final class HeapFigure {
                 new StoreLimits(instances, Long.MAX_VALUE, Long.MAX_VALUE),
                 service -> {});
         JsonReader reader = new JsonReader();
-        reader.registration(json(0, services));
-        long before = used();
+        reader.readRegistration(json(0, services));
+        long baselineBytes = usedHeapBytes();
         long start = cpuNanos();
         for (int i = 0; i < instances; i++) {
-            store.register(reader.registration(json(i, services)));
+            store.register(reader.readRegistration(json(i, services)));
         }
         long nanos = cpuNanos() - start;
-        report("registered", instances, services, used() - before);
+        report("registered", instances, services, usedHeapBytes() - baselineBytes);
         System.out.printf("%.1f µs of processor time per registration, parsing included%n", nanos / 1e3 / instances);
         JsonWriter writer = new JsonWriter("incarnation");
         store.services().forEach(service -> writer.event(store.snapshot(service.name())));
-        report("and every service read once", instances, services, used() - before);
+        report("and every service read once", instances, services, usedHeapBytes() - baselineBytes);
         Reference.reachabilityFence(store);
     }
 
@@ -53,17 +53,17 @@ final class HeapFigure {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static void report(String what, int instances, int services, long bytes) {
+    private static void report(String phase, int instances, int services, long bytes) {
         System.out.printf(
                 "%,d instances in %,d services %s: %.1f MB, %d bytes each%n",
-                instances, services, what, bytes / 1e6, bytes / instances);
+                instances, services, phase, bytes / 1e6, bytes / instances);
     }
 
     private static long cpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
-    private static long used() {
+    private static long usedHeapBytes() {
         for (int i = 0; i < 3; i++) {
             ManagementFactory.getMemoryMXBean().gc();
         }

@@ -12,7 +12,7 @@ class HeartbeatGroupsTest {
 
     @Test
     @Tag("F38")
-    void emptyGroupsAreForgotten() {
+    void evictsLeastRecentlyUsedGroupsEvenIfEmpty() {
         List<Member> members = List.of(new Member("orders", "o-1", 1));
         groups.put("used", members);
         groups.put("unused", members);

@@ -41,7 +41,7 @@ class HostPolicyTest {
                 "xlocalhost",
                 ""
             })
-    void otherNamesAreRefused(String host) throws IOException {
+    void rejectsUnknownHostNames(String host) throws IOException {
         registry.register(
                 RegistrationRequest.of("orders", "10.0.0.1", 1).id("o-1").build());
 
@@ -53,7 +53,7 @@ class HostPolicyTest {
 
     @Test
     @Tag("F41")
-    void thePageIsNotServedUnderOtherNames() throws IOException {
+    void rejectsWebUiRequestForUnknownHost() throws IOException {
         assertThat(send("GET /", "Host: evil.example"))
                 .startsWith("HTTP/1.1 421 ")
                 .doesNotContain("<html");
@@ -90,19 +90,21 @@ class HostPolicyTest {
 
     @Test
     @Tag("F41")
-    void theBoundHostIsAllowed() throws IOException {
+    void allowsListeningHost() throws IOException {
         String name = InetAddress.getLocalHost().getHostName();
-        try (MockRegistry named = MockRegistry.builder().host(name).start();
-                Socket socket = new Socket(name, named.port())) {
+        try (MockRegistry namedRegistry = MockRegistry.builder().host(name).start();
+                Socket socket = new Socket(name, namedRegistry.port())) {
             assertThat(send(socket, "GET /services", "Host: " + name)).startsWith("HTTP/1.1 200 ");
         }
     }
 
     @Test
     @Tag("F41")
-    void anyNameCanBeAllowed() throws IOException {
-        try (MockRegistry open = MockRegistry.builder().allowedHosts("*").start()) {
-            assertThat(send(open.port(), "GET /services", "Host: evil.example")).startsWith("HTTP/1.1 200 ");
+    void allowsAnyHostWithWildcard() throws IOException {
+        try (MockRegistry wildcardRegistry =
+                MockRegistry.builder().allowedHosts("*").start()) {
+            assertThat(send(wildcardRegistry.port(), "GET /services", "Host: evil.example"))
+                    .startsWith("HTTP/1.1 200 ");
         }
     }
 

@@ -31,46 +31,46 @@ class InstanceLimitsTest {
             numLinesToSkip = 1,
             quoteCharacter = '~',
             maxCharsPerColumn = 4096)
-    void limitsAreThoseOfTheContract(String field, String value, String legal, String schema, String why) {
-        String json = registration(field, unescaped(value));
-        ThrowingCallable use = () -> reader.registration(json.getBytes(StandardCharsets.US_ASCII));
+    void enforcesLimitsOfContract(String field, String value, String validity, String schema, String reason) {
+        String json = registration(field, unescape(value));
+        ThrowingCallable parse = () -> reader.readRegistration(json.getBytes(StandardCharsets.US_ASCII));
 
-        if (legal.equals("yes")) {
-            assertThatCode(use).as(why).doesNotThrowAnyException();
-            assertThat(contract.faultsBySchema("Registration", json)).as(why).isEmpty();
+        if (validity.equals("yes")) {
+            assertThatCode(parse).as(reason).doesNotThrowAnyException();
+            assertThat(contract.faultsBySchema("Registration", json)).as(reason).isEmpty();
         } else {
-            assertThatThrownBy(use)
-                    .as(why)
+            assertThatThrownBy(parse)
+                    .as(reason)
                     .isInstanceOfAny(RejectedRequestException.class, ProblemException.class)
                     .hasMessageContaining("(expected: ");
             assertThat(contract.faultsBySchema("Registration", json).isEmpty())
-                    .as("the schema accepts it: %s", why)
+                    .as("the schema accepts it: %s", reason)
                     .isEqualTo("weaker".equals(schema));
         }
     }
 
     private static String registration(String field, String value) {
         return switch (field) {
-            case "name" -> json(quoted(value), quoted("10.0.0.1"), "8080", "\"instanceId\":" + quoted(value));
-            case "service" -> json(quoted(value), quoted("10.0.0.1"), "8080", "\"metadata\":{}");
-            case "id" -> with("\"instanceId\":" + quoted(value));
-            case "host" -> json(quoted("orders"), quoted(value), "8080", "\"metadata\":{}");
-            case "port" -> json(quoted("orders"), quoted("10.0.0.1"), value, "\"metadata\":{}");
-            case "generation", "timestamp" -> with(quoted(field) + ":" + value);
-            case "metadata-key" -> with("\"metadata\":{" + quoted(value) + ":\"v\"}");
-            case "metadata-value" -> with("\"metadata\":{\"k\":" + quoted(value) + "}");
-            case "metadata-count" -> with("\"metadata\":{" + entries(Integer.parseInt(value)) + "}");
-            case "weight", "version" -> with("\"metadata\":{" + quoted(field) + ":" + quoted(value) + "}");
+            case "name" -> json(quote(value), quote("10.0.0.1"), "8080", "\"instanceId\":" + quote(value));
+            case "service" -> json(quote(value), quote("10.0.0.1"), "8080", "\"metadata\":{}");
+            case "id" -> jsonWith("\"instanceId\":" + quote(value));
+            case "host" -> json(quote("orders"), quote(value), "8080", "\"metadata\":{}");
+            case "port" -> json(quote("orders"), quote("10.0.0.1"), value, "\"metadata\":{}");
+            case "generation", "timestamp" -> jsonWith(quote(field) + ":" + value);
+            case "metadata-key" -> jsonWith("\"metadata\":{" + quote(value) + ":\"v\"}");
+            case "metadata-value" -> jsonWith("\"metadata\":{\"k\":" + quote(value) + "}");
+            case "metadata-count" -> jsonWith("\"metadata\":{" + entries(Integer.parseInt(value)) + "}");
+            case "weight", "version" -> jsonWith("\"metadata\":{" + quote(field) + ":" + quote(value) + "}");
             default -> throw new AssertionError(field + " is no field that this test knows");
         };
     }
 
-    private static String with(String further) {
-        return json(quoted("orders"), quoted("10.0.0.1"), "8080", further);
+    private static String jsonWith(String extraFields) {
+        return json(quote("orders"), quote("10.0.0.1"), "8080", extraFields);
     }
 
-    private static String json(String service, String ip, String port, String further) {
-        return "{\"serviceName\":" + service + ",\"ip\":" + ip + ",\"port\":" + port + "," + further + "}";
+    private static String json(String service, String ip, String port, String extraFields) {
+        return "{\"serviceName\":" + service + ",\"ip\":" + ip + ",\"port\":" + port + "," + extraFields + "}";
     }
 
     private static String entries(int count) {
@@ -78,11 +78,11 @@ class InstanceLimitsTest {
     }
 
     /** Quotes a string as ASCII-only JSON, so that unpaired surrogates are preserved. */
-    private static String quoted(String text) {
+    private static String quote(String text) {
         return text.chars().mapToObj(c -> "\\u%04x".formatted(c)).collect(Collectors.joining("", "\"", "\""));
     }
 
-    private static String unescaped(String value) {
+    private static String unescape(String value) {
         return ESCAPE.matcher(value).replaceAll(escape -> {
             String text = "";
             if (escape.group(1) != null) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PageHttpTest {
     private final MockRegistry registry = MockRegistry.start();
-    private final Api.Answer page = Api.of(registry).get("/");
+    private final Api.Response page = Api.of(registry).get("/");
 
     @AfterEach
     void close() {
@@ -26,7 +26,7 @@ class PageHttpTest {
     }
 
     @Test
-    void isServedUnderAPolicyThatAllowsNothingElse() {
+    void sendsStrictContentSecurityPolicy() {
         assertThat(page.header("Content-Type")).isEqualTo("text/html; charset=utf-8");
         assertThat(page.header("Content-Security-Policy"))
                 .startsWith("default-src 'none'; script-src 'sha256-")
@@ -38,7 +38,7 @@ class PageHttpTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"script", "style"})
-    void thePolicyNamesTheHashOfItsOwnContent(String element) throws Exception {
+    void listsHashOfInlineContentInPolicy(String element) throws Exception {
         String content = page.body().replaceFirst("(?s).*<" + element + ">(.*)</" + element + ">.*", "$1");
         byte[] hash = MessageDigest.getInstance("SHA-256").digest(content.getBytes(StandardCharsets.UTF_8));
 
@@ -66,12 +66,14 @@ class PageHttpTest {
 
     @Test
     void disablesControlsOnNonLoopbackAddress() {
-        try (MockRegistry open = MockRegistry.builder().host("0.0.0.0").start()) {
-            open.register(RegistrationRequest.of("a", "10.0.0.1", 1).id("a").build());
+        try (MockRegistry exposedRegistry =
+                MockRegistry.builder().host("0.0.0.0").start()) {
+            exposedRegistry.register(
+                    RegistrationRequest.of("a", "10.0.0.1", 1).id("a").build());
             String expire = "/page/services/a/instances/a/expire";
 
-            assertThat(put(open, expire, "application/json", "")).isEqualTo(404);
-            assertThat(open.instances()).hasSize(1);
+            assertThat(put(exposedRegistry, expire, "application/json", "")).isEqualTo(404);
+            assertThat(exposedRegistry.instances()).hasSize(1);
         }
     }
 
@@ -95,7 +97,7 @@ class PageHttpTest {
 
     /** The content security policy blocks inline handlers and external files, so the page must not use them. */
     @Test
-    void usesNothingThatThePolicyForbidsAndWritesNoHtml() {
+    void avoidsInlineHandlersExternalFilesAndRawHtml() {
         assertThat(page.body())
                 .doesNotContainPattern("(?i)\\son[a-z]+=")
                 .doesNotContainPattern("(?i)(src|href)=\"?(https?:)?//")

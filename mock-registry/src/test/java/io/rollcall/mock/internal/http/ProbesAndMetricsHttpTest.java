@@ -27,28 +27,28 @@ class ProbesAndMetricsHttpTest {
     }
 
     @Test
-    void probesAnswer() {
+    void respondsToProbes() {
         assertThat(api.get("/healthz").status()).isEqualTo(200);
         assertThat(api.get("/readyz").body()).isEqualTo("{\"status\":\"UP\"}");
     }
 
     @Test
-    void isNotReadyWhileItStops() throws Exception {
+    void isNotReadyWhileStopping() throws Exception {
         api.get("/readyz");
         try (Socket socket = new Socket("127.0.0.1", registry.port())) {
             send(
                     socket,
                     "POST /services/register HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 99\r\n\r\n{");
             await().until(() -> api.get("/metrics").body().contains("route=\"/readyz\""));
-            Thread stopping = new Thread(registry::stop);
-            stopping.start();
+            Thread stopThread = new Thread(registry::stop);
+            stopThread.start();
 
             await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).until(() -> {
-                Api.Answer answer = api.get("/readyz");
-                return answer.status() == 503 && answer.problem("type").endsWith(":stopping");
+                Api.Response response = api.get("/readyz");
+                return response.status() == 503 && response.problem("type").endsWith(":stopping");
             });
             socket.close(); // The shutdown was waiting for this request.
-            stopping.join();
+            stopThread.join();
         }
     }
 

@@ -48,47 +48,47 @@ class QueryHttpTest {
         "?zone=eu-1a,                 ''",
     })
     void filtersByMetadataAndStatus(String query, String expected) {
-        Api.Answer answer = api.get("/services/users/instances" + query);
+        Api.Response response = api.get("/services/users/instances" + query);
 
-        assertThat(String.join(" ", ids(answer))).isEqualTo(expected);
-        assertThat(answer.json().get("revision").longValue()).isEqualTo(3);
+        assertThat(String.join(" ", ids(response))).isEqualTo(expected);
+        assertThat(response.json().get("revision").longValue()).isEqualTo(3);
     }
 
     @Test
     void unknownServiceIsAnEmptyList() {
-        Api.Answer answer = api.get("/services/nobody/instances");
+        Api.Response response = api.get("/services/nobody/instances");
 
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(ids(answer)).isEmpty();
-        assertThat(answer.json().get("revision").longValue()).isZero();
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(ids(response)).isEmpty();
+        assertThat(response.json().get("revision").longValue()).isZero();
     }
 
     @Test
     void sameRevisionIsNotSentAgain() {
         String tag = api.get("/services/users/instances").header("ETag");
 
-        Api.Answer same = api.get("/services/users/instances", "If-None-Match", tag);
+        Api.Response unchangedResponse = api.get("/services/users/instances", "If-None-Match", tag);
         api.heartbeat("users", "u-1", "{'status':'DOWN'}");
-        Api.Answer changed = api.get("/services/users/instances", "If-None-Match", tag);
+        Api.Response changedResponse = api.get("/services/users/instances", "If-None-Match", tag);
 
-        assertThat(same.status()).isEqualTo(304);
-        assertThat(same.header("ETag")).isEqualTo(tag);
-        assertThat(changed.status()).isEqualTo(200);
-        assertThat(changed.header("ETag")).isNotEqualTo(tag);
+        assertThat(unchangedResponse.status()).isEqualTo(304);
+        assertThat(unchangedResponse.header("ETag")).isEqualTo(tag);
+        assertThat(changedResponse.status()).isEqualTo(200);
+        assertThat(changedResponse.header("ETag")).isNotEqualTo(tag);
     }
 
     @Test
     @Tag("F20")
     void unrelatedChangeKeepsTheTag() {
         String tag = api.get("/services/users/instances").header("ETag");
-        String unknown = api.get("/services/nobody/instances").header("ETag");
+        String unknownServiceTag = api.get("/services/nobody/instances").header("ETag");
 
         api.register("{'serviceName':'orders','ip':'10.0.0.9','port':1,'instanceId':'o-1'}");
         api.delete("/services/orders/instances/o-1");
 
         assertThat(api.get("/services/users/instances", "If-None-Match", tag).status())
                 .isEqualTo(304);
-        assertThat(api.get("/services/nobody/instances", "If-None-Match", unknown)
+        assertThat(api.get("/services/nobody/instances", "If-None-Match", unknownServiceTag)
                         .status())
                 .isEqualTo(304);
     }
@@ -99,10 +99,10 @@ class QueryHttpTest {
 
         registry.restart();
 
-        Api.Answer answer = api.get("/services/users/instances", "If-None-Match", tag);
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(answer.json().get("revision").longValue()).isEqualTo(3);
-        assertThat(answer.json().get("incarnation").stringValue()).isEqualTo(registry.incarnation());
+        Api.Response response = api.get("/services/users/instances", "If-None-Match", tag);
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.json().get("revision").longValue()).isEqualTo(3);
+        assertThat(response.json().get("incarnation").stringValue()).isEqualTo(registry.incarnation());
     }
 
     @Test
@@ -126,10 +126,10 @@ class QueryHttpTest {
         api.register("{'serviceName':'gone','ip':'10.0.0.9','port':1,'instanceId':'g-1'}");
         api.delete("/services/gone/instances/g-1");
 
-        Api.Answer answer = api.get("/services");
+        Api.Response response = api.get("/services");
 
-        assertThat(answer.json().get("revision").longValue()).isEqualTo(6);
-        assertThat(answer.json().get("services").toString())
+        assertThat(response.json().get("revision").longValue()).isEqualTo(6);
+        assertThat(response.json().get("services").toString())
                 .isEqualTo(
                         "[{\"name\":\"orders\",\"instances\":1,\"revision\":4},{\"name\":\"users\",\"instances\":3,\"revision\":3}]");
     }
@@ -141,11 +141,11 @@ class QueryHttpTest {
         clock.advance(Duration.ofSeconds(4));
         api.delete("/services/users/instances/u-3");
 
-        Api.Answer answer = api.get("/services/leases?service=users&service=nobody");
+        Api.Response response = api.get("/services/leases?service=users&service=nobody");
 
-        assertThat(answer.json().get("ttlMillis").longValue()).isEqualTo(30_000);
-        assertThat(answer.json().get("heartbeatMillis").longValue()).isEqualTo(10_000);
-        assertThat(answer.json().get("services").toString())
+        assertThat(response.json().get("ttlMillis").longValue()).isEqualTo(30_000);
+        assertThat(response.json().get("heartbeatMillis").longValue()).isEqualTo(10_000);
+        assertThat(response.json().get("services").toString())
                 .isEqualTo("[{'serviceName':'users','leases':["
                         .concat("{'instanceId':'u-1','silentMillis':4000,'leftMillis':26000},")
                         .concat("{'instanceId':'u-2','silentMillis':24000,'leftMillis':6000}]},")
@@ -154,7 +154,7 @@ class QueryHttpTest {
     }
 
     @Test
-    void anExpiredLeaseIsNotListed() {
+    void omitsExpiredLease() {
         clock.advance(Duration.ofSeconds(30));
 
         assertThat(api.get("/services/leases?service=users").json().at("/services/0/leases"))
@@ -163,22 +163,22 @@ class QueryHttpTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "?service=", "?service=a%20b"})
-    void leasesAreAskedForByName(String query) {
+    void rejectsLeaseQueryWithoutValidService(String query) {
         assertThat(api.get("/services/leases" + query).status()).isEqualTo(400);
     }
 
     @Test
-    void headAnswersWithoutBody() {
-        Api.Answer answer = api.send("HEAD", "/services/users/instances", "");
+    void respondsToHeadWithoutBody() {
+        Api.Response response = api.send("HEAD", "/services/users/instances", "");
 
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(answer.body()).isEmpty();
-        assertThat(answer.header("ETag")).isNotEmpty();
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.body()).isEmpty();
+        assertThat(response.header("ETag")).isNotEmpty();
     }
 
-    private static List<String> ids(Api.Answer answer) {
+    private static List<String> ids(Api.Response response) {
         List<String> ids = new ArrayList<>();
-        answer.json()
+        response.json()
                 .get("instances")
                 .forEach(instance -> ids.add(instance.get("instanceId").stringValue()));
         return ids;

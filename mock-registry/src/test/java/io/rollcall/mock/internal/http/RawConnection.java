@@ -20,11 +20,11 @@ final class RawConnection implements AutoCloseable {
     }
 
     static RawConnection to(int port) throws IOException {
-        return reading(port, 1 << 16);
+        return withReceiveBuffer(port, 1 << 16);
     }
 
     /** @param buffer the approximate size of the socket's receive buffer */
-    static RawConnection reading(int port, int buffer) throws IOException {
+    static RawConnection withReceiveBuffer(int port, int buffer) throws IOException {
         Socket socket = new Socket();
         socket.setReceiveBufferSize(buffer);
         socket.connect(new InetSocketAddress("127.0.0.1", port));
@@ -54,17 +54,17 @@ final class RawConnection implements AutoCloseable {
         byte[] piece = new byte[16 * 1024];
         Arrays.fill(piece, (byte) 'x');
         try {
-            for (int sent = 0; sent < bytes; sent += piece.length) {
+            for (int sentBytes = 0; sentBytes < bytes; sentBytes += piece.length) {
                 send(piece);
             }
             return false;
-        } catch (IOException closed) {
+        } catch (IOException e) {
             return true;
         }
     }
 
     /** Returns the next response line without its line break, or an empty string at the end of the stream. */
-    String line() throws IOException {
+    String readLine() throws IOException {
         StringBuilder line = new StringBuilder();
         for (int c = in.read(); c >= 0 && c != '\n'; c = in.read()) {
             line.append((char) c);
@@ -75,7 +75,7 @@ final class RawConnection implements AutoCloseable {
     /** Reads a response with a Content-Length. */
     void skipResponse() throws IOException {
         int length = 0;
-        for (String line = line(); !line.isEmpty(); line = line()) {
+        for (String line = readLine(); !line.isEmpty(); line = readLine()) {
             if (line.startsWith("Content-Length: ")) {
                 length = Integer.parseInt(line.substring("Content-Length: ".length()));
             }
@@ -84,13 +84,13 @@ final class RawConnection implements AutoCloseable {
     }
 
     /** Reads until the registry closes or resets the connection. */
-    String rest() throws IOException {
+    String readRemaining() throws IOException {
         StringBuilder rest = new StringBuilder();
         try {
             for (int c = in.read(); c >= 0; c = in.read()) {
                 rest.append((char) c);
             }
-        } catch (SocketException reset) {
+        } catch (SocketException e) {
             return rest.toString();
         }
         return rest.toString();

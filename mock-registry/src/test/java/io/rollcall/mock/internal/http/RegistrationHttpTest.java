@@ -21,17 +21,17 @@ class RegistrationHttpTest {
 
     @Test
     void grantsALease() {
-        Api.Answer answer =
+        Api.Response response =
                 api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080,'instanceId':'o-1','generation':3}");
 
-        assertThat(answer.status()).isEqualTo(201);
-        assertThat(answer.json().toString())
+        assertThat(response.status()).isEqualTo(201);
+        assertThat(response.json().toString())
                 .isEqualTo("{\"instanceId\":\"o-1\",\"ttlMillis\":30000,\"heartbeatMillis\":10000,\"generation\":3,"
                         + "\"timestamp\":" + clock.millis() + "}");
     }
 
     @Test
-    void showsAllThatWasRegistered() {
+    void listsAllRegisteredFields() {
         api.register(
                 "{'serviceName':'orders','ip':'db-1.internal','port':1,'instanceId':'o-1','secure':true,'status':'STARTING',"
                         + "'generation':3,'timestamp':17,'metadata':{'version':'2.0.0','weight':50,'canary':true,'ratio':0.25}}");
@@ -46,9 +46,9 @@ class RegistrationHttpTest {
     @Test
     @Tag("F23")
     void derivesTheIdFromServiceAddressAndPort() {
-        Api.Answer first = api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080}");
-        Api.Answer second = api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8081}");
-        Api.Answer firstAgain = api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080}");
+        Api.Response first = api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080}");
+        Api.Response second = api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8081}");
+        Api.Response firstAgain = api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080}");
 
         assertThat(first.json().get("instanceId").stringValue()).isEqualTo("orders-10.0.0.1-8080");
         assertThat(firstAgain.json()).isEqualTo(first.json());
@@ -60,23 +60,23 @@ class RegistrationHttpTest {
     @Tag("F28")
     void newerGenerationReplaces() {
         api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080,'instanceId':'o-1','generation':1}");
-        Api.Answer answer =
+        Api.Response response =
                 api.register("{'serviceName':'orders','ip':'10.0.0.1','port':9090,'instanceId':'o-1','generation':2}");
 
-        assertThat(answer.status()).isEqualTo(201);
+        assertThat(response.status()).isEqualTo(201);
         assertThat(registry.instances("orders")).singleElement().matches(instance -> instance.port() == 9090);
     }
 
     @Test
-    void olderGenerationIsRefused() {
+    void rejectsOlderGeneration() {
         api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080,'instanceId':'o-1','generation':2}");
-        Api.Answer answer =
+        Api.Response response =
                 api.register("{'serviceName':'orders','ip':'10.0.0.1','port':9090,'instanceId':'o-1','generation':1}");
 
-        assertThat(answer.status()).isEqualTo(409);
-        assertThat(answer.problem("type")).isEqualTo("urn:rollcall:problem:older-generation");
-        assertThat(answer.problem("detail")).isEqualTo("generation: 1 (expected: at least 2)");
-        assertThat(answer.problem("action")).endsWith("register again when its lease expires in 30 s.");
+        assertThat(response.status()).isEqualTo(409);
+        assertThat(response.problem("type")).isEqualTo("urn:rollcall:problem:older-generation");
+        assertThat(response.problem("detail")).isEqualTo("generation: 1 (expected: at least 2)");
+        assertThat(response.problem("action")).endsWith("register again when its lease expires in 30 s.");
         assertThat(registry.instances("orders")).singleElement().matches(instance -> instance.port() == 8080);
     }
 
@@ -97,11 +97,11 @@ class RegistrationHttpTest {
         api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080,'instanceId':'o-1'}");
         clock.advance(Duration.ofSeconds(30));
 
-        Api.Answer answer = api.heartbeat("orders", "o-1", "{'generation':0}");
+        Api.Response response = api.heartbeat("orders", "o-1", "{'generation':0}");
 
-        assertThat(answer.status()).isEqualTo(404);
-        assertThat(answer.problem("type")).isEqualTo("urn:rollcall:problem:unknown-instance");
-        assertThat(answer.problem("action")).isEqualTo("Register the instance again.");
+        assertThat(response.status()).isEqualTo(404);
+        assertThat(response.problem("type")).isEqualTo("urn:rollcall:problem:unknown-instance");
+        assertThat(response.problem("action")).isEqualTo("Register the instance again.");
     }
 
     @Test
@@ -117,7 +117,7 @@ class RegistrationHttpTest {
     }
 
     @Test
-    void heartbeatOfAnOlderGenerationIsRefused() {
+    void rejectsHeartbeatOfOlderGeneration() {
         api.register("{'serviceName':'orders','ip':'10.0.0.1','port':8080,'instanceId':'o-1','generation':5}");
 
         assertThat(api.heartbeat("orders", "o-1", "{'generation':4}").status()).isEqualTo(409);

@@ -1,6 +1,7 @@
 package io.rollcall.mock.internal.http;
 
 import static io.rollcall.mock.request.Operation.SERVICES;
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,10 +16,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a stopping registry completes pending requests and streams. */
 class StopHttpTest {
-    private static final Duration LONG = Duration.ofSeconds(60);
 
     private final MockRegistry registry =
-            MockRegistry.builder().stopTimeout(LONG).start();
+            MockRegistry.builder().stopTimeout(AWAIT_TIMEOUT).start();
 
     @AfterEach
     void close() {
@@ -28,13 +28,13 @@ class StopHttpTest {
     @Test
     void completesPendingRequestsOnStop() {
         registry.faults().on(SERVICES).delay(Duration.ofMillis(500)).once();
-        CompletableFuture<Api.Answer> answer =
+        CompletableFuture<Api.Response> response =
                 CompletableFuture.supplyAsync(() -> Api.of(registry).get("/services"));
-        await().atMost(LONG).until(() -> !registry.requests().isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> !registry.requests().isEmpty());
 
         registry.stop();
 
-        assertThat(answer.join().status()).isEqualTo(200);
+        assertThat(response.join().status()).isEqualTo(200);
     }
 
     @Test

@@ -31,12 +31,12 @@ class TokenHttpTest {
                 "/services?token=s3cret"
             })
     void dataEndpointsRequireToken(String path) {
-        Api.Answer refused = api.get(path);
+        Api.Response response = api.get(path);
 
-        assertThat(refused.status()).isEqualTo(401);
-        assertThat(refused.header("WWW-Authenticate")).startsWith("Bearer ");
-        assertThat(refused.problem("action")).contains("token");
-        assertThat(refused.body()).doesNotContain("s3cret");
+        assertThat(response.status()).isEqualTo(401);
+        assertThat(response.header("WWW-Authenticate")).startsWith("Bearer ");
+        assertThat(response.problem("action")).contains("token");
+        assertThat(response.body()).doesNotContain("s3cret");
     }
 
     @ParameterizedTest

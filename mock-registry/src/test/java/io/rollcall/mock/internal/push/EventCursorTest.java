@@ -78,7 +78,7 @@ class EventCursorTest {
     }
 
     @Test
-    void aServiceThatChangesDuringTheRoundIsSentOnceWithItsNewestState() {
+    void sendsNewestStateOnceIfServiceChangesDuringScan() {
         change(0, 1);
         change(1, 1);
         change(2, 1);
@@ -96,29 +96,30 @@ class EventCursorTest {
     void resumingFromLastRevisionMissesNothing() throws Exception {
         ExecutorService writers = Executors.newFixedThreadPool(2);
         try {
-            List<Future<?>> writing =
+            List<Future<?>> writeTasks =
                     List.of(writers.submit(() -> changeAtRandom(1)), writers.submit(() -> changeAtRandom(2)));
             SplittableRandom random = new SplittableRandom(3);
-            Map<String, Snapshot> seen = new HashMap<>();
-            long last = 0;
-            EventCursor cursor = new EventCursor(store, SERVICES, last, false);
+            Map<String, Snapshot> snapshots = new HashMap<>();
+            long lastRevision = 0;
+            EventCursor cursor = new EventCursor(store, SERVICES, lastRevision, false);
             boolean finished = false;
             while (!finished) {
-                boolean quiet = writing.stream().allMatch(Future::isDone);
+                boolean writersDone = writeTasks.stream().allMatch(Future::isDone);
                 Snapshot snapshot = (Snapshot) cursor.next(false);
                 if (snapshot != null) {
-                    assertThat(snapshot.revision()).isGreaterThan(last);
-                    last = snapshot.revision();
-                    seen.put(snapshot.serviceName(), snapshot);
+                    assertThat(snapshot.revision()).isGreaterThan(lastRevision);
+                    lastRevision = snapshot.revision();
+                    snapshots.put(snapshot.serviceName(), snapshot);
                 }
-                finished = quiet && snapshot == null;
+                finished = writersDone && snapshot == null;
                 if (random.nextInt(3) == 0) {
-                    cursor = new EventCursor(store, SERVICES, last, false);
+                    cursor = new EventCursor(store, SERVICES, lastRevision, false);
                 }
             }
             for (String service : SERVICES) {
-                Snapshot known = Objects.requireNonNull(seen.get(service));
-                assertThat(known.instances()).isEqualTo(store.snapshot(service).instances());
+                Snapshot lastSnapshot = Objects.requireNonNull(snapshots.get(service));
+                assertThat(lastSnapshot.instances())
+                        .isEqualTo(store.snapshot(service).instances());
             }
         } finally {
             writers.shutdownNow();
@@ -135,50 +136,53 @@ class EventCursorTest {
         register(3, 1);
         ServiceChanges changes = (ServiceChanges) next(cursor);
 
-        assertThat(changes.since()).isEqualTo(first.revision());
+        assertThat(changes.baseRevision()).isEqualTo(first.revision());
         assertThat(changes.instances()).extracting(RegisteredInstance::id).containsExactly("3");
     }
 
     @Test
-    void stateThatCouldNotBeSentIsDueAgain() {
+    void resendsStateAfterRewind() {
         IntStream.range(0, 10).forEach(id -> register(id, 0));
         EventCursor cursor = new EventCursor(store, List.of("s"), -1, true);
         next(cursor);
-        cursor.repeat();
+        cursor.rewind();
         assertThat(next(cursor)).isInstanceOf(Snapshot.class);
 
         register(3, 1);
-        long since = ((ServiceChanges) next(cursor)).since();
-        cursor.repeat();
+        long baseRevision = ((ServiceChanges) next(cursor)).baseRevision();
+        cursor.rewind();
         register(4, 1);
 
-        assertThat(((ServiceChanges) next(cursor)).since()).isEqualTo(since);
+        assertThat(((ServiceChanges) next(cursor)).baseRevision()).isEqualTo(baseRevision);
     }
 
     @Test
     void changesAndSnapshotsAlwaysLeadToTheStateOfTheStore() throws Exception {
         ExecutorService writers = Executors.newFixedThreadPool(2);
         try {
-            List<Future<?>> writing = List.of(writers.submit(() -> comeAndGo(1)), writers.submit(() -> comeAndGo(2)));
-            Map<String, RegisteredInstance> seen = new TreeMap<>();
+            List<Future<?>> writeTasks = List.of(
+                    writers.submit(() -> registerAndDeregisterAtRandom(1)),
+                    writers.submit(() -> registerAndDeregisterAtRandom(2)));
+            Map<String, RegisteredInstance> instances = new TreeMap<>();
             EventCursor cursor = new EventCursor(store, List.of("s"), -1, true);
-            long last = -1;
+            long lastRevision = -1;
             boolean finished = false;
             while (!finished) {
-                boolean quiet = writing.stream().allMatch(Future::isDone);
+                boolean writersDone = writeTasks.stream().allMatch(Future::isDone);
                 ServiceState state = cursor.next(false);
                 if (state instanceof Snapshot snapshot) {
-                    seen.clear();
-                    snapshot.instances().forEach(instance -> seen.put(instance.id(), instance));
+                    instances.clear();
+                    snapshot.instances().forEach(instance -> instances.put(instance.id(), instance));
                 } else if (state instanceof ServiceChanges changes) {
-                    assertThat(changes.since()).isEqualTo(last);
-                    changes.instances().forEach(instance -> seen.put(instance.id(), instance));
-                    changes.removed().forEach(removed -> seen.remove(removed.id()));
+                    assertThat(changes.baseRevision()).isEqualTo(lastRevision);
+                    changes.instances().forEach(instance -> instances.put(instance.id(), instance));
+                    changes.removed().forEach(removed -> instances.remove(removed.id()));
                 }
-                last = state == null ? last : state.revision();
-                finished = quiet && state == null;
+                lastRevision = state == null ? lastRevision : state.revision();
+                finished = writersDone && state == null;
             }
-            assertThat(List.copyOf(seen.values())).isEqualTo(store.snapshot("s").instances());
+            assertThat(List.copyOf(instances.values()))
+                    .isEqualTo(store.snapshot("s").instances());
 
             register(1, -1); // The writers may have been so fast that only snapshots were sent.
             assertThat(next(cursor)).isInstanceOf(ServiceChanges.class);
@@ -187,7 +191,7 @@ class EventCursorTest {
         }
     }
 
-    private void comeAndGo(int seed) {
+    private void registerAndDeregisterAtRandom(int seed) {
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < 50_000; i++) {
             int id = random.nextInt(100);

@@ -32,7 +32,7 @@ import org.xnio.conduits.StreamSinkConduit;
 class FullSocketsTest {
     private static final int SUBSCRIBERS = 20;
     private static final int CHANGES = 100;
-    private static final byte[] LARGE = "x".repeat(256 * 1024).getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] LARGE_EVENT = "x".repeat(256 * 1024).getBytes(StandardCharsets.US_ASCII);
 
     private final VirtualClock clock = VirtualClock.create();
     private final PushHub hub = new PushHub(SUBSCRIBERS, Long.MAX_VALUE);
@@ -41,8 +41,8 @@ class FullSocketsTest {
             new LeaseConfig(Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ZERO),
             new StoreLimits(10, Long.MAX_VALUE, Long.MAX_VALUE),
             hub);
-    private final UnsentBytes unsent = new UnsentBytes(clock, Long.MAX_VALUE);
-    private final List<CountedWrites> streams = new CopyOnWriteArrayList<>();
+    private final UnsentBytes unsentBytes = new UnsentBytes(clock, Long.MAX_VALUE);
+    private final List<CountingConduit> streams = new CopyOnWriteArrayList<>();
     private final List<Socket> clients = new ArrayList<>();
     private final CompletableFuture<XnioIoThread> thread = new CompletableFuture<>();
     private HttpListener listener;
@@ -73,13 +73,13 @@ class FullSocketsTest {
             change();
             return streams.stream().allMatch(stream -> stream.full);
         });
-        int before = writes();
+        int previousWrites = writes();
 
         for (int i = 0; i < CHANGES; i++) {
             change();
         }
 
-        assertThat(writes() - before)
+        assertThat(writes() - previousWrites)
                 .as("writes that %d changes tried on %d full sockets", CHANGES, SUBSCRIBERS)
                 .isLessThan(CHANGES);
     }
@@ -87,9 +87,9 @@ class FullSocketsTest {
     private void open(HttpServerExchange exchange) {
         thread.complete(exchange.getIoThread());
         exchange.addResponseWrapper((factory, ignored) -> {
-            CountedWrites counted = new CountedWrites(factory.create());
-            streams.add(counted);
-            return counted;
+            CountingConduit conduit = new CountingConduit(factory.create());
+            streams.add(conduit);
+            return conduit;
         });
         hub.reserve(0);
         exchange.dispatch(
@@ -101,9 +101,9 @@ class FullSocketsTest {
                         -1,
                         false,
                         store,
-                        snapshot -> LARGE,
+                        snapshot -> LARGE_EVENT,
                         false,
-                        unsent,
+                        unsentBytes,
                         clock,
                         Duration.ofMinutes(1))));
     }
@@ -123,36 +123,36 @@ class FullSocketsTest {
                 .metadata("change", Long.toString(store.revision()))
                 .build());
         for (int turn = 0; turn < 2; turn++) {
-            CompletableFuture<Void> done = new CompletableFuture<>();
-            thread.join().execute(() -> done.complete(null));
-            done.join();
+            CompletableFuture<Void> barrier = new CompletableFuture<>();
+            thread.join().execute(() -> barrier.complete(null));
+            barrier.join();
         }
     }
 
     private int writes() {
-        return streams.stream().mapToInt(stream -> stream.tried.get()).sum();
+        return streams.stream().mapToInt(stream -> stream.attempts.get()).sum();
     }
 
     /** Counts writes and flushes, and detects a full send buffer. */
-    private static final class CountedWrites extends AbstractStreamSinkConduit<StreamSinkConduit> {
-        private final AtomicInteger tried = new AtomicInteger();
+    private static final class CountingConduit extends AbstractStreamSinkConduit<StreamSinkConduit> {
+        private final AtomicInteger attempts = new AtomicInteger();
         private volatile boolean full;
 
-        CountedWrites(StreamSinkConduit next) {
+        CountingConduit(StreamSinkConduit next) {
             super(next);
         }
 
         @Override
-        public int write(ByteBuffer whole) throws IOException {
-            tried.incrementAndGet();
-            int written = super.write(whole);
+        public int write(ByteBuffer buffer) throws IOException {
+            attempts.incrementAndGet();
+            int written = super.write(buffer);
             full |= written == 0;
             return written;
         }
 
         @Override
         public long write(ByteBuffer[] parts, int offset, int length) throws IOException {
-            tried.incrementAndGet();
+            attempts.incrementAndGet();
             long written = super.write(parts, offset, length);
             full |= written == 0;
             return written;
@@ -160,7 +160,7 @@ class FullSocketsTest {
 
         @Override
         public boolean flush() throws IOException {
-            tried.incrementAndGet();
+            attempts.incrementAndGet();
             boolean flushed = super.flush();
             full |= !flushed;
             return flushed;

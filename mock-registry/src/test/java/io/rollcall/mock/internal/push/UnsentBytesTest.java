@@ -13,67 +13,67 @@ import org.junit.jupiter.api.Test;
 
 class UnsentBytesTest {
     private final VirtualClock clock = VirtualClock.create();
-    private final UnsentBytes unsent = new UnsentBytes(clock, 100_000);
-    private final List<String> aborted = new ArrayList<>();
+    private final UnsentBytes unsentBytes = new UnsentBytes(clock, 100_000);
+    private final List<String> abortedClients = new ArrayList<>();
 
     @Test
     @Tag("F38")
     void sharedBytesCountOnce() {
-        byte[] shared = new byte[60_000];
-        UnsentBytes.Hold first = hold("a", shared);
-        UnsentBytes.Hold second = hold("b", shared);
+        byte[] sharedBody = new byte[60_000];
+        UnsentBytes.Reservation first = reserve("a", sharedBody);
+        UnsentBytes.Reservation second = reserve("b", sharedBody);
 
-        assertThat(unsent.total()).isEqualTo(60_000);
+        assertThat(unsentBytes.total()).isEqualTo(60_000);
         release(first);
         release(first);
-        assertThat(unsent.total()).isEqualTo(60_000);
+        assertThat(unsentBytes.total()).isEqualTo(60_000);
         release(second);
-        assertThat(unsent.total()).isZero();
-        assertThat(aborted).isEmpty();
+        assertThat(unsentBytes.total()).isZero();
+        assertThat(abortedClients).isEmpty();
     }
 
     @Test
     @Tag("F38")
     void evictsSlowestReadersFirst() {
-        hold("a", new byte[40_000]);
+        reserve("a", new byte[40_000]);
         clock.advance(Duration.ofMillis(500));
-        hold("b", new byte[40_000]);
+        reserve("b", new byte[40_000]);
         clock.advance(Duration.ofMillis(600));
 
-        assertThat(hold("c", new byte[40_000])).isNotNull();
+        assertThat(reserve("c", new byte[40_000])).isNotNull();
 
-        assertThat(aborted).containsExactly("a");
-        assertThat(unsent.total()).isEqualTo(80_000);
+        assertThat(abortedClients).containsExactly("a");
+        assertThat(unsentBytes.total()).isEqualTo(80_000);
     }
 
     @Test
     @Tag("F38")
     void doesNotEvictNewReaders() {
-        hold("a", new byte[60_000]);
+        reserve("a", new byte[60_000]);
 
-        assertThat(hold("b", new byte[60_000])).isNull();
-        assertThat(aborted).isEmpty();
-        assertThat(unsent.total()).isEqualTo(60_000);
+        assertThat(reserve("b", new byte[60_000])).isNull();
+        assertThat(abortedClients).isEmpty();
+        assertThat(unsentBytes.total()).isEqualTo(60_000);
     }
 
     @Test
     @Tag("F38")
     void closingConnectionsCountToo() {
-        UnsentBytes.Hold first = hold("a", new byte[90_000]);
+        UnsentBytes.Reservation first = reserve("a", new byte[90_000]);
         clock.advance(Duration.ofSeconds(2));
 
-        assertThat(hold("b", new byte[90_000])).isNull();
-        assertThat(aborted).containsExactly("a");
-        assertThat(hold("c", new byte[60_000])).isNotNull();
+        assertThat(reserve("b", new byte[90_000])).isNull();
+        assertThat(abortedClients).containsExactly("a");
+        assertThat(reserve("c", new byte[60_000])).isNotNull();
         release(first);
-        assertThat(hold("d", new byte[40_000])).isNotNull();
+        assertThat(reserve("d", new byte[40_000])).isNotNull();
     }
 
-    private UnsentBytes.@Nullable Hold hold(String client, byte[] bytes) {
-        return unsent.hold(bytes, bytes.length, () -> aborted.add(client));
+    private UnsentBytes.@Nullable Reservation reserve(String client, byte[] bytes) {
+        return unsentBytes.reserve(bytes, bytes.length, () -> abortedClients.add(client));
     }
 
-    private static void release(UnsentBytes.@Nullable Hold hold) {
-        Objects.requireNonNull(hold).release();
+    private static void release(UnsentBytes.@Nullable Reservation reservation) {
+        Objects.requireNonNull(reservation).release();
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class HeldInstancesTest {
     private static final Duration TTL = Duration.ofSeconds(30);
 
-    private final StoreFixture fixture = new StoreFixture().swept();
+    private final StoreFixture fixture = new StoreFixture().withSweeper();
     private final InstanceStore store = fixture.store;
 
     private static RegistrationRequest request(String id, long generation) {
@@ -35,7 +35,7 @@ class HeldInstancesTest {
     @Test
     void heldInstancesStayWithoutHeartbeatsUntilTheyAreReplaced() {
         store.hold("users", List.of(held("a", 1), held("b", 1)));
-        fixture.pass(TTL.multipliedBy(100));
+        fixture.advance(TTL.multipliedBy(100));
         assertThat(fixture.ids("users")).containsExactly("a", "b");
         assertThat(store.leasedInstances("users")).isEmpty();
 
@@ -67,7 +67,7 @@ class HeldInstancesTest {
         fixture.remove("users", "a");
 
         assertThat(store.isAwaited("users")).isFalse();
-        fixture.pass(TTL.multipliedBy(3));
+        fixture.advance(TTL.multipliedBy(3));
         assertThat(store.isAwaited("users")).isTrue();
     }
 
@@ -80,13 +80,13 @@ class HeldInstancesTest {
         store.hold("unknown", List.of());
 
         assertThat(store.revision()).isEqualTo(revision);
-        assertThat(store.rememberedServices()).isEqualTo(1);
+        assertThat(store.entryCount()).isEqualTo(1);
     }
 
     @Test
     void registeredInstancePrevailsOverAHeldOneOfItsGeneration() {
         store.hold("users", List.of(held("a", 2)));
-        assertThat(fixture.beat("users", "a")).isEqualTo(UpdateResult.UNKNOWN);
+        assertThat(fixture.heartbeat("users", "a")).isEqualTo(UpdateResult.UNKNOWN);
 
         store.register(request("a", 2));
         store.hold("users", List.of());
@@ -123,12 +123,12 @@ class HeldInstancesTest {
         assertThat(store.leasedInstances("users")).noneMatch(LeasedInstance::contactedDirectly);
         fixture.changes.clear();
 
-        fixture.beat("users", "a");
+        fixture.heartbeat("users", "a");
         assertThat(store.leasedInstances("users")).allMatch(LeasedInstance::contactedDirectly);
         assertThat(fixture.changes).containsExactly("users");
 
         for (int i = 0; i < 3; i++) {
-            fixture.pass(TTL.dividedBy(3));
+            fixture.advance(TTL.dividedBy(3));
             store.heartbeat("users", "a", null, 1, Origin.RELAY);
         }
         assertThat(store.leasedInstances("users")).hasSize(1).noneMatch(LeasedInstance::contactedDirectly);

@@ -21,7 +21,7 @@ class InstanceStoreTest {
     void everyChangeRaisesTheServicesRevision() {
         fixture.register("orders", "o-1");
         assertThat(store.revision("orders")).isEqualTo(1);
-        fixture.beat("orders", "o-1", RegisteredStatus.DRAINING);
+        fixture.heartbeat("orders", "o-1", RegisteredStatus.DRAINING);
         assertThat(store.revision("orders")).isEqualTo(2);
         store.register(
                 StoreFixture.instance("orders", "o-1").metadata("version", "2").build());
@@ -36,30 +36,30 @@ class InstanceStoreTest {
     @Tag("F20")
     void unrelatedChangesLeaveTheRevision() {
         fixture.register("orders", "o-1");
-        Snapshot before = store.snapshot("orders");
+        Snapshot snapshot = store.snapshot("orders");
 
         fixture.register("users", "u-1");
         fixture.remove("users", "u-1");
 
-        assertThat(store.snapshot("orders")).isSameAs(before);
+        assertThat(store.snapshot("orders")).isSameAs(snapshot);
         assertThat(store.revision("users")).isEqualTo(3);
     }
 
     @Test
     void registeringTheSameAgainIsNoChange() {
         RegisteredInstance first = fixture.register("orders", "o-1");
-        fixture.pass(Duration.ofSeconds(1));
-        RegisteredInstance again = fixture.register("orders", "o-1");
+        fixture.advance(Duration.ofSeconds(1));
+        RegisteredInstance second = fixture.register("orders", "o-1");
 
-        assertThat(again).isEqualTo(first);
+        assertThat(second).isEqualTo(first);
         assertThat(store.revision("orders")).isEqualTo(1);
-        assertThat(fixture.beat("orders", "o-1", RegisteredStatus.UP)).isEqualTo(UpdateResult.DONE);
+        assertThat(fixture.heartbeat("orders", "o-1", RegisteredStatus.UP)).isEqualTo(UpdateResult.DONE);
         assertThat(store.revision("orders")).isEqualTo(1);
     }
 
     @Test
     @Tag("F27")
-    void aChangeOfMetadataIsAChange() {
+    void raisesRevisionOnMetadataChange() {
         fixture.register("orders", "o-1");
         store.register(
                 StoreFixture.instance("orders", "o-1").metadata("zone", "eu-1a").build());
@@ -80,13 +80,13 @@ class InstanceStoreTest {
                         StoreFixture.instance("orders", "o-1").generation(1).build()))
                 .isInstanceOfSatisfying(
                         RejectedRequestException.class,
-                        refused -> assertThat(refused.reason())
+                        rejection -> assertThat(rejection.reason())
                                 .isEqualTo(RejectedRequestException.Reason.OLDER_GENERATION));
         assertThat(store.revision("orders")).isEqualTo(1);
     }
 
     @Test
-    void newerGenerationRemovesWhatItsPredecessorLeft() {
+    void newerGenerationCanDeregisterOlderOne() {
         store.register(StoreFixture.instance("orders", "o-1").generation(1).build());
 
         assertThat(store.heartbeat("orders", "o-1", null, 2)).isEqualTo(UpdateResult.UNKNOWN);
@@ -96,9 +96,9 @@ class InstanceStoreTest {
 
     @Test
     void expiredNewerGenerationDoesNotBlockRegistration() {
-        fixture.swept();
+        fixture.withSweeper();
         store.register(StoreFixture.instance("orders", "o-1").generation(2).build());
-        fixture.pass(Duration.ofSeconds(30));
+        fixture.advance(Duration.ofSeconds(30));
 
         store.register(StoreFixture.instance("orders", "o-1").generation(1).build());
 
@@ -108,102 +108,102 @@ class InstanceStoreTest {
     @Test
     void oneGenerationHasOneRegistrationTime() {
         long first = fixture.register("orders", "o-1").timestamp();
-        fixture.pass(Duration.ofSeconds(5));
-        long changed = store.register(StoreFixture.instance("orders", "o-1")
+        fixture.advance(Duration.ofSeconds(5));
+        long updatedTimestamp = store.register(StoreFixture.instance("orders", "o-1")
                         .metadata("a", "b")
                         .build())
                 .timestamp();
-        long next = store.register(
+        long nextGenerationTimestamp = store.register(
                         StoreFixture.instance("orders", "o-1").generation(1).build())
                 .timestamp();
 
-        assertThat(changed).isEqualTo(first);
-        assertThat(next).isEqualTo(first + 5_000);
+        assertThat(updatedTimestamp).isEqualTo(first);
+        assertThat(nextGenerationTimestamp).isEqualTo(first + 5_000);
     }
 
     @Test
     void enforcesInstanceLimit() {
-        StoreFixture small = new StoreFixture(2).swept();
-        small.register("orders", "o-1");
-        small.register("users", "u-1");
+        StoreFixture smallFixture = new StoreFixture(2).withSweeper();
+        smallFixture.register("orders", "o-1");
+        smallFixture.register("users", "u-1");
 
-        assertThatThrownBy(() -> small.register("carts", "c-1"))
+        assertThatThrownBy(() -> smallFixture.register("carts", "c-1"))
                 .isInstanceOf(RejectedRequestException.class)
                 .hasMessage("instances: 2 are registered (expected: at most 2)");
-        small.register("users", "u-1");
-        small.pass(Duration.ofSeconds(31));
-        small.register("carts", "c-1");
+        smallFixture.register("users", "u-1");
+        smallFixture.advance(Duration.ofSeconds(31));
+        smallFixture.register("carts", "c-1");
 
-        assertThat(small.store.instances()).isEqualTo(1);
+        assertThat(smallFixture.store.instances()).isEqualTo(1);
     }
 
     @Test
     @Tag("F38")
     void enforcesMemoryLimit() {
-        StoreFixture small = new StoreFixture(new StoreLimits(1_000, 100_000, 1_000_000));
-        int taken = 0;
-        RejectedRequestException refused = null;
-        while (refused == null) {
+        StoreFixture smallFixture = new StoreFixture(new StoreLimits(1_000, 100_000, 1_000_000));
+        int registeredCount = 0;
+        RejectedRequestException rejection = null;
+        while (rejection == null) {
             try {
-                small.store.register(large("orders", taken));
-                taken++;
-            } catch (RejectedRequestException full) {
-                refused = full;
+                smallFixture.store.register(largeInstance("orders", registeredCount));
+                registeredCount++;
+            } catch (RejectedRequestException e) {
+                rejection = e;
             }
         }
 
-        assertThat(refused.reason()).isEqualTo(RejectedRequestException.Reason.FULL);
-        assertThat(refused).hasMessageContaining("at most 100000 bytes");
-        assertThat(taken).isBetween(3, 12);
-        assertThat(small.store.bytes()).isBetween(80_000L, 100_000L);
-        small.store.register(large("orders", 0));
-        for (int i = 0; i < taken; i++) {
-            small.remove("orders", "i-" + i);
+        assertThat(rejection.reason()).isEqualTo(RejectedRequestException.Reason.FULL);
+        assertThat(rejection).hasMessageContaining("at most 100000 bytes");
+        assertThat(registeredCount).isBetween(3, 12);
+        assertThat(smallFixture.store.bytes()).isBetween(80_000L, 100_000L);
+        smallFixture.store.register(largeInstance("orders", 0));
+        for (int i = 0; i < registeredCount; i++) {
+            smallFixture.remove("orders", "i-" + i);
         }
-        assertThat(small.store.bytes()).isZero();
+        assertThat(smallFixture.store.bytes()).isZero();
     }
 
     @Test
     @Tag("F42")
-    void aServiceTakesNoMoreBytesThanItsMaximum() {
-        StoreFixture small = new StoreFixture(new StoreLimits(1_000, 1_000_000, 50_000));
+    void enforcesSizeLimitPerService() {
+        StoreFixture smallFixture = new StoreFixture(new StoreLimits(1_000, 1_000_000, 50_000));
         for (int i = 0; i < 4; i++) {
-            small.store.register(large("orders", i));
+            smallFixture.store.register(largeInstance("orders", i));
         }
 
-        assertThatThrownBy(() -> small.store.register(large("orders", 4)))
+        assertThatThrownBy(() -> smallFixture.store.register(largeInstance("orders", 4)))
                 .isInstanceOf(RejectedRequestException.class)
                 .hasMessage("serviceName: the list of orders is full (expected: at most 50000 bytes of instances)");
-        small.store.register(large("users", 4));
-        small.remove("orders", "i-0");
-        small.store.register(large("orders", 4));
-        assertThat(small.store.instances()).isEqualTo(5);
+        smallFixture.store.register(largeInstance("users", 4));
+        smallFixture.remove("orders", "i-0");
+        smallFixture.store.register(largeInstance("orders", 4));
+        assertThat(smallFixture.store.instances()).isEqualTo(5);
     }
 
-    private static RegistrationRequest large(String service, int number) {
-        RegistrationRequest.Builder large = StoreFixture.instance(service, "i-" + number);
+    private static RegistrationRequest largeInstance(String service, int number) {
+        RegistrationRequest.Builder builder = StoreFixture.instance(service, "i-" + number);
         for (int entry = 0; entry < 10; entry++) {
-            large.metadata("key-" + entry, "x".repeat(1_000));
+            builder.metadata("key-" + entry, "x".repeat(1_000));
         }
-        return large.build();
+        return builder.build();
     }
 
     @Test
     @Tag("F29")
-    void forgetsServicesThatAreLongEmptyButTheirRevisionsNeverFall() {
+    void evictsEmptyServicesWithoutLoweringRevisions() {
         fixture.register("first", "f-1");
         fixture.remove("first", "f-1");
-        long known = store.revision("first");
+        long lastRevision = store.revision("first");
         fixture.register("stays", "s-1");
 
-        for (int i = 0; i < 2 * Revisions.MAX_EMPTY; i++) {
+        for (int i = 0; i < 2 * Revisions.MAX_EMPTY_SERVICES; i++) {
             fixture.register("service-" + i, "x");
             fixture.remove("service-" + i, "x");
         }
 
-        assertThat(store.rememberedServices()).isEqualTo(Revisions.MAX_EMPTY + 1);
-        assertThat(store.revision("first")).isGreaterThanOrEqualTo(known);
-        assertThat(store.snapshot("first").revision()).isGreaterThanOrEqualTo(known);
+        assertThat(store.entryCount()).isEqualTo(Revisions.MAX_EMPTY_SERVICES + 1);
+        assertThat(store.revision("first")).isGreaterThanOrEqualTo(lastRevision);
+        assertThat(store.snapshot("first").revision()).isGreaterThanOrEqualTo(lastRevision);
         fixture.register("first", "f-1");
         assertThat(store.revision("first")).isEqualTo(store.revision());
         assertThat(store.revision("stays")).isEqualTo(3);
@@ -219,29 +219,29 @@ class InstanceStoreTest {
             fixture.remove(service, "i-" + i);
         }
 
-        int remembered = IntStream.range(0, services)
+        int departureCount = IntStream.range(0, services)
                 .map(i -> store.snapshot("service-" + i).departures().size())
                 .sum();
-        assertThat(remembered).isBetween(Departures.MAX / 2, Departures.MAX);
+        assertThat(departureCount).isBetween(Departures.MAX_TOTAL / 2, Departures.MAX_TOTAL);
         fixture.register("service-0", "last");
         fixture.remove("service-0", "last");
         assertThat(store.snapshot("service-0").departures()).last().matches(d -> d.id().equals("last"));
     }
 
     @Test
-    void aRefusedRegistrationLeavesNoTrace() {
-        StoreFixture full = new StoreFixture(1);
-        full.register("orders", "o-1");
+    void keepsNoEntryForRejectedRegistration() {
+        StoreFixture fullFixture = new StoreFixture(1);
+        fullFixture.register("orders", "o-1");
         for (int i = 0; i < 100; i++) {
             String service = "service-" + i;
-            assertThatThrownBy(() -> full.register(service, "x")).isInstanceOf(RejectedRequestException.class);
+            assertThatThrownBy(() -> fullFixture.register(service, "x")).isInstanceOf(RejectedRequestException.class);
         }
-        assertThat(full.store.rememberedServices()).isEqualTo(1);
-        assertThat(full.store.revision()).isEqualTo(1);
+        assertThat(fullFixture.store.entryCount()).isEqualTo(1);
+        assertThat(fullFixture.store.revision()).isEqualTo(1);
     }
 
     @Test
-    void aSnapshotIsRenderedOnce() {
+    void serializesSnapshotOnce() {
         fixture.register("orders", "o-1");
         AtomicInteger renderings = new AtomicInteger();
 

@@ -10,19 +10,19 @@ import org.junit.jupiter.api.Test;
 
 class LeaseTest {
     private static final Duration TTL = Duration.ofSeconds(30);
-    private static final Duration TICK = Duration.ofNanos(1);
+    private static final Duration MIN_DURATION = Duration.ofNanos(1);
 
-    private final StoreFixture fixture = new StoreFixture().swept();
+    private final StoreFixture fixture = new StoreFixture().withSweeper();
 
     @Test
     @Tag("F15")
-    void aReadNeverShowsAnExpiredInstance() {
-        fixture.pass(Duration.ofMillis(300));
+    void hidesExpiredInstanceBeforeSweep() {
+        fixture.advance(Duration.ofMillis(300));
         fixture.register("orders", "o-1");
 
-        fixture.pass(TTL.minus(TICK));
+        fixture.advance(TTL.minus(MIN_DURATION));
         assertThat(fixture.ids("orders")).containsExactly("o-1");
-        fixture.pass(TICK);
+        fixture.advance(MIN_DURATION);
         assertThat(fixture.ids("orders")).isEmpty();
         assertThat(fixture.store.services()).isEmpty();
         assertThat(fixture.store.expirations()).isEqualTo(1);
@@ -34,7 +34,7 @@ class LeaseTest {
         fixture.register("orders", "o-1");
         fixture.changes.clear();
 
-        fixture.pass(TTL.plusSeconds(1));
+        fixture.advance(TTL.plusSeconds(1));
 
         assertThat(fixture.changes).containsExactly("orders");
         assertThat(fixture.store.instances()).isZero();
@@ -45,30 +45,31 @@ class LeaseTest {
         fixture.register("orders", "o-1");
         fixture.register("orders", "o-2");
         for (int beat = 0; beat < 10; beat++) {
-            fixture.pass(Duration.ofSeconds(10));
-            assertThat(fixture.beat("orders", "o-1")).isEqualTo(UpdateResult.DONE);
+            fixture.advance(Duration.ofSeconds(10));
+            assertThat(fixture.heartbeat("orders", "o-1")).isEqualTo(UpdateResult.DONE);
         }
         assertThat(fixture.ids("orders")).containsExactly("o-1");
-        assertThat(fixture.beat("orders", "o-2")).isEqualTo(UpdateResult.UNKNOWN);
+        assertThat(fixture.heartbeat("orders", "o-2")).isEqualTo(UpdateResult.UNKNOWN);
     }
 
     @Test
-    void aLateHeartbeatDoesNotReviveALeaseThatNoSweepHasSeenYet() {
-        fixture.pass(Duration.ofMillis(300));
+    void rejectsLateHeartbeatBeforeSweep() {
+        fixture.advance(Duration.ofMillis(300));
         fixture.register("orders", "o-1");
-        fixture.pass(TTL);
+        fixture.advance(TTL);
 
-        assertThat(fixture.beat("orders", "o-1")).isEqualTo(UpdateResult.UNKNOWN);
-        assertThat(fixture.beat("orders", "o-1", RegisteredStatus.DRAINING)).isEqualTo(UpdateResult.UNKNOWN);
+        assertThat(fixture.heartbeat("orders", "o-1")).isEqualTo(UpdateResult.UNKNOWN);
+        assertThat(fixture.heartbeat("orders", "o-1", RegisteredStatus.DRAINING))
+                .isEqualTo(UpdateResult.UNKNOWN);
         assertThat(fixture.remove("orders", "o-1")).isEqualTo(UpdateResult.UNKNOWN);
     }
 
     @Test
-    void aChangeOfStatusRenewsTheLease() {
+    void renewsLeaseOnStatusChange() {
         fixture.register("orders", "o-1");
-        fixture.pass(Duration.ofSeconds(29));
-        fixture.beat("orders", "o-1", RegisteredStatus.DRAINING);
-        fixture.pass(Duration.ofSeconds(29));
+        fixture.advance(Duration.ofSeconds(29));
+        fixture.heartbeat("orders", "o-1", RegisteredStatus.DRAINING);
+        fixture.advance(Duration.ofSeconds(29));
 
         assertThat(fixture.ids("orders")).containsExactly("o-1");
     }
@@ -82,11 +83,11 @@ class LeaseTest {
         fixture.clock.pause(Duration.ofMinutes(10));
 
         assertThat(fixture.ids("orders")).containsExactly("o-1", "o-2");
-        fixture.pass(Duration.ofSeconds(10));
-        assertThat(fixture.beat("orders", "o-1")).isEqualTo(UpdateResult.DONE);
-        fixture.pass(Duration.ofSeconds(20).minus(TICK));
+        fixture.advance(Duration.ofSeconds(10));
+        assertThat(fixture.heartbeat("orders", "o-1")).isEqualTo(UpdateResult.DONE);
+        fixture.advance(Duration.ofSeconds(20).minus(MIN_DURATION));
         assertThat(fixture.ids("orders")).containsExactly("o-1", "o-2");
-        fixture.pass(TICK);
+        fixture.advance(MIN_DURATION);
         assertThat(fixture.ids("orders")).containsExactly("o-1");
     }
 
@@ -95,26 +96,26 @@ class LeaseTest {
     void graceDoesNotAddUp() {
         fixture.clock.pause(Duration.ofMinutes(10));
         fixture.register("orders", "o-1");
-        fixture.pass(TTL);
+        fixture.advance(TTL);
 
         assertThat(fixture.ids("orders")).isEmpty();
     }
 
     @Test
     @Tag("F17")
-    void aReadBeforeTheFirstSweepExpiresNothing() {
+    void expiresNothingOnReadBeforeFirstSweep() {
         StoreFixture unswept = new StoreFixture();
         unswept.register("orders", "o-1");
-        unswept.pass(Duration.ofMinutes(10));
+        unswept.advance(Duration.ofMinutes(10));
 
         assertThat(unswept.ids("orders")).containsExactly("o-1");
-        assertThat(unswept.beat("orders", "o-1")).isEqualTo(UpdateResult.DONE);
+        assertThat(unswept.heartbeat("orders", "o-1")).isEqualTo(UpdateResult.DONE);
     }
 
     @Test
     void slightlyLateSweepIsNotAPause() {
         fixture.register("orders", "o-1");
-        fixture.pass(Duration.ofSeconds(20));
+        fixture.advance(Duration.ofSeconds(20));
         fixture.clock.pause(Duration.ofSeconds(10));
 
         assertThat(fixture.ids("orders")).isEmpty();
@@ -128,9 +129,9 @@ class LeaseTest {
         fixture.store.register(
                 StoreFixture.instance("orders", "o-2").timestamp(0L).build());
 
-        fixture.pass(TTL.minus(TICK));
+        fixture.advance(TTL.minus(MIN_DURATION));
         assertThat(fixture.ids("orders")).containsExactly("o-1", "o-2");
-        fixture.pass(TICK);
+        fixture.advance(MIN_DURATION);
         assertThat(fixture.ids("orders")).isEmpty();
     }
 

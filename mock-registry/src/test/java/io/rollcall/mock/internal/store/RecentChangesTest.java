@@ -9,30 +9,30 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RecentChangesTest {
-    private static final int EACH = 100;
+    private static final int CHANGES_PER_SERVICE = 100;
 
-    private final AtomicInteger all = new AtomicInteger();
+    private final AtomicInteger totalCount = new AtomicInteger();
 
     @Test
     @Tag("F38")
-    void allServicesShareTheRoom() {
+    void sharesLimitAcrossServices() {
         List<RecentChanges> services = new ArrayList<>();
-        for (long room = RecentChanges.MAX_TOTAL; room >= 0; room -= EACH) {
-            services.add(changed());
+        for (long capacity = RecentChanges.MAX_TOTAL; capacity >= 0; capacity -= CHANGES_PER_SERVICE) {
+            services.add(newChangeLog());
         }
 
-        assertThat(services.get(0).since(0)).hasSize(EACH);
-        assertThat(services.get(services.size() - 1).since(0)).isNull();
-        assertThat(all.get()).isLessThanOrEqualTo((int) RecentChanges.MAX_TOTAL);
+        assertThat(services.get(0).changedIdsSince(0)).hasSize(CHANGES_PER_SERVICE);
+        assertThat(services.get(services.size() - 1).changedIdsSince(0)).isNull();
+        assertThat(totalCount.get()).isLessThanOrEqualTo((int) RecentChanges.MAX_TOTAL);
 
-        services.get(0).forget();
-        assertThat(services.get(0).since(0)).isNull();
-        assertThat(changed().since(0)).hasSize(EACH);
+        services.get(0).clear();
+        assertThat(services.get(0).changedIdsSince(0)).isNull();
+        assertThat(newChangeLog().changedIdsSince(0)).hasSize(CHANGES_PER_SERVICE);
     }
 
-    private RecentChanges changed() {
-        RecentChanges service = new RecentChanges(all, 0);
-        for (int i = 0; i < EACH; i++) {
+    private RecentChanges newChangeLog() {
+        RecentChanges service = new RecentChanges(totalCount, 0);
+        for (int i = 0; i < CHANGES_PER_SERVICE; i++) {
             service.add("o-" + i);
         }
         service.publish(1);

@@ -29,7 +29,7 @@ final class StoreFixture {
     }
 
     /** Schedules the periodic sweep. */
-    StoreFixture swept() {
+    StoreFixture withSweeper() {
         clock.every("sweeper", Duration.ofSeconds(1), store::sweep);
         return this;
     }
@@ -42,11 +42,11 @@ final class StoreFixture {
         return store.register(instance(service, id).build());
     }
 
-    UpdateResult beat(String service, String id) {
+    UpdateResult heartbeat(String service, String id) {
         return store.heartbeat(service, id, null, InstanceStore.ANY_GENERATION);
     }
 
-    UpdateResult beat(String service, String id, RegisteredStatus status) {
+    UpdateResult heartbeat(String service, String id, RegisteredStatus status) {
         return store.heartbeat(service, id, status, InstanceStore.ANY_GENERATION);
     }
 
@@ -60,7 +60,7 @@ final class StoreFixture {
                 .toList();
     }
 
-    void pass(Duration time) {
+    void advance(Duration time) {
         clock.advance(time);
     }
 }

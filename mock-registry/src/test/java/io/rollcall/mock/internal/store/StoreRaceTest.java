@@ -34,7 +34,7 @@ class StoreRaceTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     @AfterEach
-    void endThreads() {
+    void stopThreads() {
         threads.shutdownNow();
     }
 
@@ -49,22 +49,22 @@ class StoreRaceTest {
             writer.get();
         }
 
-        int visible = 0;
+        int listedCount = 0;
         for (int service = 0; service < 4; service++) {
             Snapshot snapshot = store.snapshot("s-" + service);
-            visible += snapshot.instances().size();
+            listedCount += snapshot.instances().size();
             assertThat(snapshot.revision()).isEqualTo(store.revision("s-" + service));
             assertThat(snapshot.instances())
                     .extracting(RegisteredInstance::id)
                     .doesNotHaveDuplicates()
                     .isSorted();
         }
-        assertThat(store.instances()).isEqualTo(visible);
-        assertThat(store.services().stream().mapToInt(s -> s.instances()).sum()).isEqualTo(visible);
+        assertThat(store.instances()).isEqualTo(listedCount);
+        assertThat(store.services().stream().mapToInt(s -> s.instances()).sum()).isEqualTo(listedCount);
     }
 
     @Test
-    void aReaderNeverSeesARevisionFallOrTwoStatesOfOneRevision() throws Exception {
+    void readsMonotonicConsistentRevisionsDuringWrites() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         Future<Integer> reader = threads.submit((Callable<Integer>) () -> {
             Snapshot last = store.snapshot("s-0");
@@ -93,7 +93,7 @@ class StoreRaceTest {
         CyclicBarrier start = new CyclicBarrier(2);
         for (int round = 0; round < STEPS; round++) {
             boolean drained = round % 2 == 0;
-            Future<UpdateResult> beat = threads.submit(() -> {
+            Future<UpdateResult> heartbeat = threads.submit(() -> {
                 start.await();
                 return store.heartbeat("s-0", "i", RegisteredStatus.UP, InstanceStore.ANY_GENERATION);
             });
@@ -101,7 +101,7 @@ class StoreRaceTest {
             boolean done =
                     drained ? store.drains().drain("s-0", "i") : store.drains().resume("s-0", "i");
 
-            assertThat(done && beat.get() == UpdateResult.DONE).isTrue();
+            assertThat(done && heartbeat.get() == UpdateResult.DONE).isTrue();
             assertThat(store.find("s-0", "i").orElseThrow().status())
                     .as("round %d", round)
                     .isEqualTo(drained ? RegisteredStatus.DRAINING : RegisteredStatus.UP);
@@ -109,16 +109,16 @@ class StoreRaceTest {
     }
 
     @Test
-    void aHeartbeatThatWasAcceptedKeepsTheInstance() throws Exception {
+    void keepsInstanceIfRacingHeartbeatSucceeds() throws Exception {
         store.register(StoreFixture.instance("s-0", "i").build());
         for (int round = 0; round < 2_000; round++) {
-            sweptUntilTheLastNanosecondOfTheLease();
-            Future<UpdateResult> beat =
+            advanceToLastNanosecondOfLease();
+            Future<UpdateResult> heartbeat =
                     threads.submit(() -> store.heartbeat("s-0", "i", null, InstanceStore.ANY_GENERATION));
             clock.advance(Duration.ofNanos(1));
             store.sweep();
 
-            boolean accepted = beat.get() == UpdateResult.DONE;
+            boolean accepted = heartbeat.get() == UpdateResult.DONE;
             assertThat(store.snapshot("s-0").instances()).as("round %d", round).hasSize(accepted ? 1 : 0);
             store.register(StoreFixture.instance("s-0", "i").build());
         }
@@ -126,10 +126,10 @@ class StoreRaceTest {
 
     /** Runs the same race on a bare lease, often enough to hit the narrow window. */
     @Test
-    void aLeaseIsNeverBothRenewedAndEnded() throws Exception {
-        LeaseConfig rarelySwept =
+    void neverRenewsAndExpiresSameLease() throws Exception {
+        LeaseConfig config =
                 new LeaseConfig(Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofHours(1), Duration.ZERO);
-        LeaseTime time = new LeaseTime(clock, rarelySwept);
+        LeaseTime time = new LeaseTime(clock, config);
         RegisteredInstance instance = StoreFixture.instance("s-0", "i").build().instance();
         clock.advance(
                 Duration.ofNanos(1)); // A renewal must move the deadline past the expiry time that this test uses.
@@ -139,21 +139,21 @@ class StoreRaceTest {
                             () -> new Lease(instance, InstanceSize.of(instance), time, 0, 0, Origin.CLIENT, null))
                     .limit(2_000)
                     .toList();
-            Future<List<Boolean>> renewed = threads.submit(() -> {
+            Future<List<Boolean>> renewals = threads.submit(() -> {
                 start.await();
                 return leases.stream().map(lease -> lease.renew(time)).toList();
             });
             start.await();
-            List<Boolean> ended = leases.stream()
-                    .map(lease -> lease.endIfExpired(time, rarelySwept.ttl().toNanos()))
+            List<Boolean> expirations = leases.stream()
+                    .map(lease -> lease.endIfExpired(time, config.ttl().toNanos()))
                     .toList();
             for (int i = 0; i < leases.size(); i++) {
-                assertThat(ended.get(i)).isNotEqualTo(renewed.get().get(i));
+                assertThat(expirations.get(i)).isNotEqualTo(renewals.get().get(i));
             }
         }
     }
 
-    private void sweptUntilTheLastNanosecondOfTheLease() {
+    private void advanceToLastNanosecondOfLease() {
         for (int third = 0; third < 3; third++) {
             clock.advance(Duration.ofSeconds(10).minusNanos(third == 2 ? 1 : 0));
             store.sweep();

@@ -20,10 +20,10 @@ import tools.jackson.databind.JsonNode;
  */
 record AgentRegistration(String name, String id, List<Check> checks, boolean replacesChecks, JsonNode json) {
     private static final Pattern META_KEY = Pattern.compile("[A-Za-z0-9_-]{1,128}");
-    private static final int MAX_META = 512;
+    private static final int MAX_META_VALUE_LENGTH = 512;
 
     static AgentRegistration read(JsonNode body, boolean replacesChecks) {
-        JsonNode json = Definitions.service(body);
+        JsonNode json = Definitions.readService(body);
         String name = json.path("Name").asString("");
         if (name.isEmpty()) {
             throw RejectedRequestException.invalid("Name", null, "the service's name");
@@ -36,8 +36,9 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
         definitions.removeIf(JsonNode::isEmpty);
         List<Check> checks = new ArrayList<>();
         for (JsonNode definition : definitions) {
-            String only = "service:" + serviceId;
-            checks.add(Check.read(definition, definitions.size() == 1 ? only : only + ":" + (checks.size() + 1), name));
+            String baseCheckId = "service:" + serviceId;
+            checks.add(Check.read(
+                    definition, definitions.size() == 1 ? baseCheckId : baseCheckId + ":" + (checks.size() + 1), name));
         }
         return new AgentRegistration(name, serviceId, List.copyOf(checks), replacesChecks, json);
     }
@@ -50,7 +51,7 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
     /**
      * @param existing the instance that is already registered with this ID, or null. Its check statuses are preserved.
      */
-    RegistrationRequest request(@Nullable RegisteredInstance existing) {
+    RegistrationRequest toRequest(@Nullable RegisteredInstance existing) {
         String address = json.path("Address").asString("");
         JsonNode meta = json.path("Meta");
         RegistrationRequest.Builder builder = RegistrationRequest.of(
@@ -62,27 +63,28 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
         meta.properties()
                 .forEach(entry ->
                         addMeta(builder, entry.getKey(), entry.getValue().asString()));
-        ConsulInstance.KEPT.keep(builder, ConsulInstance.ID, id, null);
+        ConsulInstance.FIELDS.put(builder, ConsulInstance.ID, id, null);
         if (!json.path("Tags").isEmpty()) {
-            ConsulInstance.KEPT.keep(
+            ConsulInstance.FIELDS.put(
                     builder, ConsulInstance.TAGS, json.path("Tags").toString(), null);
         }
         addWeights(builder, meta);
-        List<Check> present = present(existing);
+        List<Check> mergedChecks = mergeChecks(existing);
         Map<String, String> entries = new HashMap<>();
-        ConsulInstance.put(entries, present);
+        ConsulInstance.putChecks(entries, mergedChecks);
         entries.forEach(builder::metadata);
-        return builder.status(ConsulInstance.status(present)).build();
+        return builder.status(ConsulInstance.status(mergedChecks)).build();
     }
 
     private static void addMeta(RegistrationRequest.Builder builder, String key, String value) {
         if (!META_KEY.matcher(key).matches()) {
             throw RejectedRequestException.invalid("Meta", key, "keys of 1 to 128 characters of A-Z a-z 0-9 _ -");
         }
-        if (value.length() > MAX_META) {
-            throw RejectedRequestException.invalid("Meta", value, "values of at most " + MAX_META + " characters");
+        if (value.length() > MAX_META_VALUE_LENGTH) {
+            throw RejectedRequestException.invalid(
+                    "Meta", value, "values of at most " + MAX_META_VALUE_LENGTH + " characters");
         }
-        ConsulInstance.KEPT.addMetadata(builder, key, value);
+        ConsulInstance.FIELDS.addMetadata(builder, key, value);
     }
 
     private void addWeights(RegistrationRequest.Builder builder, JsonNode meta) {
@@ -90,31 +92,32 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
         if (!weights.isObject()) {
             return;
         }
-        long passing = weights.path("Passing").asLong(0);
-        long warning = weights.path("Warning").asLong(0);
-        if (passing < 1 || passing > 65_535 || warning < 0 || warning > 65_535) {
+        long passingWeight = weights.path("Passing").asLong(0);
+        long warningWeight = weights.path("Warning").asLong(0);
+        if (passingWeight < 1 || passingWeight > 65_535 || warningWeight < 0 || warningWeight > 65_535) {
             throw RejectedRequestException.invalid("Weights", weights, "1 to 65535");
         }
-        ConsulInstance.KEPT.keep(builder, ConsulInstance.WEIGHTS, passing + "/" + warning, "1/1");
-        if (passing != 1 && !meta.has("weight")) {
-            ConsulInstance.KEPT.addWeight(builder, ConsulInstance.WEIGHT * passing, "");
+        ConsulInstance.FIELDS.put(builder, ConsulInstance.WEIGHTS, passingWeight + "/" + warningWeight, "1/1");
+        if (passingWeight != 1 && !meta.has("weight")) {
+            ConsulInstance.FIELDS.addWeight(builder, ConsulInstance.WEIGHT_SCALE * passingWeight, "");
         }
     }
 
-    private List<Check> present(@Nullable RegisteredInstance existing) {
+    private List<Check> mergeChecks(@Nullable RegisteredInstance existing) {
         if (existing == null) {
             return checks;
         }
-        Map<String, Check> before = new HashMap<>();
-        List<Check> present = new ArrayList<>();
-        ConsulInstance.storedChecks(existing).forEach(check -> before.put(check.id(), check));
+        Map<String, Check> storedChecks = new HashMap<>();
+        List<Check> mergedChecks = new ArrayList<>();
+        ConsulInstance.storedChecks(existing).forEach(check -> storedChecks.put(check.id(), check));
         for (Check check : checks) {
-            Check known = before.remove(check.id());
-            present.add(known == null ? check : check.with(known.status(), known.output()));
+            Check storedCheck = storedChecks.remove(check.id());
+            mergedChecks.add(
+                    storedCheck == null ? check : check.withStatus(storedCheck.status(), storedCheck.output()));
         }
         if (!replacesChecks) {
-            present.addAll(before.values());
+            mergedChecks.addAll(storedChecks.values());
         }
-        return present;
+        return mergedChecks;
     }
 }

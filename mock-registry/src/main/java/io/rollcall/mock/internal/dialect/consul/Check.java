@@ -17,25 +17,34 @@ import tools.jackson.databind.node.ObjectNode;
  * checks, are never executed and pass by default. Immutable.
  *
  * @param status {@code passing}, {@code warning} or {@code critical}
- * @param type the check type, such as {@code ttl}, {@code maintenance} or {@code http}
- * @param ttl the TTL in milliseconds, or 0 for other check types
- * @param removal how many milliseconds the check may stay critical before the service is removed, or 0 for no limit
+ * @param type the check type, such as {@code ttlMillis}, {@code maintenance} or {@code http}
+ * @param ttlMillis the TTL in milliseconds, or 0 for other check types
+ * @param removalDelayMillis how many milliseconds the check may stay critical before the service is removed, or 0 for
+ *     no limit
  */
-record Check(String id, String name, String status, String notes, String output, String type, long ttl, long removal) {
+record Check(
+        String id,
+        String name,
+        String status,
+        String notes,
+        String output,
+        String type,
+        long ttlMillis,
+        long removalDelayMillis) {
     static final String PASSING = "passing";
     static final String WARNING = "warning";
     static final String CRITICAL = "critical";
     static final String TTL = "ttl";
     private static final String MAINTENANCE = "maintenance";
     private static final Set<String> STATUSES = Set.of(PASSING, WARNING, CRITICAL);
-    private static final Duration MIN_REMOVAL = Duration.ofMinutes(1);
-    private static final int MAX_OUTPUT = 200;
+    private static final Duration MIN_REMOVAL_DELAY = Duration.ofMinutes(1);
+    private static final int MAX_OUTPUT_LENGTH = 200;
     /** Maps a field name in a check definition to the corresponding check type. */
     private static final Map<String, String> TYPES =
             Map.of("ScriptArgs", "script", "Args", "script", "AliasService", "alias");
 
     /** @throws RejectedRequestException if the string is not a Consul check status */
-    static String status(String status) {
+    static String requireValidStatus(String status) {
         if (!STATUSES.contains(status)) {
             throw RejectedRequestException.invalid("Status", status, "passing, warning or critical");
         }
@@ -47,40 +56,40 @@ record Check(String id, String name, String status, String notes, String output,
      * {@code service}.
      */
     static Check read(JsonNode definition, String id, String service) {
-        String type = type(definition);
-        long ttl = milliseconds(definition, "TTL");
-        long removal = milliseconds(definition, "DeregisterCriticalServiceAfter");
-        if (type.equals(TTL) ? ttl == 0 : milliseconds(definition, "Interval") == 0 && !type.equals("alias")) {
+        String type = readType(definition);
+        long ttlMillis = readMillis(definition, "TTL");
+        long removalDelayMillis = readMillis(definition, "DeregisterCriticalServiceAfter");
+        if (type.equals(TTL) ? ttlMillis == 0 : readMillis(definition, "Interval") == 0 && !type.equals("alias")) {
             throw RejectedRequestException.invalid("Check", definition, "a TTL, or an address with an Interval");
         }
         return new Check(
-                text(definition, "CheckID", id),
-                text(definition, "Name", "Service '" + service + "' check"),
-                status(text(definition, "Status", type.equals(TTL) ? CRITICAL : PASSING)),
-                text(definition, "Notes", ""),
+                readString(definition, "CheckID", id),
+                readString(definition, "Name", "Service '" + service + "' check"),
+                requireValidStatus(readString(definition, "Status", type.equals(TTL) ? CRITICAL : PASSING)),
+                readString(definition, "Notes", ""),
                 "",
                 type,
-                ttl,
-                removal == 0 ? 0 : Math.max(removal, MIN_REMOVAL.toMillis()));
+                ttlMillis,
+                removalDelayMillis == 0 ? 0 : Math.max(removalDelayMillis, MIN_REMOVAL_DELAY.toMillis()));
     }
 
-    private static String text(JsonNode definition, String field, String otherwise) {
+    private static String readString(JsonNode definition, String field, String defaultValue) {
         String text = definition.path(field).asString("");
-        return text.isEmpty() ? otherwise : text;
+        return text.isEmpty() ? defaultValue : text;
     }
 
     /**
      * Reads a duration field and rounds it up to milliseconds. Returns 0 if the field is absent. A plain JSON number is
      * read as nanoseconds.
      */
-    private static long milliseconds(JsonNode definition, String field) {
+    private static long readMillis(JsonNode definition, String field) {
         JsonNode value = definition.path(field);
         Duration duration =
-                value.isString() ? GoDuration.of(field, value.asString()) : Duration.ofNanos(value.asLong(0));
+                value.isString() ? GoDuration.parse(field, value.asString()) : Duration.ofNanos(value.asLong(0));
         return duration.plusNanos(999_999).toMillis();
     }
 
-    private static String type(JsonNode definition) {
+    private static String readType(JsonNode definition) {
         for (String type : List.of("HTTP", "TCP", "GRPC", "ScriptArgs", "Args", "AliasService")) {
             if (!definition.path(type).isMissingNode()) {
                 return TYPES.getOrDefault(type, type.toLowerCase(Locale.ROOT));
@@ -99,7 +108,7 @@ record Check(String id, String name, String status, String notes, String output,
     }
 
     boolean isTtl() {
-        return ttl > 0;
+        return ttlMillis > 0;
     }
 
     boolean isMaintenance() {
@@ -110,13 +119,22 @@ record Check(String id, String name, String status, String notes, String output,
         return status.equals(CRITICAL);
     }
 
-    Check with(String newStatus, String newOutput) {
-        String shown = newOutput.length() <= MAX_OUTPUT ? newOutput : newOutput.substring(0, MAX_OUTPUT);
-        return new Check(id, name, newStatus, notes, shown.replaceAll("\\p{Cntrl}", " "), type, ttl, removal);
+    Check withStatus(String newStatus, String newOutput) {
+        String truncatedOutput =
+                newOutput.length() <= MAX_OUTPUT_LENGTH ? newOutput : newOutput.substring(0, MAX_OUTPUT_LENGTH);
+        return new Check(
+                id,
+                name,
+                newStatus,
+                notes,
+                truncatedOutput.replaceAll("\\p{Cntrl}", " "),
+                type,
+                ttlMillis,
+                removalDelayMillis);
     }
 
     /** Serializes this check for storage in the instance's metadata. */
-    String text() {
+    String serialize() {
         return DialectJson.object()
                 .put("id", id)
                 .put("name", name)
@@ -124,35 +142,35 @@ record Check(String id, String name, String status, String notes, String output,
                 .put("notes", notes)
                 .put("output", output)
                 .put("type", type)
-                .put("ttl", ttl)
-                .put("removal", removal)
+                .put("ttl", ttlMillis)
+                .put("removal", removalDelayMillis)
                 .toString();
     }
 
-    /** Parses a check that {@link #text()} serialized. Returns null if the string is not a valid check. */
-    static @Nullable Check of(String text) {
+    /** Parses a check that {@link #readString()} serialized. Returns null if the string is not a valid check. */
+    static @Nullable Check parse(String text) {
         try {
-            JsonNode json = DialectJson.object(text.getBytes(StandardCharsets.UTF_8));
+            JsonNode json = DialectJson.parseObject(text.getBytes(StandardCharsets.UTF_8));
             return new Check(
                     DialectJson.text(json, "id", ""),
                     DialectJson.text(json, "name", ""),
-                    status(DialectJson.text(json, "status", PASSING)),
+                    requireValidStatus(DialectJson.text(json, "status", PASSING)),
                     DialectJson.text(json, "notes", ""),
                     DialectJson.text(json, "output", ""),
                     DialectJson.text(json, "type", ""),
                     json.path("ttl").asLong(0),
                     json.path("removal").asLong(0));
-        } catch (RejectedRequestException notFromHere) {
+        } catch (RejectedRequestException e) {
             return null;
         }
     }
 
-    ObjectNode json(ConsulInstance instance) {
-        return json(instance.id(), instance.name(), instance.tags(), instance.index());
+    ObjectNode toJson(ConsulInstance instance) {
+        return toJson(instance.id(), instance.name(), instance.tags(), instance.index());
     }
 
     /** Converts this check to JSON. For a node check, the service ID and name are empty. */
-    ObjectNode json(String serviceId, String serviceName, List<String> tags, long index) {
+    ObjectNode toJson(String serviceId, String serviceName, List<String> tags, long index) {
         ObjectNode json = DialectJson.object()
                 .put("Node", ConsulNode.NAME)
                 .put("CheckID", id)

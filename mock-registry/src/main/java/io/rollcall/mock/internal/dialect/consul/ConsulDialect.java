@@ -41,10 +41,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** Emulates the HTTP API of a Consul agent in a single-node datacenter. Thread-safe. */
 public final class ConsulDialect implements Dialect {
     /** The name of the wildcard path parameter. The parameter holds an ID, which may contain slashes. */
-    private static final String REST = "*";
+    private static final String ID_PARAMETER = "*";
 
-    private static final Set<String> TRUE = Set.of("true", "t", "1");
-    private static final Set<String> FALSE = Set.of("false", "f", "0");
+    private static final Set<String> TRUE_VALUES = Set.of("true", "t", "1");
+    private static final Set<String> FALSE_VALUES = Set.of("false", "f", "0");
 
     private final InstanceStore store;
     private final InstanceLocator byId;
@@ -52,12 +52,13 @@ public final class ConsulDialect implements Dialect {
 
     public ConsulDialect(InstanceStore store) {
         this.store = store;
-        this.byId =
-                new InstanceLocator(store, (instance, id) -> of(instance).id().equals(id));
-        this.byCheck = new InstanceLocator(store, (instance, id) -> of(instance).hasCheck(id));
+        this.byId = new InstanceLocator(
+                store, (instance, id) -> toConsul(instance).id().equals(id));
+        this.byCheck =
+                new InstanceLocator(store, (instance, id) -> toConsul(instance).hasCheck(id));
     }
 
-    private static ConsulInstance of(RegisteredInstance instance) {
+    private static ConsulInstance toConsul(RegisteredInstance instance) {
         return new ConsulInstance(instance, false, 0);
     }
 
@@ -83,10 +84,10 @@ public final class ConsulDialect implements Dialect {
         return List.of(
                 new DialectRoute("PUT", "/v1/agent/service/register", REGISTER, this::register),
                 new DialectRoute("PUT", "/v1/agent/service/deregister/*", DEREGISTER, this::deregister),
-                new DialectRoute("PUT", "/v1/agent/service/maintenance/*", HEARTBEAT, this::maintain),
-                new DialectRoute("PUT", "/v1/agent/check/pass/*", HEARTBEAT, check(Check.PASSING)),
-                new DialectRoute("PUT", "/v1/agent/check/warn/*", HEARTBEAT, check(Check.WARNING)),
-                new DialectRoute("PUT", "/v1/agent/check/fail/*", HEARTBEAT, check(Check.CRITICAL)),
+                new DialectRoute("PUT", "/v1/agent/service/maintenance/*", HEARTBEAT, this::setMaintenance),
+                new DialectRoute("PUT", "/v1/agent/check/pass/*", HEARTBEAT, checkUpdater(Check.PASSING)),
+                new DialectRoute("PUT", "/v1/agent/check/warn/*", HEARTBEAT, checkUpdater(Check.WARNING)),
+                new DialectRoute("PUT", "/v1/agent/check/fail/*", HEARTBEAT, checkUpdater(Check.CRITICAL)),
                 new DialectRoute("PUT", "/v1/agent/check/update/*", HEARTBEAT, this::updateCheck),
                 new DialectRoute("PUT", "/v1/agent/check/deregister/*", HEARTBEAT, this::removeCheck),
                 new DialectRoute("GET", "/v1/agent/service/*", INSTANCES, request -> agentService(request, false)),
@@ -96,14 +97,17 @@ public final class ConsulDialect implements Dialect {
                         "GET",
                         "/v1/agent/services",
                         INSTANCES,
-                        request -> agent("ID", instance -> List.of(instance.service()))),
+                        request -> listAgentEntries("ID", instance -> List.of(instance.serviceJson()))),
                 new DialectRoute(
-                        "GET", "/v1/agent/checks", INSTANCES, request -> agent("CheckID", ConsulInstance::checksJson)),
-                new DialectRoute("GET", "/v1/agent/self", SERVICES, constant(ConsulDialect::self)),
-                list("/v1/health/service/{service}", ConsulDialect::health),
-                list("/v1/health/checks/{service}", (request, instance) -> instance.checksJson().stream()),
-                list("/v1/catalog/service/{service}", (request, instance) -> Stream.of(instance.catalog())),
-                new DialectRoute("GET", "/v1/catalog/services", SERVICES, this::services),
+                        "GET",
+                        "/v1/agent/checks",
+                        INSTANCES,
+                        request -> listAgentEntries("CheckID", ConsulInstance::checksJson)),
+                new DialectRoute("GET", "/v1/agent/self", SERVICES, constant(ConsulDialect::describeAgent)),
+                listRoute("/v1/health/service/{service}", ConsulDialect::health),
+                listRoute("/v1/health/checks/{service}", (request, instance) -> instance.checksJson().stream()),
+                listRoute("/v1/catalog/service/{service}", (request, instance) -> Stream.of(instance.catalogJson())),
+                new DialectRoute("GET", "/v1/catalog/services", SERVICES, this::listServices),
                 new DialectRoute("GET", "/v1/catalog/nodes", SERVICES, constant(() -> "[" + ConsulNode.json() + "]")),
                 new DialectRoute(
                         "GET",
@@ -114,13 +118,13 @@ public final class ConsulDialect implements Dialect {
                 new DialectRoute("GET", "/v1/status/peers", SERVICES, constant(() -> "[\"127.0.0.1:8300\"]")));
     }
 
-    private DialectRoute list(
+    private DialectRoute listRoute(
             String path, BiFunction<DialectRequest, ConsulInstance, Stream<? extends JsonNode>> json) {
         return new DialectRoute(
-                "GET", path, INSTANCES, request -> list(request, instance -> json.apply(request, instance)));
+                "GET", path, INSTANCES, request -> listInstances(request, instance -> json.apply(request, instance)));
     }
 
-    private static String self() {
+    private static String describeAgent() {
         ObjectNode self = DialectJson.object();
         self.putObject("Config")
                 .put("Datacenter", ConsulNode.DATACENTER)
@@ -134,7 +138,7 @@ public final class ConsulDialect implements Dialect {
     /** Builds the JSON lazily, because most registries never serve a Consul client. */
     private static DialectRoute.Reader constant(Supplier<String> json) {
         return request -> Action.ofAll(access ->
-                Reply.json(200, json.get().getBytes(StandardCharsets.UTF_8)).with(headers(access.revision())));
+                Reply.json(200, json.get().getBytes(StandardCharsets.UTF_8)).withHeaders(headers(access.revision())));
     }
 
     /** Converts a registry revision to a Consul index. Consul indexes start at 1, whereas revisions start at 0. */
@@ -151,26 +155,27 @@ public final class ConsulDialect implements Dialect {
     }
 
     private Action register(DialectRequest request) {
-        AgentRegistration definition =
-                AgentRegistration.read(DialectJson.object(request.body()), request.flag("replace-existing-checks"));
+        AgentRegistration definition = AgentRegistration.read(
+                DialectJson.parseObject(request.body()), request.flag("replace-existing-checks"));
         // Build the request once just to validate it. An invalid registration is then rejected before any injected
         // fault applies.
-        definition.request(null);
+        definition.toRequest(null);
         String id = definition.instanceId();
         return Action.of(definition.name(), id, access -> {
             // If the instance ID was previously registered under a different service, remove that old registration.
             byId.findCached(definition.id())
-                    .filter(known -> !known.serviceName().equals(definition.name()))
-                    .ifPresent(known -> access.deregister(known.serviceName(), known.id()));
-            access.register(definition.request(store.find(definition.name(), id).orElse(null)));
-            byId.remember(definition.id(), definition.name(), id);
+                    .filter(oldInstance -> !oldInstance.serviceName().equals(definition.name()))
+                    .ifPresent(oldInstance -> access.deregister(oldInstance.serviceName(), oldInstance.id()));
+            access.register(
+                    definition.toRequest(store.find(definition.name(), id).orElse(null)));
+            byId.addToCache(definition.id(), definition.name(), id);
             return Reply.empty(200);
         });
     }
 
     private Action deregister(DialectRequest request) {
-        return of(
-                byId.find(request.path(REST)),
+        return instanceAction(
+                byId.find(request.path(ID_PARAMETER)),
                 request,
                 (access, instance) -> {
                     access.deregister(instance.serviceName(), instance.id());
@@ -179,85 +184,85 @@ public final class ConsulDialect implements Dialect {
                 Reply.empty(200));
     }
 
-    private Action maintain(DialectRequest request) {
-        String id = request.path(REST);
-        String wanted = request.requireQuery("enable").toLowerCase(Locale.ROOT);
-        boolean enable = TRUE.contains(wanted);
-        if (!enable && !FALSE.contains(wanted)) {
-            throw RejectedRequestException.invalid("enable", wanted, "true or false");
+    private Action setMaintenance(DialectRequest request) {
+        String id = request.path(ID_PARAMETER);
+        String enableParameter = request.requireQuery("enable").toLowerCase(Locale.ROOT);
+        boolean enable = TRUE_VALUES.contains(enableParameter);
+        if (!enable && !FALSE_VALUES.contains(enableParameter)) {
+            throw RejectedRequestException.invalid("enable", enableParameter, "true or false");
         }
         String reason = request.query("reason", "");
-        return of(
+        return instanceAction(
                 byId.find(id),
                 request,
                 (access, instance) -> {
-                    change(access, instance, checks -> {
-                        List<Check> changed = new ArrayList<>(checks);
-                        changed.removeIf(Check::isMaintenance);
+                    changeChecks(access, instance, checks -> {
+                        List<Check> newChecks = new ArrayList<>(checks);
+                        newChecks.removeIf(Check::isMaintenance);
                         if (enable) {
-                            changed.add(Check.maintenance(id, reason));
+                            newChecks.add(Check.maintenance(id, reason));
                         }
-                        return changed;
+                        return newChecks;
                     });
                     return Reply.empty(200);
                 },
-                Reply.text(404, "No service registered with ID \"" + request.pathForDisplay(REST) + "\""));
+                Reply.text(404, "No service registered with ID \"" + request.pathForDisplay(ID_PARAMETER) + "\""));
     }
 
-    private DialectRoute.Reader check(String status) {
-        return request -> update(request, status, request.query("note", ""));
+    private DialectRoute.Reader checkUpdater(String status) {
+        return request -> setCheckStatus(request, status, request.query("note", ""));
     }
 
     private Action updateCheck(DialectRequest request) {
-        JsonNode update = Definitions.update(DialectJson.object(request.body()));
-        return update(
+        JsonNode update = Definitions.readUpdate(DialectJson.parseObject(request.body()));
+        return setCheckStatus(
                 request,
-                Check.status(update.path("Status").asString("")),
+                Check.requireValidStatus(update.path("Status").asString("")),
                 update.path("Output").asString(""));
     }
 
     private static Reply unknownCheck(DialectRequest request) {
         return Reply.text(
                 404,
-                "Unknown check ID \"" + request.pathForDisplay(REST)
+                "Unknown check ID \"" + request.pathForDisplay(ID_PARAMETER)
                         + "\". Ensure that the check ID is passed, not the check name.");
     }
 
-    private Action update(DialectRequest request, String status, String output) {
-        String id = request.path(REST);
-        Reply unknown = unknownCheck(request);
-        return of(
+    private Action setCheckStatus(DialectRequest request, String status, String output) {
+        String id = request.path(ID_PARAMETER);
+        Reply unknownReply = unknownCheck(request);
+        return instanceAction(
                 byCheck.find(id),
                 request,
                 (access, instance) -> {
-                    ConsulInstance known = of(instance);
-                    Check check = known.checks().stream()
-                            .filter(each -> each.id().equals(id))
+                    ConsulInstance consulInstance = toConsul(instance);
+                    Check check = consulInstance.checks().stream()
+                            .filter(candidate -> candidate.id().equals(id))
                             .findAny()
                             .orElseThrow();
                     if (!check.isTtl()) {
-                        return unknown;
+                        return unknownReply;
                     }
-                    Check updated = check.with(status, output);
-                    if (updated.equals(check)) {
-                        boolean renews = known.isLease(check);
+                    Check updatedCheck = check.withStatus(status, output);
+                    if (updatedCheck.equals(check)) {
+                        boolean renews = consulInstance.isLeaseCheck(check);
                         return !renews || access.renew(instance.serviceName(), instance.id()) == UpdateResult.DONE
                                 ? Reply.empty(200)
-                                : unknown;
+                                : unknownReply;
                     }
-                    UpdateResult result = change(access, instance, checks -> replaceCheck(checks, updated));
-                    return result == UpdateResult.DONE ? Reply.empty(200) : unknown;
+                    UpdateResult result = changeChecks(access, instance, checks -> replaceCheck(checks, updatedCheck));
+                    return result == UpdateResult.DONE ? Reply.empty(200) : unknownReply;
                 },
-                unknown);
+                unknownReply);
     }
 
     private Action removeCheck(DialectRequest request) {
-        String id = request.path(REST);
-        return of(
+        String id = request.path(ID_PARAMETER);
+        return instanceAction(
                 byCheck.find(id),
                 request,
                 (access, instance) -> {
-                    change(
+                    changeChecks(
                             access,
                             instance,
                             checks -> checks.stream()
@@ -269,17 +274,20 @@ public final class ConsulDialect implements Dialect {
     }
 
     /** Updates the checks of an instance and recomputes its status. */
-    private static UpdateResult change(
+    private static UpdateResult changeChecks(
             StoreAccess access, RegisteredInstance instance, UnaryOperator<List<Check>> change) {
-        return access.update(instance.serviceName(), instance.id(), present -> ConsulInstance.with(present, change));
+        return access.update(
+                instance.serviceName(),
+                instance.id(),
+                currentInstance -> ConsulInstance.withChecks(currentInstance, change));
     }
 
-    private static List<Check> replaceCheck(List<Check> checks, Check updated) {
+    private static List<Check> replaceCheck(List<Check> checks, Check updatedCheck) {
         if (checks.isEmpty()) {
-            return List.of(updated);
+            return List.of(updatedCheck);
         }
         return checks.stream()
-                .map(check -> check.id().equals(updated.id()) ? updated : check)
+                .map(check -> check.id().equals(updatedCheck.id()) ? updatedCheck : check)
                 .toList();
     }
 
@@ -288,39 +296,44 @@ public final class ConsulDialect implements Dialect {
         Reply perform(StoreAccess access, RegisteredInstance instance);
     }
 
-    private static Action of(Optional<RegisteredInstance> found, DialectRequest request, Step step, Reply otherwise) {
-        return found.map(instance ->
+    private static Action instanceAction(
+            Optional<RegisteredInstance> target, DialectRequest request, Step step, Reply notFoundReply) {
+        return target.map(instance ->
                         Action.of(instance.serviceName(), instance.id(), access -> step.perform(access, instance)))
                 .orElseGet(() -> new Action(
-                        List.of(), InstanceValidator.legalId(request.path(REST)), null, access -> otherwise));
+                        List.of(),
+                        InstanceValidator.legalId(request.path(ID_PARAMETER)),
+                        null,
+                        access -> notFoundReply));
     }
 
     private Action agentService(DialectRequest request, boolean withHealth) {
-        String id = request.path(REST);
-        return of(
+        String id = request.path(ID_PARAMETER);
+        return instanceAction(
                 byId.find(id),
                 request,
                 (access, instance) -> {
-                    ConsulInstance known = of(instance);
+                    ConsulInstance consulInstance = toConsul(instance);
                     return withHealth
-                            ? Reply.json(known.healthCode(), DialectJson.bytes(known.agentHealth()))
-                            : Reply.json(200, DialectJson.bytes(known.service()));
+                            ? Reply.json(
+                                    consulInstance.healthCode(), DialectJson.bytes(consulInstance.agentHealthJson()))
+                            : Reply.json(200, DialectJson.bytes(consulInstance.serviceJson()));
                 },
-                Reply.text(404, "unknown service ID: " + request.pathForDisplay(REST)));
+                Reply.text(404, "unknown service ID: " + request.pathForDisplay(ID_PARAMETER)));
     }
 
     /**
-     * Returns a JSON object with entries for all instances. The parameter {@code id} names the field that is used as
-     * the key.
+     * Returns a JSON object with entries for all instances. The parameter {@code keyField} names the field that is used
+     * as the key.
      */
-    private static Action agent(String id, Function<ConsulInstance, List<? extends JsonNode>> parts) {
-        return Action.ofAll(access -> DialectJson.list(json -> {
+    private static Action listAgentEntries(String keyField, Function<ConsulInstance, List<? extends JsonNode>> parts) {
+        return Action.ofAll(access -> DialectJson.streamingReply(json -> {
             json.writeStartObject();
             for (RegisteredService service : access.services()) {
                 instances(access.snapshot(service.name()))
                         .flatMap(instance -> parts.apply(instance).stream())
                         .forEach(part -> {
-                            json.writeName(part.path(id).asString());
+                            json.writeName(part.path(keyField).asString());
                             json.writeTree(part);
                         });
             }
@@ -334,11 +347,11 @@ public final class ConsulDialect implements Dialect {
     }
 
     /** Lists the instances of a service. A blocking query first waits until the service changes. */
-    private Action list(DialectRequest request, Function<ConsulInstance, Stream<? extends JsonNode>> json) {
+    private Action listInstances(DialectRequest request, Function<ConsulInstance, Stream<? extends JsonNode>> json) {
         String name = request.path("service");
-        Action leftOut = Queries.rejectOtherDatacenter(request);
-        if (leftOut != null) {
-            return leftOut;
+        Action rejection = Queries.rejectOtherDatacenter(request);
+        if (rejection != null) {
+            return rejection;
         }
         return Action.of(name, access -> {
                     Snapshot service = access.snapshot(name);
@@ -346,9 +359,9 @@ public final class ConsulDialect implements Dialect {
                             .filter(instance -> hasTags(request, instance))
                             .flatMap(json)
                             .iterator();
-                    return DialectJson.array(list).with(headers(service.revision()));
+                    return DialectJson.arrayReply(list).withHeaders(headers(service.revision()));
                 })
-                .after(Queries.change(request, name));
+                .withAwaitedChange(Queries.awaitedChange(request, name));
     }
 
     private static boolean hasTags(DialectRequest request, ConsulInstance instance) {
@@ -357,16 +370,16 @@ public final class ConsulDialect implements Dialect {
     }
 
     private static Stream<? extends JsonNode> health(DialectRequest request, ConsulInstance instance) {
-        return request.flag("passing") && !instance.isPassing() ? Stream.empty() : Stream.of(instance.health());
+        return request.flag("passing") && !instance.isPassing() ? Stream.empty() : Stream.of(instance.healthJson());
     }
 
-    private Action services(DialectRequest request) {
-        Action leftOut = Queries.rejectOtherDatacenter(request);
-        return leftOut != null
-                ? leftOut
+    private Action listServices(DialectRequest request) {
+        Action rejection = Queries.rejectOtherDatacenter(request);
+        return rejection != null
+                ? rejection
                 : Action.ofAll(access -> {
                             long revision = access.revision();
-                            return DialectJson.list(json -> {
+                            return DialectJson.streamingReply(json -> {
                                         json.writeStartObject();
                                         writeTags(json, "consul", Stream.of());
                                         access.services()
@@ -376,9 +389,9 @@ public final class ConsulDialect implements Dialect {
                                                         instances(access.snapshot(service.name()))));
                                         json.writeEndObject();
                                     })
-                                    .with(headers(revision));
+                                    .withHeaders(headers(revision));
                         })
-                        .after(Queries.change(request, null));
+                        .withAwaitedChange(Queries.awaitedChange(request, null));
     }
 
     private static void writeTags(JsonGenerator json, String service, Stream<ConsulInstance> instances) {

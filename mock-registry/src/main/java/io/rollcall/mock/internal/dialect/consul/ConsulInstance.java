@@ -25,13 +25,13 @@ import tools.jackson.databind.node.ObjectNode;
  * @param index the Consul index of the service's last change
  */
 record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long index) {
-    static final DialectFields KEPT = new DialectFields("consul.");
+    static final DialectFields FIELDS = new DialectFields("consul.");
     static final String ID = "id";
     static final String TAGS = "tags";
     static final String WEIGHTS = "weights";
-    private static final String CHECK = "check.";
+    private static final String CHECK_PREFIX = "check.";
     /** The Rollcall weight that corresponds to a Consul weight of 1. */
-    static final int WEIGHT = 100;
+    static final int WEIGHT_SCALE = 100;
 
     String name() {
         return registered.serviceName();
@@ -39,12 +39,12 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
 
     /** Returns the Consul service ID, or the instance ID if the instance registered through another protocol. */
     String id() {
-        return KEPT.get(registered, ID, registered.id());
+        return FIELDS.get(registered, ID, registered.id());
     }
 
     List<String> tags() {
         List<String> tags = new ArrayList<>();
-        String text = KEPT.get(registered, TAGS, "");
+        String text = FIELDS.get(registered, TAGS, "");
         if (!text.isEmpty()) {
             DialectJson.parse(text.getBytes(StandardCharsets.UTF_8))
                     .ifPresent(array -> array.forEach(tag -> tags.add(tag.asString(""))));
@@ -61,10 +61,10 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
             return List.of(statusCheck());
         }
         List<Check> checks = storedChecks(registered);
-        Optional<Check> lease = lease(checks);
+        Optional<Check> leaseCheck = findLeaseCheck(checks);
         return checks.stream()
-                .map(check -> isOverdue && lease.isPresent() && check.equals(lease.get())
-                        ? check.with(Check.CRITICAL, "TTL expired")
+                .map(check -> isOverdue && leaseCheck.isPresent() && check.equals(leaseCheck.get())
+                        ? check.withStatus(Check.CRITICAL, "TTL expired")
                         : check)
                 .toList();
     }
@@ -87,13 +87,13 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
 
     /** Returns whether the instance registered through a protocol other than Consul's. */
     private static boolean isForeign(RegisteredInstance instance) {
-        return !instance.metadata().containsKey(KEPT.key(ID));
+        return !instance.metadata().containsKey(FIELDS.key(ID));
     }
 
     static List<Check> storedChecks(RegisteredInstance instance) {
         List<Check> checks = new ArrayList<>();
         new TreeMap<>(instance.metadata()).forEach((key, value) -> {
-            Check check = key.startsWith(KEPT.key(CHECK)) ? Check.of(value) : null;
+            Check check = key.startsWith(FIELDS.key(CHECK_PREFIX)) ? Check.parse(value) : null;
             if (check != null) {
                 checks.add(check);
             }
@@ -104,8 +104,8 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
     /**
      * Returns the check with the shortest TTL. Each update of the returned check counts as a heartbeat of the instance.
      */
-    private static Optional<Check> lease(List<Check> checks) {
-        return checks.stream().filter(Check::isTtl).min(Comparator.comparingLong(Check::ttl));
+    private static Optional<Check> findLeaseCheck(List<Check> checks) {
+        return checks.stream().filter(Check::isTtl).min(Comparator.comparingLong(Check::ttlMillis));
     }
 
     /**
@@ -121,24 +121,27 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
     }
 
     /** Returns whether an update to the check acts as the instance's heartbeat. */
-    boolean isLease(Check check) {
+    boolean isLeaseCheck(Check check) {
         return isForeign(registered)
-                || lease(storedChecks(registered))
-                        .filter(lease -> lease.id().equals(check.id()))
+                || findLeaseCheck(storedChecks(registered))
+                        .filter(leaseCheck -> leaseCheck.id().equals(check.id()))
                         .isPresent();
     }
 
     /** Replaces the checks in the metadata, and derives the lease duration from the new checks. */
-    static void put(Map<String, String> metadata, List<Check> checks) {
-        metadata.keySet().removeIf(key -> key.startsWith(KEPT.key(CHECK)));
+    static void putChecks(Map<String, String> metadata, List<Check> checks) {
+        metadata.keySet().removeIf(key -> key.startsWith(FIELDS.key(CHECK_PREFIX)));
         for (int i = 0; i < checks.size(); i++) {
-            metadata.put(KEPT.key(CHECK + i), checks.get(i).text());
+            metadata.put(FIELDS.key(CHECK_PREFIX + i), checks.get(i).serialize());
         }
-        metadata.remove(LeaseTerms.GRACE);
-        Optional<Check> lease = lease(checks);
+        metadata.remove(LeaseTerms.GRACE_KEY);
+        Optional<Check> leaseCheck = findLeaseCheck(checks);
         metadata.putAll(LeaseTerms.entries(
-                lease.map(check -> Duration.ofMillis(check.ttl())).orElse(LeaseTerms.FOREVER),
-                lease.map(check -> check.removal() == 0 ? LeaseTerms.FOREVER : Duration.ofMillis(check.removal()))
+                leaseCheck.map(check -> Duration.ofMillis(check.ttlMillis())).orElse(LeaseTerms.MAX_DURATION),
+                leaseCheck
+                        .map(check -> check.removalDelayMillis() == 0
+                                ? LeaseTerms.MAX_DURATION
+                                : Duration.ofMillis(check.removalDelayMillis()))
                         .orElse(Duration.ZERO)));
     }
 
@@ -151,14 +154,14 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
     }
 
     /** Returns a copy of the instance with modified checks. */
-    static RegisteredInstance with(RegisteredInstance instance, UnaryOperator<List<Check>> change) {
+    static RegisteredInstance withChecks(RegisteredInstance instance, UnaryOperator<List<Check>> change) {
         List<Check> checks = change.apply(storedChecks(instance));
         if (isForeign(instance)) {
             // The instance did not register through the Consul API, so Consul checks do not control its lease. Change
             // only the status.
             return instance.withStatus(status(checks));
         }
-        return DialectFields.copyWith(instance, status(checks), metadata -> put(metadata, checks));
+        return DialectFields.copyWith(instance, status(checks), metadata -> putChecks(metadata, checks));
     }
 
     boolean isPassing() {
@@ -187,20 +190,21 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
     }
 
     /** Returns the instance as JSON for {@code /v1/agent/health/service/id}. */
-    ObjectNode agentHealth() {
+    ObjectNode agentHealthJson() {
         ObjectNode json = DialectJson.object().put("AggregatedStatus", aggregatedStatus());
-        json.set("Service", service());
+        json.set("Service", serviceJson());
         json.putArray("Checks").addAll(checksJson());
         return json;
     }
 
     private int weight(int index) {
-        String[] weights = KEPT.get(registered, WEIGHTS, "").split("/", -1);
+        String[] weights = FIELDS.get(registered, WEIGHTS, "").split("/", -1);
         if (weights.length == 2 && weights[index].matches("[0-9]{1,5}")) {
             return Integer.parseInt(weights[index]);
         }
-        int here = Integer.parseInt(registered.metadata().getOrDefault("weight", Integer.toString(WEIGHT)));
-        return index == 0 ? Math.max(1, Math.round((float) here / WEIGHT)) : 1;
+        int rollcallWeight =
+                Integer.parseInt(registered.metadata().getOrDefault("weight", Integer.toString(WEIGHT_SCALE)));
+        return index == 0 ? Math.max(1, Math.round((float) rollcallWeight / WEIGHT_SCALE)) : 1;
     }
 
     private ObjectNode weights() {
@@ -208,14 +212,14 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
     }
 
     private void addMeta(ObjectNode meta) {
-        KEPT.metadata(registered).forEach(meta::put);
+        FIELDS.metadata(registered).forEach(meta::put);
         if (registered.secure() && isForeign(registered)) {
             meta.put("secure", "true");
         }
     }
 
     /** Returns the instance as JSON for {@code /v1/agent/services}. */
-    ObjectNode service() {
+    ObjectNode serviceJson() {
         ObjectNode json = DialectJson.object().put("ID", id()).put("Service", name());
         tags().forEach(json.putArray("Tags")::add);
         addMeta(json.putObject("Meta"));
@@ -224,20 +228,20 @@ record ConsulInstance(RegisteredInstance registered, boolean isOverdue, long ind
     }
 
     /** Returns the instance as JSON for {@code /v1/health/service}. */
-    ObjectNode health() {
+    ObjectNode healthJson() {
         ObjectNode json = DialectJson.object();
         json.set("Node", ConsulNode.json());
-        json.set("Service", service().put("CreateIndex", index).put("ModifyIndex", index));
+        json.set("Service", serviceJson().put("CreateIndex", index).put("ModifyIndex", index));
         json.putArray("Checks").add(ConsulNode.check()).addAll(checksJson());
         return json;
     }
 
     List<JsonNode> checksJson() {
-        return checks().stream().map(check -> (JsonNode) check.json(this)).toList();
+        return checks().stream().map(check -> (JsonNode) check.toJson(this)).toList();
     }
 
     /** Returns the instance as JSON for {@code /v1/catalog/service}. */
-    ObjectNode catalog() {
+    ObjectNode catalogJson() {
         ObjectNode json = ConsulNode.json();
         json.set("NodeMeta", json.remove("Meta"));
         json.put("ServiceKind", "").put("ServiceID", id()).put("ServiceName", name());

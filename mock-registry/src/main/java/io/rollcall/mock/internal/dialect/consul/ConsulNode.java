@@ -27,6 +27,6 @@ final class ConsulNode {
     /** Returns the node's Serf health check, which always passes. */
     static ObjectNode check() {
         return new Check("serfHealth", "Serf Health Status", Check.PASSING, "", "Agent alive and reachable", "", 0, 0)
-                .json("", "", List.of(), 1);
+                .toJson("", "", List.of(), 1);
     }
 }

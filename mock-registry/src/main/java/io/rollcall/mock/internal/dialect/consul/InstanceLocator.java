@@ -13,19 +13,19 @@ import java.util.function.BiPredicate;
  * services and caches the result. Thread-safe.
  */
 final class InstanceLocator {
-    private static final int MAX_REMEMBERED = 100_000;
+    private static final int MAX_CACHE_SIZE = 100_000;
 
     private final InstanceQueries store;
     private final BiPredicate<RegisteredInstance, String> hasName;
     /** An LRU cache, guarded by its own monitor. */
-    private final Map<String, Place> places = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<String, InstanceKey> cache = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Place> eldest) {
-            return size() > MAX_REMEMBERED;
+        protected boolean removeEldestEntry(Map.Entry<String, InstanceKey> eldest) {
+            return size() > MAX_CACHE_SIZE;
         }
     };
 
-    private record Place(String service, String id) {}
+    private record InstanceKey(String service, String id) {}
 
     InstanceLocator(InstanceQueries store, BiPredicate<RegisteredInstance, String> hasName) {
         this.store = store;
@@ -33,24 +33,24 @@ final class InstanceLocator {
     }
 
     Optional<RegisteredInstance> find(String name) {
-        Optional<RegisteredInstance> remembered = findCached(name);
-        return remembered.isPresent() ? remembered : search(name);
+        Optional<RegisteredInstance> cachedInstance = findCached(name);
+        return cachedInstance.isPresent() ? cachedInstance : search(name);
     }
 
     /** Looks up the instance in the cache only, without scanning. */
     Optional<RegisteredInstance> findCached(String name) {
-        Place place;
-        synchronized (places) {
-            place = places.get(name);
+        InstanceKey key;
+        synchronized (cache) {
+            key = cache.get(name);
         }
-        return place == null
+        return key == null
                 ? Optional.empty()
-                : store.find(place.service, place.id).filter(instance -> hasName.test(instance, name));
+                : store.find(key.service, key.id).filter(instance -> hasName.test(instance, name));
     }
 
-    void remember(String name, String service, String id) {
-        synchronized (places) {
-            places.put(name, new Place(service, id));
+    void addToCache(String name, String service, String id) {
+        synchronized (cache) {
+            cache.put(name, new InstanceKey(service, id));
         }
     }
 
@@ -58,13 +58,13 @@ final class InstanceLocator {
         for (RegisteredService service : store.services()) {
             for (RegisteredInstance instance : store.snapshot(service.name()).instances()) {
                 if (hasName.test(instance, name)) {
-                    remember(name, instance.serviceName(), instance.id());
+                    addToCache(name, instance.serviceName(), instance.id());
                     return Optional.of(instance);
                 }
             }
         }
-        synchronized (places) {
-            places.remove(name);
+        synchronized (cache) {
+            cache.remove(name);
         }
         return Optional.empty();
     }

@@ -38,16 +38,16 @@ final class Queries {
     }
 
     /** Returns the change that a blocking query waits for, or null if the query is not blocking. */
-    static Action.@Nullable Change change(DialectRequest request, @Nullable String service) {
+    static Action.@Nullable Change awaitedChange(DialectRequest request, @Nullable String service) {
         String wait = request.query("wait", "");
-        Duration longest = wait.isEmpty() ? DEFAULT_WAIT : GoDuration.of("wait", wait);
+        Duration requestedWait = wait.isEmpty() ? DEFAULT_WAIT : GoDuration.parse("wait", wait);
         String index = request.query("index", "0");
         if (!index.matches("[0-9]{1,18}")) {
             throw RejectedRequestException.invalid("index", index, "a whole number, at least 0");
         }
-        long known = Long.parseLong(index);
-        Duration capped = longest.compareTo(MAX_WAIT) < 0 ? longest : MAX_WAIT;
-        Duration atMost = longest.isZero() ? DEFAULT_WAIT : capped;
-        return known == 0 ? null : new Action.Change(service, known - 1, atMost);
+        long lastIndex = Long.parseLong(index);
+        Duration cappedWait = requestedWait.compareTo(MAX_WAIT) < 0 ? requestedWait : MAX_WAIT;
+        Duration maxWait = requestedWait.isZero() ? DEFAULT_WAIT : cappedWait;
+        return lastIndex == 0 ? null : new Action.Change(service, lastIndex - 1, maxWait);
     }
 }

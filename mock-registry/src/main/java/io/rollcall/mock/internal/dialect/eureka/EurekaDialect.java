@@ -72,16 +72,23 @@ public final class EurekaDialect implements Dialect {
                 new DialectRoute("POST", application, REGISTER, this::register),
                 new DialectRoute("PUT", instance, HEARTBEAT, this::renew),
                 new DialectRoute("DELETE", instance, DEREGISTER, this::cancel),
-                new DialectRoute("PUT", instance + "/status", HEARTBEAT, this::override),
-                new DialectRoute("DELETE", instance + "/status", HEARTBEAT, this::endOverride),
+                new DialectRoute("PUT", instance + "/status", HEARTBEAT, this::overrideStatus),
+                new DialectRoute("DELETE", instance + "/status", HEARTBEAT, this::removeOverride),
                 new DialectRoute("PUT", instance + "/metadata", REGISTER, this::addMetadata),
-                new DialectRoute("GET", root + "/apps", INSTANCES, request -> list(request, listing::full)),
-                new DialectRoute("GET", root + "/apps/delta", INSTANCES, request -> list(request, listing::delta)),
-                new DialectRoute("GET", application, INSTANCES, this::application),
-                new DialectRoute("GET", instance, INSTANCES, this::instance),
-                new DialectRoute("GET", root + "/instances/{id}", INSTANCES, this::instanceOfAny),
-                new DialectRoute("GET", root + "/vips/{address}", INSTANCES, request -> address(request, false)),
-                new DialectRoute("GET", root + "/svips/{address}", INSTANCES, request -> address(request, true)));
+                new DialectRoute(
+                        "GET", root + "/apps", INSTANCES, request -> listApplications(request, listing::fullList)),
+                new DialectRoute(
+                        "GET",
+                        root + "/apps/delta",
+                        INSTANCES,
+                        request -> listApplications(request, listing::deltaList)),
+                new DialectRoute("GET", application, INSTANCES, this::getApplication),
+                new DialectRoute("GET", instance, INSTANCES, this::getInstance),
+                new DialectRoute("GET", root + "/instances/{id}", INSTANCES, this::getInstanceById),
+                new DialectRoute(
+                        "GET", root + "/vips/{address}", INSTANCES, request -> listByVipAddress(request, false)),
+                new DialectRoute(
+                        "GET", root + "/svips/{address}", INSTANCES, request -> listByVipAddress(request, true)));
     }
 
     private EurekaDocuments documents(DialectRequest request) {
@@ -91,8 +98,8 @@ public final class EurekaDialect implements Dialect {
     private Action register(DialectRequest request) {
         boolean isXml = request.header("Content-Type").contains("xml");
         JsonNode info = isXml
-                ? XmlText.object(request.body())
-                : DialectJson.object(request.body()).path("instance");
+                ? XmlText.parseObject(request.body())
+                : DialectJson.parseObject(request.body()).path("instance");
         InstanceInfos.Registration registration = InstanceInfos.read(request.path("app"), info);
         if (!isXml) {
             InstanceInfos.checkJson(info);
@@ -100,13 +107,13 @@ public final class EurekaDialect implements Dialect {
         String id = InstanceValidator.legalId(registration.id());
         // Build the request once just to validate it. An invalid registration is then rejected before any injected
         // fault applies.
-        registration.request(null);
+        registration.toRequest(null);
         return Action.of(registration.service(), id, access -> {
             RegisteredInstance existing = store.find(registration.service(), id).orElse(null);
             if (existing != null && registration.isOlderThan(existing)) {
                 access.renew(registration.service(), id);
             } else {
-                access.register(registration.request(existing));
+                access.register(registration.toRequest(existing));
             }
             return Reply.empty(204);
         });
@@ -116,28 +123,28 @@ public final class EurekaDialect implements Dialect {
      * Renews a lease. If the client has newer data than the registry, a 404 response makes the client register again.
      */
     private Action renew(DialectRequest request) {
-        return ofInstance(request, (access, service, id) -> {
-            Optional<RegisteredInstance> registered = store.find(service, id);
-            if (registered.isPresent() && isOutdated(registered.get(), request.query(InstanceInfos.DIRTY, ""))) {
+        return instanceAction(request, (access, service, id) -> {
+            Optional<RegisteredInstance> instance = store.find(service, id);
+            if (instance.isPresent() && isOutdated(instance.get(), request.query(InstanceInfos.DIRTY_TIMESTAMP, ""))) {
                 return UpdateResult.UNKNOWN;
             }
             return access.renew(service, id);
         });
     }
 
-    private static boolean isOutdated(RegisteredInstance registered, String dirtyTimestamp) {
-        String known = InstanceInfos.KEPT.get(registered, InstanceInfos.DIRTY, "");
-        boolean isNewer = known.length() == dirtyTimestamp.length()
-                ? known.compareTo(dirtyTimestamp) < 0
-                : known.length() < dirtyTimestamp.length();
-        return (!known.isEmpty() && isNewer) || InstanceInfos.status(registered) == EurekaStatus.UNKNOWN;
+    private static boolean isOutdated(RegisteredInstance instance, String dirtyTimestamp) {
+        String storedTimestamp = InstanceInfos.FIELDS.get(instance, InstanceInfos.DIRTY_TIMESTAMP, "");
+        boolean isNewer = storedTimestamp.length() == dirtyTimestamp.length()
+                ? storedTimestamp.compareTo(dirtyTimestamp) < 0
+                : storedTimestamp.length() < dirtyTimestamp.length();
+        return (!storedTimestamp.isEmpty() && isNewer) || InstanceInfos.status(instance) == EurekaStatus.UNKNOWN;
     }
 
     private Action cancel(DialectRequest request) {
-        return ofInstance(request, StoreAccess::deregister);
+        return instanceAction(request, StoreAccess::deregister);
     }
 
-    private Action override(DialectRequest request) {
+    private Action overrideStatus(DialectRequest request) {
         String value = request.query("value", "");
         EurekaStatus status = EurekaStatus.of(value);
         if (status == EurekaStatus.UNKNOWN && !value.equals(status.name())) {
@@ -146,7 +153,7 @@ public final class EurekaDialect implements Dialect {
         return changeStatus(request, status, status);
     }
 
-    private Action endOverride(DialectRequest request) {
+    private Action removeOverride(DialectRequest request) {
         EurekaStatus status = EurekaStatus.of(request.query("value", EurekaStatus.UNKNOWN.name()));
         String id = InstanceValidator.legalId(request.path("id"));
         return store.find(serviceOf(request.path("app"), id), id)
@@ -157,15 +164,15 @@ public final class EurekaDialect implements Dialect {
     }
 
     private Action changeStatus(DialectRequest request, EurekaStatus status, EurekaStatus override) {
-        String dirtyTimestamp = request.query(InstanceInfos.DIRTY);
-        return ofInstance(
+        String dirtyTimestamp = request.query(InstanceInfos.DIRTY_TIMESTAMP);
+        return instanceAction(
                 request,
                 (access, service, id) -> access.update(
-                        service, id, instance -> InstanceInfos.with(instance, status, override, dirtyTimestamp)));
+                        service, id, instance -> InstanceInfos.withStatus(instance, status, override, dirtyTimestamp)));
     }
 
     private Action addMetadata(DialectRequest request) {
-        return ofInstance(
+        return instanceAction(
                 request,
                 (access, service, id) -> access.update(
                         service,
@@ -183,7 +190,7 @@ public final class EurekaDialect implements Dialect {
         UpdateResult apply(StoreAccess access, String service, String id);
     }
 
-    private Action ofInstance(DialectRequest request, Change change) {
+    private Action instanceAction(DialectRequest request, Change change) {
         String id = InstanceValidator.legalId(request.path("id"));
         String service = serviceOf(request.path("app"), id);
         return Action.of(
@@ -192,55 +199,56 @@ public final class EurekaDialect implements Dialect {
 
     /** Finds the service that contains the instance. The Eureka application name is matched case-insensitively. */
     private String serviceOf(String app, String id) {
-        String usual = app.toLowerCase(Locale.ROOT);
-        return store.find(usual, id).isPresent()
-                ? usual
+        String lowerCaseName = app.toLowerCase(Locale.ROOT);
+        return store.find(lowerCaseName, id).isPresent()
+                ? lowerCaseName
                 : services(app)
                         .filter(service -> store.find(service, id).isPresent())
                         .findAny()
-                        .orElse(usual);
+                        .orElse(lowerCaseName);
     }
 
     private Stream<String> services(String app) {
         return store.names().stream().filter(app::equalsIgnoreCase).sorted();
     }
 
-    private Action list(DialectRequest request, Function<EurekaDocuments, Reply> list) {
+    private Action listApplications(DialectRequest request, Function<EurekaDocuments, Reply> list) {
         EurekaDocuments documents = documents(request);
         return Action.ofAll(
                 access -> access.isEmptied() ? documents.applications("1", "", Map.of()) : list.apply(documents));
     }
 
-    private Action application(DialectRequest request) {
+    private Action getApplication(DialectRequest request) {
         String app = request.path("app");
-        List<String> known = services(app).toList();
-        List<String> services = known.isEmpty() ? List.of(app.toLowerCase(Locale.ROOT)) : known;
+        List<String> matchingServices = services(app).toList();
+        List<String> services = matchingServices.isEmpty() ? List.of(app.toLowerCase(Locale.ROOT)) : matchingServices;
         return new Action(services, "", null, access -> {
             List<ListedInstance> instances = new ArrayList<>();
-            services.forEach(service ->
-                    access.snapshot(service).instances().forEach(each -> instances.add(ListedInstance.ofAdded(each))));
+            services.forEach(service -> access.snapshot(service)
+                    .instances()
+                    .forEach(instance -> instances.add(ListedInstance.ofAdded(instance))));
             return instances.isEmpty()
                     ? Reply.empty(404)
                     : documents(request).application(app.toUpperCase(Locale.ROOT), instances);
         });
     }
 
-    private Action instance(DialectRequest request) {
+    private Action getInstance(DialectRequest request) {
         String id = InstanceValidator.legalId(request.path("id"));
         String service = serviceOf(request.path("app"), id);
-        return Action.of(service, id, access -> one(request, access, service, id));
+        return Action.of(service, id, access -> instanceReply(request, access, service, id));
     }
 
-    private Action instanceOfAny(DialectRequest request) {
+    private Action getInstanceById(DialectRequest request) {
         String id = InstanceValidator.legalId(request.path("id"));
         String service = store.names().stream()
                 .filter(name -> store.find(name, id).isPresent())
                 .findAny()
                 .orElse("");
-        return Action.of(service, id, access -> one(request, access, service, id));
+        return Action.of(service, id, access -> instanceReply(request, access, service, id));
     }
 
-    private Reply one(DialectRequest request, StoreAccess access, String service, String id) {
+    private Reply instanceReply(DialectRequest request, StoreAccess access, String service, String id) {
         return access.snapshot(service).instances().stream()
                 .filter(instance -> instance.id().equals(id))
                 .findAny()
@@ -248,7 +256,7 @@ public final class EurekaDialect implements Dialect {
                 .orElseGet(() -> Reply.empty(404));
     }
 
-    private Action address(DialectRequest request, boolean secure) {
+    private Action listByVipAddress(DialectRequest request, boolean secure) {
         String address = request.path("address");
         return Action.ofAll(access -> {
             List<Snapshot> services = access.services().stream()
@@ -257,8 +265,8 @@ public final class EurekaDialect implements Dialect {
             Map<String, List<ListedInstance>> applications = Listing.applications(services);
             applications
                     .values()
-                    .forEach(instances -> instances.removeIf(
-                            listed -> !InstanceInfos.hasAddress(listed.instance(), address, secure)));
+                    .forEach(instances ->
+                            instances.removeIf(entry -> !InstanceInfos.hasAddress(entry.instance(), address, secure)));
             applications.values().removeIf(List::isEmpty);
             return documents(request).applications("-1", Listing.hash(services), applications);
         });

@@ -27,14 +27,14 @@ enum EurekaStatus {
     }
 
     static EurekaStatus of(String name) {
-        return first(each -> each.name().equalsIgnoreCase(name));
+        return findFirst(candidate -> candidate.name().equalsIgnoreCase(name));
     }
 
     static EurekaStatus of(RegisteredStatus status) {
-        return first(each -> each.status == status);
+        return findFirst(candidate -> candidate.status == status);
     }
 
-    private static EurekaStatus first(Predicate<EurekaStatus> condition) {
+    private static EurekaStatus findFirst(Predicate<EurekaStatus> condition) {
         return Arrays.stream(values()).filter(condition).findFirst().orElse(UNKNOWN);
     }
 

@@ -23,30 +23,30 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts between registered instances and Eureka's InstanceInfo JSON. {@link XmlText} converts that JSON to and from
- * XML. Eureka-specific fields are stored in the instance's metadata (see {@link #KEPT}). Immutable.
+ * XML. Eureka-specific fields are stored in the instance's metadata (see {@link #FIELDS}). Immutable.
  *
  * @param leases the default lease settings
  */
 record InstanceInfos(LeaseConfig leases) {
-    static final DialectFields KEPT = new DialectFields("eureka.");
+    static final DialectFields FIELDS = new DialectFields("eureka.");
     static final String STATUS = "status";
     static final String OVERRIDE = "overriddenStatus";
-    static final String DIRTY = "lastDirtyTimestamp";
+    static final String DIRTY_TIMESTAMP = "lastDirtyTimestamp";
     private static final String ID = "instanceId";
     private static final String ADDRESS = "ipAddr";
     private static final String VIP = "vipAddress";
     private static final String SECURE_VIP = "secureVipAddress";
     private static final String PORTS = "ports";
-    private static final String RENEWAL = "renewalIntervalInSecs";
+    private static final String RENEWAL_INTERVAL = "renewalIntervalInSecs";
     private static final String DATA_CENTER = "dataCenterInfo";
     /** Fields that are returned to clients unchanged. */
-    private static final List<String> ECHOED = List.of(
+    private static final List<String> ECHOED_FIELDS = List.of(
             "homePageUrl", "statusPageUrl", "healthCheckUrl", "secureHealthCheckUrl", "appGroupName", "asgName");
 
-    private static final String OWN_DATA_CENTER =
+    private static final String DEFAULT_DATA_CENTER =
             "{\"@class\":\"com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo\",\"name\":\"MyOwn\"}";
-    private static final int DEFAULT_DURATION = 90;
-    private static final int DEFAULT_RENEWAL = 30;
+    private static final int DEFAULT_LEASE_SECONDS = 90;
+    private static final int DEFAULT_RENEWAL_SECONDS = 30;
     /** Matches the data center classes that the Netflix client can deserialize. */
     private static final Pattern DATA_CENTER_CLASS = Pattern.compile("com\\.netflix\\.appinfo\\.[A-Za-z$]+");
 
@@ -72,9 +72,9 @@ record InstanceInfos(LeaseConfig leases) {
     static Registration read(String app, JsonNode info) {
         String host = requireText(info, "hostName");
         String address = requireText(info, ADDRESS);
-        String named = requireText(info, "app");
-        if (!named.equalsIgnoreCase(app)) {
-            throw RejectedRequestException.invalid("app", named, "the application of the path, " + app);
+        String appName = requireText(info, "app");
+        if (!appName.equalsIgnoreCase(app)) {
+            throw RejectedRequestException.invalid("app", appName, "the application of the path, " + app);
         }
         if (!info.path(DATA_CENTER).isObject()) {
             throw RejectedRequestException.invalid(DATA_CENTER, null, "an object with a name");
@@ -82,7 +82,7 @@ record InstanceInfos(LeaseConfig leases) {
         String vip = DialectJson.text(info, VIP, "");
         // Eureka converts application names to upper case. The VIP address usually contains the same name in its
         // original case, so prefer the VIP address as the service name.
-        String service = vip.equalsIgnoreCase(named) ? vip : named.toLowerCase(Locale.ROOT);
+        String service = vip.equalsIgnoreCase(appName) ? vip : appName.toLowerCase(Locale.ROOT);
         return new Registration(service, DialectJson.text(info, ID, host), host, address, Ports.read(info), info);
     }
 
@@ -100,19 +100,19 @@ record InstanceInfos(LeaseConfig leases) {
          * @param existing the instance that is already registered with this ID, or null. Its status override is
          *     preserved.
          */
-        RegistrationRequest request(@Nullable RegisteredInstance existing) {
+        RegistrationRequest toRequest(@Nullable RegisteredInstance existing) {
             RegistrationRequest.Builder builder = RegistrationRequest.of(
                             service, host, InstanceValidator.port(ports.activePort()))
                     .id(InstanceValidator.legalId(id))
                     .secure(ports.isSecure());
-            KEPT.keep(builder, ID, id, null);
-            KEPT.keep(builder, ADDRESS, address, host);
-            KEPT.keep(builder, VIP, DialectJson.text(info, VIP, ""), null);
-            KEPT.keep(builder, SECURE_VIP, DialectJson.text(info, SECURE_VIP, ""), null);
-            KEPT.keep(builder, PORTS, ports.text(), null);
-            ECHOED.forEach(field -> KEPT.keep(builder, field, DialectJson.text(info, field, ""), null));
-            KEPT.keep(builder, DIRTY, dirtyTimestamp(), null);
-            KEPT.keep(builder, DATA_CENTER, info.path(DATA_CENTER).toString(), OWN_DATA_CENTER);
+            FIELDS.put(builder, ID, id, null);
+            FIELDS.put(builder, ADDRESS, address, host);
+            FIELDS.put(builder, VIP, DialectJson.text(info, VIP, ""), null);
+            FIELDS.put(builder, SECURE_VIP, DialectJson.text(info, SECURE_VIP, ""), null);
+            FIELDS.put(builder, PORTS, ports.serialize(), null);
+            ECHOED_FIELDS.forEach(field -> FIELDS.put(builder, field, DialectJson.text(info, field, ""), null));
+            FIELDS.put(builder, DIRTY_TIMESTAMP, dirtyTimestamp(), null);
+            FIELDS.put(builder, DATA_CENTER, info.path(DATA_CENTER).toString(), DEFAULT_DATA_CENTER);
             addMetadata(builder);
             addLease(builder);
             addStatus(builder, existing);
@@ -123,36 +123,44 @@ record InstanceInfos(LeaseConfig leases) {
             for (Map.Entry<String, JsonNode> entry : info.path("metadata").properties()) {
                 // Skip Jackson's @class marker, which is not a metadata entry.
                 if (!entry.getKey().startsWith("@") && entry.getValue().isValueNode()) {
-                    KEPT.addMetadata(builder, entry.getKey(), entry.getValue().asString("null"));
+                    FIELDS.addMetadata(builder, entry.getKey(), entry.getValue().asString("null"));
                 }
             }
         }
 
         private void addLease(RegistrationRequest.Builder builder) {
             JsonNode lease = info.path("leaseInfo");
-            int duration = positive(lease, "durationInSecs", DEFAULT_DURATION);
+            int duration = readPositive(lease, "durationInSecs", DEFAULT_LEASE_SECONDS);
             LeaseTerms.entries(Duration.ofSeconds(duration), Duration.ZERO).forEach(builder::metadata);
-            KEPT.keep(builder, RENEWAL, Integer.toString(positive(lease, RENEWAL, DEFAULT_RENEWAL)), null);
+            FIELDS.put(
+                    builder,
+                    RENEWAL_INTERVAL,
+                    Integer.toString(readPositive(lease, RENEWAL_INTERVAL, DEFAULT_RENEWAL_SECONDS)),
+                    null);
         }
 
         private void addStatus(RegistrationRequest.Builder builder, @Nullable RegisteredInstance existing) {
-            String sent = DialectJson.text(info, OVERRIDE, DialectJson.text(info, "overriddenstatus", ""));
-            String remaining = existing == null ? "" : KEPT.get(existing, OVERRIDE, "");
-            EurekaStatus override = EurekaStatus.of(remaining.isEmpty() ? sent : remaining);
-            EurekaStatus reported = EurekaStatus.of(DialectJson.text(info, STATUS, "UP"));
-            EurekaStatus status = reported;
-            if (!reported.ignoresOverride()) {
+            String requestedOverride = DialectJson.text(info, OVERRIDE, DialectJson.text(info, "overriddenstatus", ""));
+            String storedOverride = existing == null ? "" : FIELDS.get(existing, OVERRIDE, "");
+            EurekaStatus override = EurekaStatus.of(storedOverride.isEmpty() ? requestedOverride : storedOverride);
+            EurekaStatus reportedStatus = EurekaStatus.of(DialectJson.text(info, STATUS, "UP"));
+            EurekaStatus status = reportedStatus;
+            if (!reportedStatus.ignoresOverride()) {
                 status = override == EurekaStatus.UNKNOWN
-                        ? operatorStatus(existing).orElse(reported)
+                        ? operatorStatus(existing).orElse(reportedStatus)
                         : override;
             }
             // Rollcall's Eureka backend reports a draining instance as DOWN, with the metadata entry rollcall.draining.
-            boolean drains = status == EurekaStatus.DOWN
+            boolean isDraining = status == EurekaStatus.DOWN
                     && info.path("metadata").path("rollcall.draining").asBoolean(false);
-            RegisteredStatus here = drains ? RegisteredStatus.DRAINING : status.status();
-            builder.status(here);
-            KEPT.keep(builder, OVERRIDE, override.name(), EurekaStatus.UNKNOWN.name());
-            KEPT.keep(builder, STATUS, status.name(), EurekaStatus.of(here).name());
+            RegisteredStatus rollcallStatus = isDraining ? RegisteredStatus.DRAINING : status.status();
+            builder.status(rollcallStatus);
+            FIELDS.put(builder, OVERRIDE, override.name(), EurekaStatus.UNKNOWN.name());
+            FIELDS.put(
+                    builder,
+                    STATUS,
+                    status.name(),
+                    EurekaStatus.of(rollcallStatus).name());
         }
 
         /**
@@ -168,8 +176,8 @@ record InstanceInfos(LeaseConfig leases) {
          * is not a number.
          */
         private String dirtyTimestamp() {
-            String sent = DialectJson.text(info, DIRTY, "");
-            return sent.isEmpty() || sent.matches("[0-9]{1,18}") ? sent : "0";
+            String timestamp = DialectJson.text(info, DIRTY_TIMESTAMP, "");
+            return timestamp.isEmpty() || timestamp.matches("[0-9]{1,18}") ? timestamp : "0";
         }
 
         /**
@@ -177,102 +185,104 @@ record InstanceInfos(LeaseConfig leases) {
          * timestamp.
          */
         boolean isOlderThan(RegisteredInstance existing) {
-            String own = dirtyTimestamp();
-            String known = KEPT.get(existing, DIRTY, "");
-            return !own.isEmpty() && !known.isEmpty() && Long.parseLong(known) > Long.parseLong(own);
+            String timestamp = dirtyTimestamp();
+            String storedTimestamp = FIELDS.get(existing, DIRTY_TIMESTAMP, "");
+            return !timestamp.isEmpty()
+                    && !storedTimestamp.isEmpty()
+                    && Long.parseLong(storedTimestamp) > Long.parseLong(timestamp);
         }
 
-        private static int positive(JsonNode object, String field, int otherwise) {
-            int number = DialectJson.integer(object, field, otherwise);
-            return number > 0 ? number : otherwise;
+        private static int readPositive(JsonNode object, String field, int defaultValue) {
+            int number = DialectJson.integer(object, field, defaultValue);
+            return number > 0 ? number : defaultValue;
         }
     }
 
     static EurekaStatus status(RegisteredInstance instance) {
         return EurekaStatus.of(
-                KEPT.get(instance, STATUS, EurekaStatus.of(instance.status()).name()));
+                FIELDS.get(instance, STATUS, EurekaStatus.of(instance.status()).name()));
     }
 
     /** Returns whether an operator has overridden the instance's status. */
     static boolean isOverridden(RegisteredInstance instance) {
-        return !KEPT.get(instance, OVERRIDE, "").isEmpty();
+        return !FIELDS.get(instance, OVERRIDE, "").isEmpty();
     }
 
     /**
      * Returns a copy of the instance with a new status and override. {@link EurekaStatus#UNKNOWN} removes the override.
      */
-    static RegisteredInstance with(
+    static RegisteredInstance withStatus(
             RegisteredInstance instance, EurekaStatus status, EurekaStatus override, @Nullable String dirtyTimestamp) {
-        RegisteredStatus here = status.status();
-        return DialectFields.copyWith(instance, here, metadata -> {
-            metadata.remove(KEPT.key(STATUS));
-            metadata.remove(KEPT.key(OVERRIDE));
-            if (status != EurekaStatus.of(here)) {
-                metadata.put(KEPT.key(STATUS), status.name());
+        RegisteredStatus rollcallStatus = status.status();
+        return DialectFields.copyWith(instance, rollcallStatus, metadata -> {
+            metadata.remove(FIELDS.key(STATUS));
+            metadata.remove(FIELDS.key(OVERRIDE));
+            if (status != EurekaStatus.of(rollcallStatus)) {
+                metadata.put(FIELDS.key(STATUS), status.name());
             }
             if (override != EurekaStatus.UNKNOWN) {
-                metadata.put(KEPT.key(OVERRIDE), override.name());
+                metadata.put(FIELDS.key(OVERRIDE), override.name());
             }
             if (dirtyTimestamp != null && dirtyTimestamp.matches("[0-9]{1,18}")) {
-                metadata.put(KEPT.key(DIRTY), dirtyTimestamp);
+                metadata.put(FIELDS.key(DIRTY_TIMESTAMP), dirtyTimestamp);
             }
         });
     }
 
     /** Returns whether the instance has the given VIP address. */
     static boolean hasAddress(RegisteredInstance instance, String address, boolean secure) {
-        String all = clientField(instance, secure ? SECURE_VIP : VIP, instance.serviceName());
-        return List.of(all.split(",", -1)).contains(address);
+        String addresses = clientField(instance, secure ? SECURE_VIP : VIP, instance.serviceName());
+        return List.of(addresses.split(",", -1)).contains(address);
     }
 
     /**
      * Returns a field that the Eureka client sent. If the instance did not register through the Eureka API, returns
-     * {@code otherwise}.
+     * {@code defaultValue}.
      */
-    private static String clientField(RegisteredInstance instance, String field, String otherwise) {
-        return KEPT.get(instance, field, instance.metadata().containsKey(KEPT.key(ID)) ? "" : otherwise);
+    private static String clientField(RegisteredInstance instance, String field, String defaultValue) {
+        return FIELDS.get(instance, field, instance.metadata().containsKey(FIELDS.key(ID)) ? "" : defaultValue);
     }
 
     /** Converts an instance to Eureka's InstanceInfo JSON. */
-    ObjectNode info(ListedInstance listed) {
-        RegisteredInstance instance = listed.instance();
+    ObjectNode toJson(ListedInstance entry) {
+        RegisteredInstance instance = entry.instance();
         String scheme = instance.secure() ? "https" : "http";
         String host = instance.ip().indexOf(':') < 0 ? instance.ip() : "[" + instance.ip() + "]";
-        String home = scheme + "://" + host + ":" + instance.port() + "/";
-        String registered = Long.toString(instance.timestamp());
+        String homePageUrl = scheme + "://" + host + ":" + instance.port() + "/";
+        String timestamp = Long.toString(instance.timestamp());
         ObjectNode info = DialectJson.object()
-                .put(ID, KEPT.get(instance, ID, instance.id()))
+                .put(ID, FIELDS.get(instance, ID, instance.id()))
                 .put("hostName", instance.ip())
                 .put("app", instance.serviceName().toUpperCase(Locale.ROOT))
-                .put(ADDRESS, KEPT.get(instance, ADDRESS, instance.ip()))
+                .put(ADDRESS, FIELDS.get(instance, ADDRESS, instance.ip()))
                 .put(STATUS, status(instance).name());
-        String override = KEPT.get(instance, OVERRIDE, EurekaStatus.UNKNOWN.name());
+        String override = FIELDS.get(instance, OVERRIDE, EurekaStatus.UNKNOWN.name());
         // Eureka's clients disagree on the spelling of this field, so write both spellings.
         info.put(OVERRIDE, override).put("overriddenstatus", override);
-        Ports.of(KEPT.get(instance, PORTS, ""), instance).write(info);
+        Ports.parse(FIELDS.get(instance, PORTS, ""), instance).write(info);
         info.put("countryId", 1).set(DATA_CENTER, dataCenter(instance));
         addLease(info, instance);
         addMetadata(info.putObject("metadata"), instance);
-        info.put(DIRTY, KEPT.get(instance, DIRTY, registered));
-        ECHOED.forEach(
-                field -> put(info, field, clientField(instance, field, field.equals("homePageUrl") ? home : "")));
-        put(info, VIP, clientField(instance, VIP, instance.serviceName()));
-        put(info, SECURE_VIP, clientField(instance, SECURE_VIP, instance.serviceName()));
+        info.put(DIRTY_TIMESTAMP, FIELDS.get(instance, DIRTY_TIMESTAMP, timestamp));
+        ECHOED_FIELDS.forEach(field -> putIfNotEmpty(
+                info, field, clientField(instance, field, field.equals("homePageUrl") ? homePageUrl : "")));
+        putIfNotEmpty(info, VIP, clientField(instance, VIP, instance.serviceName()));
+        putIfNotEmpty(info, SECURE_VIP, clientField(instance, SECURE_VIP, instance.serviceName()));
         return info.put("isCoordinatingDiscoveryServer", "false")
-                .put("lastUpdatedTimestamp", registered)
-                .put("actionType", listed.action().name());
+                .put("lastUpdatedTimestamp", timestamp)
+                .put("actionType", entry.action().name());
     }
 
     private static ObjectNode dataCenter(RegisteredInstance instance) {
         try {
-            return DialectJson.object(
-                    KEPT.get(instance, DATA_CENTER, OWN_DATA_CENTER).getBytes(StandardCharsets.UTF_8));
-        } catch (RejectedRequestException notFromHere) {
+            return DialectJson.parseObject(
+                    FIELDS.get(instance, DATA_CENTER, DEFAULT_DATA_CENTER).getBytes(StandardCharsets.UTF_8));
+        } catch (RejectedRequestException e) {
             return DialectJson.object().put("name", "MyOwn");
         }
     }
 
-    private static void put(ObjectNode info, String field, String value) {
+    private static void putIfNotEmpty(ObjectNode info, String field, String value) {
         if (!value.isEmpty()) {
             info.put(field, value);
         }
@@ -280,9 +290,9 @@ record InstanceInfos(LeaseConfig leases) {
 
     private void addLease(ObjectNode info, RegisteredInstance instance) {
         long heartbeat = Math.max(1, leases.heartbeat().toSeconds());
-        String renewal = KEPT.get(instance, RENEWAL, "");
+        String renewal = FIELDS.get(instance, RENEWAL_INTERVAL, "");
         info.putObject("leaseInfo")
-                .put(RENEWAL, renewal.matches("[0-9]{1,9}") ? Long.parseLong(renewal) : heartbeat)
+                .put(RENEWAL_INTERVAL, renewal.matches("[0-9]{1,9}") ? Long.parseLong(renewal) : heartbeat)
                 .put("durationInSecs", seconds(LeaseTerms.ttl(instance, leases.ttl())))
                 .put("registrationTimestamp", instance.timestamp())
                 .put("lastRenewalTimestamp", instance.timestamp())
@@ -299,7 +309,7 @@ record InstanceInfos(LeaseConfig leases) {
     }
 
     private static void addMetadata(ObjectNode metadata, RegisteredInstance instance) {
-        KEPT.metadata(instance).forEach(metadata::put);
+        FIELDS.metadata(instance).forEach(metadata::put);
         if (metadata.isEmpty()) {
             metadata.put("@class", "java.util.Collections$EmptyMap");
         }

@@ -10,12 +10,12 @@ import tools.jackson.core.JsonGenerator;
 record JsonDocuments(InstanceInfos infos) implements EurekaDocuments {
     @Override
     public Reply instance(ListedInstance instance) {
-        return Reply.json(200, DialectJson.bytes(DialectJson.object().set("instance", infos.info(instance))));
+        return Reply.json(200, DialectJson.bytes(DialectJson.object().set("instance", infos.toJson(instance))));
     }
 
     @Override
     public Reply application(String name, List<ListedInstance> instances) {
-        return DialectJson.list(json -> {
+        return DialectJson.streamingReply(json -> {
             json.writeStartObject();
             json.writeName("application");
             write(json, name, instances);
@@ -25,7 +25,7 @@ record JsonDocuments(InstanceInfos infos) implements EurekaDocuments {
 
     @Override
     public Reply applications(String version, String hash, Map<String, List<ListedInstance>> applications) {
-        return DialectJson.list(json -> {
+        return DialectJson.streamingReply(json -> {
             json.writeStartObject();
             json.writeObjectPropertyStart("applications");
             json.writeStringProperty("versions__delta", version);
@@ -42,7 +42,7 @@ record JsonDocuments(InstanceInfos infos) implements EurekaDocuments {
         json.writeStartObject();
         json.writeStringProperty("name", name);
         json.writeArrayPropertyStart("instance");
-        instances.forEach(instance -> json.writeTree(infos.info(instance)));
+        instances.forEach(instance -> json.writeTree(infos.toJson(instance)));
         json.writeEndArray();
         json.writeEndObject();
     }

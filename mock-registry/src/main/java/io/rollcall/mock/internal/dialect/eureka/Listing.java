@@ -25,18 +25,18 @@ import java.util.TreeMap;
  * change.
  */
 final class Listing {
-    private static final long RETENTION = Duration.ofMinutes(3).toNanos();
+    private static final long RETENTION_NANOS = Duration.ofMinutes(3).toNanos();
     private static final int MAX_CHANGES = 10_000;
 
     private final InstanceQueries store;
     private final RegistryClock clock;
-    private final Map<String, Snapshot> known = new HashMap<>();
+    private final Map<String, Snapshot> snapshots = new HashMap<>();
     /** The latest change to each instance, oldest first. */
     private final Map<String, Change> changes = new LinkedHashMap<>();
     /** The serialized full instance list in each format. Any change clears this cache. */
-    private final Map<EurekaDocuments, Reply> full = new HashMap<>();
+    private final Map<EurekaDocuments, Reply> fullListCache = new HashMap<>();
 
-    private record Change(ListedInstance listed, long at) {}
+    private record Change(ListedInstance entry, long timeNanos) {}
 
     Listing(InstanceQueries store, RegistryClock clock) {
         this.store = store;
@@ -44,20 +44,20 @@ final class Listing {
     }
 
     /** Returns the full list of applications. */
-    synchronized Reply full(EurekaDocuments documents) {
+    synchronized Reply fullList(EurekaDocuments documents) {
         refresh();
-        return full.computeIfAbsent(
+        return fullListCache.computeIfAbsent(
                 documents,
-                format -> format.applications("1", hash(known.values()), applications(known.values()))
+                format -> format.applications("1", hash(snapshots.values()), applications(snapshots.values()))
                         .withSerializedBody());
     }
 
     /** Returns the changes of the last three minutes. */
-    synchronized Reply delta(EurekaDocuments documents) {
+    synchronized Reply deltaList(EurekaDocuments documents) {
         refresh();
         Map<String, List<ListedInstance>> applications = new TreeMap<>();
-        changes.values().forEach(change -> add(applications, change.listed));
-        return documents.applications("1", hash(known.values()), applications);
+        changes.values().forEach(change -> add(applications, change.entry));
+        return documents.applications("1", hash(snapshots.values()), applications);
     }
 
     /** Groups instances by Eureka application name, which is the service name in upper case. */
@@ -68,9 +68,9 @@ final class Listing {
         return applications;
     }
 
-    private static void add(Map<String, List<ListedInstance>> applications, ListedInstance listed) {
-        String name = listed.instance().serviceName().toUpperCase(Locale.ROOT);
-        applications.computeIfAbsent(name, application -> new ArrayList<>()).add(listed);
+    private static void add(Map<String, List<ListedInstance>> applications, ListedInstance entry) {
+        String name = entry.instance().serviceName().toUpperCase(Locale.ROOT);
+        applications.computeIfAbsent(name, application -> new ArrayList<>()).add(entry);
     }
 
     /** Computes Eureka's hash code, which counts the instances per status, as in {@code DOWN_1_UP_3_}. */
@@ -89,50 +89,53 @@ final class Listing {
         for (RegisteredService service : store.services()) {
             revisions.put(service.name(), service.revision());
         }
-        List<Snapshot> gone = known.values().stream()
+        List<Snapshot> removedServices = snapshots.values().stream()
                 .filter(service -> !revisions.containsKey(service.serviceName()))
                 .toList();
-        gone.forEach(service -> update(service, service.empty()));
-        gone.forEach(service -> known.remove(service.serviceName()));
+        removedServices.forEach(service -> recordChanges(service, service.empty()));
+        removedServices.forEach(service -> snapshots.remove(service.serviceName()));
         revisions.forEach((name, revision) -> {
-            Snapshot before = known.get(name);
-            if (before == null || before.revision() != revision) {
-                Snapshot now = store.snapshot(name);
-                update(before == null ? now.empty() : before, now);
-                known.put(name, now);
+            Snapshot previous = snapshots.get(name);
+            if (previous == null || previous.revision() != revision) {
+                Snapshot current = store.snapshot(name);
+                recordChanges(previous == null ? current.empty() : previous, current);
+                snapshots.put(name, current);
             }
         });
-        forgetOldChanges();
+        evictOldChanges();
     }
 
-    private void update(Snapshot before, Snapshot now) {
-        full.clear();
-        Map<String, RegisteredInstance> left = new HashMap<>();
-        before.instances().forEach(instance -> left.put(instance.id(), instance));
-        for (RegisteredInstance instance : now.instances()) {
-            RegisteredInstance known = left.remove(instance.id());
-            if (!instance.equals(known)) {
-                record(new ListedInstance(
-                        instance, known == null ? ListedInstance.Action.ADDED : ListedInstance.Action.MODIFIED));
+    private void recordChanges(Snapshot previous, Snapshot current) {
+        fullListCache.clear();
+        Map<String, RegisteredInstance> unmatchedInstances = new HashMap<>();
+        previous.instances().forEach(instance -> unmatchedInstances.put(instance.id(), instance));
+        for (RegisteredInstance instance : current.instances()) {
+            RegisteredInstance previousInstance = unmatchedInstances.remove(instance.id());
+            if (!instance.equals(previousInstance)) {
+                recordChange(new ListedInstance(
+                        instance,
+                        previousInstance == null ? ListedInstance.Action.ADDED : ListedInstance.Action.MODIFIED));
             }
         }
-        left.values().forEach(instance -> record(new ListedInstance(instance, ListedInstance.Action.DELETED)));
+        unmatchedInstances
+                .values()
+                .forEach(instance -> recordChange(new ListedInstance(instance, ListedInstance.Action.DELETED)));
     }
 
-    private void record(ListedInstance listed) {
-        RegisteredInstance instance = listed.instance();
+    private void recordChange(ListedInstance entry) {
+        RegisteredInstance instance = entry.instance();
         String key = instance.serviceName() + "/" + instance.id();
         changes.remove(key);
-        changes.put(key, new Change(listed, clock.nanos()));
+        changes.put(key, new Change(entry, clock.nanos()));
     }
 
-    private void forgetOldChanges() {
+    private void evictOldChanges() {
         long now = clock.nanos();
-        changes.values().removeIf(change -> now - change.at > RETENTION);
-        Iterator<Change> oldest = changes.values().iterator();
+        changes.values().removeIf(change -> now - change.timeNanos > RETENTION_NANOS);
+        Iterator<Change> iterator = changes.values().iterator();
         while (changes.size() > MAX_CHANGES) {
-            oldest.next();
-            oldest.remove();
+            iterator.next();
+            iterator.remove();
         }
     }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 record XmlDocuments(InstanceInfos infos) implements EurekaDocuments {
     @Override
     public Reply instance(ListedInstance instance) {
-        return reply(xml -> xml.element("instance", infos.info(instance)));
+        return reply(xml -> xml.writeElement("instance", infos.toJson(instance)));
     }
 
     @Override
@@ -19,22 +19,22 @@ record XmlDocuments(InstanceInfos infos) implements EurekaDocuments {
     @Override
     public Reply applications(String version, String hash, Map<String, List<ListedInstance>> applications) {
         return reply(xml -> {
-            xml.start("applications");
-            xml.text("versions__delta", version);
-            xml.text("apps__hashcode", hash);
+            xml.startElement("applications");
+            xml.writeTextElement("versions__delta", version);
+            xml.writeTextElement("apps__hashcode", hash);
             applications.forEach((name, instances) -> write(xml, name, instances));
-            xml.end();
+            xml.endElement();
         });
     }
 
     private void write(XmlText xml, String name, List<ListedInstance> instances) {
-        xml.start("application");
-        xml.text("name", name);
-        instances.forEach(instance -> xml.element("instance", infos.info(instance)));
-        xml.end();
+        xml.startElement("application");
+        xml.writeTextElement("name", name);
+        instances.forEach(instance -> xml.writeElement("instance", infos.toJson(instance)));
+        xml.endElement();
     }
 
     private static Reply reply(java.util.function.Consumer<XmlText> content) {
-        return Reply.list("application/xml", to -> XmlText.write(to, content));
+        return Reply.list("application/xml", out -> XmlText.write(out, content));
     }
 }

@@ -31,8 +31,8 @@ final class XmlText {
     /** Matches element names that every XML parser accepts. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9._-]*");
 
-    private static final XMLInputFactory READERS = readers();
-    private static final XMLOutputFactory WRITERS = XMLOutputFactory.newDefaultFactory();
+    private static final XMLInputFactory INPUT_FACTORY = newInputFactory();
+    private static final XMLOutputFactory OUTPUT_FACTORY = XMLOutputFactory.newDefaultFactory();
 
     private final XMLStreamWriter xml;
 
@@ -40,7 +40,7 @@ final class XmlText {
         this.xml = xml;
     }
 
-    private static XMLInputFactory readers() {
+    private static XMLInputFactory newInputFactory() {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
@@ -56,11 +56,11 @@ final class XmlText {
      *
      * @throws RejectedRequestException if the document is malformed
      */
-    static ObjectNode object(byte[] body) {
+    static ObjectNode parseObject(byte[] body) {
         try {
             // Decode the bytes before parsing. If the JDK's XML parser decoded them, it would print encoding errors to
             // standard error.
-            XMLStreamReader reader = READERS.createXMLStreamReader(new StringReader(ClientText.decodeUtf8(body)));
+            XMLStreamReader reader = INPUT_FACTORY.createXMLStreamReader(new StringReader(ClientText.decodeUtf8(body)));
             while (reader.next() != XMLStreamConstants.START_ELEMENT) {
                 if (reader.getEventType() == XMLStreamConstants.DTD) {
                     throw malformedBody();
@@ -71,7 +71,7 @@ final class XmlText {
                 reader.next();
             }
             return root instanceof ObjectNode object ? object : DialectJson.object();
-        } catch (XMLStreamException | CharacterCodingException | MissingResourceException notXml) {
+        } catch (XMLStreamException | CharacterCodingException | MissingResourceException e) {
             // The parser of JDK 17 throws MissingResourceException for a syntax error that it has no message for.
             throw malformedBody();
         }
@@ -110,63 +110,63 @@ final class XmlText {
         return content.isEmpty() ? element : element.put("$", content);
     }
 
-    static void write(OutputStream to, Consumer<XmlText> content) {
+    static void write(OutputStream out, Consumer<XmlText> content) {
         run(() -> {
             // Buffer the output, because the JDK's XML writer writes one byte at a time.
             XMLStreamWriter writer =
-                    WRITERS.createXMLStreamWriter(new BufferedOutputStream(to), StandardCharsets.UTF_8.name());
+                    OUTPUT_FACTORY.createXMLStreamWriter(new BufferedOutputStream(out), StandardCharsets.UTF_8.name());
             content.accept(new XmlText(writer));
             writer.flush();
         });
     }
 
-    void start(String name) {
+    void startElement(String name) {
         run(() -> xml.writeStartElement(name));
     }
 
-    void end() {
+    void endElement() {
         run(xml::writeEndElement);
     }
 
-    void text(String name, String text) {
-        start(name);
-        characters(text);
-        end();
+    void writeTextElement(String name, String text) {
+        startElement(name);
+        writeCharacters(text);
+        endElement();
     }
 
-    private void characters(String text) {
-        run(() -> xml.writeCharacters(legal(text)));
+    private void writeCharacters(String text) {
+        run(() -> xml.writeCharacters(replaceInvalidCharacters(text)));
     }
 
-    private static String legal(String text) {
+    private static String replaceInvalidCharacters(String text) {
         return text.replace('\uFFFE', '\uFFFD').replace('\uFFFF', '\uFFFD');
     }
 
     /** Writes an element, or skips it if the name is not a valid XML name. */
-    void element(String name, JsonNode content) {
+    void writeElement(String name, JsonNode content) {
         if (!NAME.matcher(name).matches()) {
             return;
         }
-        start(name);
+        startElement(name);
         if (content.isObject()) {
             for (Map.Entry<String, JsonNode> child : content.properties()) {
                 String attribute = child.getKey().substring(1);
                 if (child.getKey().startsWith("@") && NAME.matcher(attribute).matches()) {
-                    run(() ->
-                            xml.writeAttribute(attribute, legal(child.getValue().asString(""))));
+                    run(() -> xml.writeAttribute(
+                            attribute, replaceInvalidCharacters(child.getValue().asString(""))));
                 }
             }
             for (Map.Entry<String, JsonNode> child : content.properties()) {
                 if (child.getKey().equals("$")) {
-                    characters(child.getValue().asString(""));
+                    writeCharacters(child.getValue().asString(""));
                 } else if (!child.getKey().startsWith("@")) {
-                    element(child.getKey(), child.getValue());
+                    writeElement(child.getKey(), child.getValue());
                 }
             }
         } else {
-            characters(content.asString(""));
+            writeCharacters(content.asString(""));
         }
-        end();
+        endElement();
     }
 
     private interface Step {
@@ -176,8 +176,8 @@ final class XmlText {
     private static void run(Step step) {
         try {
             step.run();
-        } catch (XMLStreamException impossible) {
-            throw new IllegalStateException("writing to memory failed", impossible);
+        } catch (XMLStreamException e) {
+            throw new IllegalStateException("writing to memory failed", e);
         }
     }
 }

@@ -36,7 +36,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param clock the registry's clock
  */
 public record NacosDialect(InstanceStore store, RegistryClock clock) implements Dialect {
-    private static final int BEAT_DONE = 10_200;
+    private static final int BEAT_OK = 10_200;
     private static final int BEAT_UNKNOWN = 20_404;
     private static final int NOT_FOUND = 20_004;
     private static final int HEARTBEAT_UNKNOWN = 21_003;
@@ -46,7 +46,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
      */
     private static final int CACHE_MILLIS = 1_000;
 
-    private static final int MAX_PAGE = 10_000;
+    private static final int MAX_PAGE_PARAMETER = 10_000;
 
     @Override
     public String name() {
@@ -60,30 +60,30 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
 
     @Override
     public List<DialectRoute> routes() {
-        String first = "/nacos/v1/ns/instance";
-        String second = "/nacos/v2/ns/instance";
-        String third = "/nacos/v3/client/ns/instance";
+        String v1Path = "/nacos/v1/ns/instance";
+        String v2Path = "/nacos/v2/ns/instance";
+        String v3Path = "/nacos/v3/client/ns/instance";
         return List.of(
-                route("POST", first, REGISTER, parameters -> register(parameters, Reply.text(200, "ok"))),
-                route("PUT", first, REGISTER, parameters -> register(parameters, Reply.text(200, "ok"))),
-                route("DELETE", first, DEREGISTER, parameters -> deregister(parameters, Reply.text(200, "ok"))),
-                route("PUT", first + "/beat", HEARTBEAT, parameters -> beat(parameters, false)),
-                route("GET", first, INSTANCES, parameters -> detail(parameters, false)),
-                route("GET", first + "/list", INSTANCES, parameters -> list(parameters, false)),
-                route("GET", "/nacos/v1/ns/service/list", SERVICES, parameters -> services(parameters, false)),
+                route("POST", v1Path, REGISTER, parameters -> register(parameters, Reply.text(200, "ok"))),
+                route("PUT", v1Path, REGISTER, parameters -> register(parameters, Reply.text(200, "ok"))),
+                route("DELETE", v1Path, DEREGISTER, parameters -> deregister(parameters, Reply.text(200, "ok"))),
+                route("PUT", v1Path + "/beat", HEARTBEAT, parameters -> handleHeartbeat(parameters, false)),
+                route("GET", v1Path, INSTANCES, parameters -> getInstance(parameters, false)),
+                route("GET", v1Path + "/list", INSTANCES, parameters -> listInstances(parameters, false)),
+                route("GET", "/nacos/v1/ns/service/list", SERVICES, parameters -> listServices(parameters, false)),
                 route("GET", "/nacos/v1/ns/operator/metrics", SERVICES, parameters -> Action.ofAll(this::metrics)),
                 route("POST", "/nacos/v1/auth/users/login", SERVICES, NacosDialect::login),
                 route("POST", "/nacos/v1/auth/login", SERVICES, NacosDialect::login),
-                route("POST", second, REGISTER, parameters -> register(parameters, ok())),
-                route("PUT", second, REGISTER, parameters -> register(parameters, ok())),
-                route("DELETE", second, DEREGISTER, parameters -> deregister(parameters, ok())),
-                route("PUT", second + "/beat", HEARTBEAT, parameters -> beat(parameters, true)),
-                route("GET", second, INSTANCES, parameters -> detail(parameters, true)),
-                route("GET", second + "/list", INSTANCES, parameters -> list(parameters, true)),
-                route("GET", "/nacos/v2/ns/service/list", SERVICES, parameters -> services(parameters, true)),
-                route("POST", third, REGISTER, this::registerOrRenew),
-                route("DELETE", third, DEREGISTER, parameters -> deregister(parameters, ok())),
-                route("GET", third + "/list", INSTANCES, this::hosts),
+                route("POST", v2Path, REGISTER, parameters -> register(parameters, ok())),
+                route("PUT", v2Path, REGISTER, parameters -> register(parameters, ok())),
+                route("DELETE", v2Path, DEREGISTER, parameters -> deregister(parameters, ok())),
+                route("PUT", v2Path + "/beat", HEARTBEAT, parameters -> handleHeartbeat(parameters, true)),
+                route("GET", v2Path, INSTANCES, parameters -> getInstance(parameters, true)),
+                route("GET", v2Path + "/list", INSTANCES, parameters -> listInstances(parameters, true)),
+                route("GET", "/nacos/v2/ns/service/list", SERVICES, parameters -> listServices(parameters, true)),
+                route("POST", v3Path, REGISTER, this::registerOrRenew),
+                route("DELETE", v3Path, DEREGISTER, parameters -> deregister(parameters, ok())),
+                route("GET", v3Path + "/list", INSTANCES, this::listInstancesV3),
                 route("POST", "/nacos/v3/auth/user/login", SERVICES, NacosDialect::login));
     }
 
@@ -93,11 +93,11 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
     }
 
     private static Reply ok() {
-        return result(0, "success", "ok");
+        return envelope(0, "success", "ok");
     }
 
     /** API versions 2 and 3 wrap every response in an envelope with a result code. */
-    private static Reply result(int code, String message, @Nullable Object data) {
+    private static Reply envelope(int code, String message, @Nullable Object data) {
         ObjectNode result = DialectJson.object().put("code", code).put("message", message);
         if (data instanceof ObjectNode object) {
             result.set("data", object);
@@ -107,8 +107,8 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         return Reply.json(200, DialectJson.bytes(result));
     }
 
-    private static Reply reply(ObjectNode json, boolean asResult) {
-        return asResult ? result(0, "success", json) : Reply.json(200, DialectJson.bytes(json));
+    private static Reply reply(ObjectNode json, boolean withEnvelope) {
+        return withEnvelope ? envelope(0, "success", json) : Reply.json(200, DialectJson.bytes(json));
     }
 
     /** Returns the password as the access token. The registry validates the token on later requests. */
@@ -131,12 +131,12 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
                 false);
     }
 
-    private Action register(Parameters parameters, Reply done) {
+    private Action register(Parameters parameters, Reply successReply) {
         RegistrationRequest registration = NacosInstances.read(NacosServiceKey.of(parameters), parameters);
         RegisteredInstance instance = registration.instance();
         return Action.of(instance.serviceName(), instance.id(), access -> {
             access.register(registration);
-            return done;
+            return successReply;
         });
     }
 
@@ -144,37 +144,37 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         if (!parameters.flag("heartBeat", false)) {
             return register(parameters, ok());
         }
-        return of(
+        return instanceAction(
                 parameters,
                 (access, service, id) -> access.renew(service, id) == UpdateResult.DONE
                         ? ok()
-                        : result(HEARTBEAT_UNKNOWN, "instance not found, it has to register again", null));
+                        : envelope(HEARTBEAT_UNKNOWN, "instance not found, it has to register again", null));
     }
 
-    private Action deregister(Parameters parameters, Reply done) {
-        return of(parameters, (access, service, id) -> {
+    private Action deregister(Parameters parameters, Reply successReply) {
+        return instanceAction(parameters, (access, service, id) -> {
             access.deregister(service, id);
-            return done;
+            return successReply;
         });
     }
 
-    private Action beat(Parameters sent, boolean asResult) {
-        Parameters parameters = sent.withFieldsOf("beat");
-        return of(parameters, (access, service, id) -> {
-            boolean done = access.renew(service, id) == UpdateResult.DONE;
-            if (!done && !parameters.get("beat", "").isEmpty()) {
+    private Action handleHeartbeat(Parameters requestParameters, boolean withEnvelope) {
+        Parameters parameters = requestParameters.withFieldsOf("beat");
+        return instanceAction(parameters, (access, service, id) -> {
+            boolean renewed = access.renew(service, id) == UpdateResult.DONE;
+            if (!renewed && !parameters.get("beat", "").isEmpty()) {
                 // If the heartbeat of an unknown instance contains the instance's details, register the instance.
                 access.register(NacosInstances.read(NacosServiceKey.of(parameters), parameters));
-                done = true;
+                renewed = true;
             }
             long interval =
-                    store.find(service, id).map(NacosInstances::heartbeat).orElse(5_000L);
+                    store.find(service, id).map(NacosInstances::heartbeatMillis).orElse(5_000L);
             return reply(
                     DialectJson.object()
-                            .put("code", done ? BEAT_DONE : BEAT_UNKNOWN)
+                            .put("code", renewed ? BEAT_OK : BEAT_UNKNOWN)
                             .put("clientBeatInterval", interval)
                             .put("lightBeatEnabled", true),
-                    asResult);
+                    withEnvelope);
         });
     }
 
@@ -183,71 +183,71 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         Reply perform(StoreAccess access, String service, String id);
     }
 
-    private Action of(Parameters parameters, Step step) {
-        NacosServiceKey place = NacosServiceKey.of(parameters);
-        String id = idOf(place, parameters);
-        return Action.of(place.service(), id, access -> step.perform(access, place.service(), id));
+    private Action instanceAction(Parameters parameters, Step step) {
+        NacosServiceKey key = NacosServiceKey.of(parameters);
+        String id = idOf(key, parameters);
+        return Action.of(key.service(), id, access -> step.perform(access, key.service(), id));
     }
 
     /**
      * Finds the instance ID for an address. A search is necessary because instances that did not register through the
      * Nacos API can have any ID.
      */
-    private String idOf(NacosServiceKey place, Parameters parameters) {
+    private String idOf(NacosServiceKey key, Parameters parameters) {
         String ip = parameters.requireValue("ip");
         int port = NacosInstances.port(parameters);
         String cluster = NacosServiceKey.cluster(parameters);
-        String usual = place.instanceId(ip, port, cluster);
-        if (store.find(place.service(), usual).isPresent()) {
-            return usual;
+        String defaultId = key.instanceId(ip, port, cluster);
+        if (store.find(key.service(), defaultId).isPresent()) {
+            return defaultId;
         }
-        return store.snapshot(place.service()).instances().stream()
+        return store.snapshot(key.service()).instances().stream()
                 .filter(instance -> instance.ip().equals(ip) && instance.port() == port)
-                .filter(instance ->
-                        place.has(instance) && NacosServiceKey.cluster(instance).equals(cluster))
+                .filter(instance -> key.contains(instance)
+                        && NacosServiceKey.cluster(instance).equals(cluster))
                 .map(RegisteredInstance::id)
                 .findAny()
-                .orElse(usual);
+                .orElse(defaultId);
     }
 
-    private Action detail(Parameters parameters, boolean asResult) {
-        NacosServiceKey place = NacosServiceKey.of(parameters);
-        String id = idOf(place, parameters);
-        return Action.of(place.service(), id, access -> {
-            Snapshot service = access.snapshot(place.service());
-            Optional<ObjectNode> found = service.instances().stream()
+    private Action getInstance(Parameters parameters, boolean withEnvelope) {
+        NacosServiceKey key = NacosServiceKey.of(parameters);
+        String id = idOf(key, parameters);
+        return Action.of(key.service(), id, access -> {
+            Snapshot service = access.snapshot(key.service());
+            Optional<ObjectNode> json = service.instances().stream()
                     .filter(instance -> instance.id().equals(id))
                     .findAny()
-                    .map(instance -> NacosInstances.json(place, instance, service.isSuspect(instance))
-                            .put("service", place.fullName()));
-            if (found.isPresent()) {
-                return reply(found.get(), asResult);
+                    .map(instance -> NacosInstances.toJson(key, instance, service.isSuspect(instance))
+                            .put("service", key.fullName()));
+            if (json.isPresent()) {
+                return reply(json.get(), withEnvelope);
             }
-            return asResult
-                    ? result(NOT_FOUND, "instance not found", null)
+            return withEnvelope
+                    ? envelope(NOT_FOUND, "instance not found", null)
                     : Reply.text(404, "caused: no matched ip found!;");
         });
     }
 
-    private Action list(Parameters parameters, boolean asResult) {
-        NacosServiceKey place = NacosServiceKey.of(parameters);
+    private Action listInstances(Parameters parameters, boolean withEnvelope) {
+        NacosServiceKey key = NacosServiceKey.of(parameters);
         String clusters = parameters.get("clusters", parameters.get("clusterName", ""));
         return Action.of(
-                place.service(),
-                access -> DialectJson.list(json -> {
+                key.service(),
+                access -> DialectJson.streamingReply(json -> {
                     json.writeStartObject();
-                    if (asResult) {
+                    if (withEnvelope) {
                         json.writeNumberProperty("code", 0);
                         json.writeStringProperty("message", "success");
                         json.writeObjectPropertyStart("data");
                     }
-                    Snapshot service = access.snapshot(place.service());
-                    json.writeStringProperty("name", place.fullName());
-                    json.writeStringProperty("groupName", place.group());
+                    Snapshot service = access.snapshot(key.service());
+                    json.writeStringProperty("name", key.fullName());
+                    json.writeStringProperty("groupName", key.group());
                     json.writeStringProperty("clusters", clusters);
                     json.writeNumberProperty("cacheMillis", CACHE_MILLIS);
                     json.writeArrayPropertyStart("hosts");
-                    hosts(place, service, clusters, parameters.flag("healthyOnly", false))
+                    hosts(key, service, clusters, parameters.flag("healthyOnly", false))
                             .forEach(json::writeTree);
                     json.writeEndArray();
                     json.writeNumberProperty("lastRefTime", clock.millis());
@@ -255,7 +255,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
                     json.writeBooleanProperty("allIPs", false);
                     json.writeBooleanProperty("reachProtectionThreshold", false);
                     json.writeBooleanProperty("valid", true);
-                    if (asResult) {
+                    if (withEnvelope) {
                         json.writeEndObject();
                     }
                     json.writeEndObject();
@@ -266,18 +266,18 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
      * Lists instances for version 3 of the Nacos API. Version 3 returns a plain array, and uses the DEFAULT cluster if
      * none is given.
      */
-    private Action hosts(Parameters parameters) {
-        NacosServiceKey place = NacosServiceKey.of(parameters);
+    private Action listInstancesV3(Parameters parameters) {
+        NacosServiceKey key = NacosServiceKey.of(parameters);
         String clusters = parameters.get("clusterName", NacosServiceKey.DEFAULT_CLUSTER);
         return Action.of(
-                place.service(),
-                access -> DialectJson.list(json -> {
+                key.service(),
+                access -> DialectJson.streamingReply(json -> {
                     json.writeStartObject();
                     json.writeNumberProperty("code", 0);
                     json.writeStringProperty("message", "success");
                     json.writeArrayPropertyStart("data");
-                    Snapshot service = access.snapshot(place.service());
-                    hosts(place, service, clusters, parameters.flag("healthyOnly", false))
+                    Snapshot service = access.snapshot(key.service());
+                    hosts(key, service, clusters, parameters.flag("healthyOnly", false))
                             .forEach(json::writeTree);
                     json.writeEndArray();
                     json.writeEndObject();
@@ -290,24 +290,24 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
      * @param clusters comma-separated cluster names, or an empty string for all clusters
      */
     private static Stream<ObjectNode> hosts(
-            NacosServiceKey place, Snapshot service, String clusters, boolean healthyOnly) {
-        List<String> wanted =
+            NacosServiceKey key, Snapshot service, String clusters, boolean healthyOnly) {
+        List<String> clusterNames =
                 Stream.of(clusters.split(",")).filter(name -> !name.isEmpty()).toList();
         return service.instances().stream()
-                .filter(instance -> place.has(instance) && NacosInstances.isEnabled(instance))
-                .filter(instance -> wanted.isEmpty() || wanted.contains(NacosServiceKey.cluster(instance)))
+                .filter(instance -> key.contains(instance) && NacosInstances.isEnabled(instance))
+                .filter(instance -> clusterNames.isEmpty() || clusterNames.contains(NacosServiceKey.cluster(instance)))
                 .filter(instance -> !healthyOnly || NacosInstances.isHealthy(instance, service.isSuspect(instance)))
-                .map(instance -> NacosInstances.json(place, instance, service.isSuspect(instance)));
+                .map(instance -> NacosInstances.toJson(key, instance, service.isSuspect(instance)));
     }
 
-    private Action services(Parameters parameters, boolean asResult) {
+    private Action listServices(Parameters parameters, boolean withEnvelope) {
         NacosServiceKey group = NacosServiceKey.ofGroup(parameters);
-        int page = number(parameters, "pageNo", 1);
-        int size = number(parameters, "pageSize", 20);
+        int page = readPageParameter(parameters, "pageNo", 1);
+        int size = readPageParameter(parameters, "pageSize", 20);
         return Action.ofAll(access -> {
             List<String> names = new ArrayList<>();
             for (RegisteredService service : access.services()) {
-                if (access.snapshot(service.name()).instances().stream().anyMatch(group::has)) {
+                if (access.snapshot(service.name()).instances().stream().anyMatch(group::contains)) {
                     names.add(service.name());
                 }
             }
@@ -315,13 +315,15 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
             names.stream()
                     .skip((long) (page - 1) * size)
                     .limit(size)
-                    .forEach(json.putArray(asResult ? "services" : "doms")::add);
-            return reply(json, asResult);
+                    .forEach(json.putArray(withEnvelope ? "services" : "doms")::add);
+            return reply(json, withEnvelope);
         });
     }
 
-    private static int number(Parameters parameters, String name, int otherwise) {
+    private static int readPageParameter(Parameters parameters, String name, int defaultValue) {
         String number = parameters.get(name, "");
-        return number.matches("[1-9][0-9]{0,8}") ? Math.min(MAX_PAGE, Integer.parseInt(number)) : otherwise;
+        return number.matches("[1-9][0-9]{0,8}")
+                ? Math.min(MAX_PAGE_PARAMETER, Integer.parseInt(number))
+                : defaultValue;
     }
 }

@@ -17,15 +17,15 @@ import tools.jackson.databind.node.ObjectNode;
 final class NacosInstances {
     private static final String EPHEMERAL = "ephemeral";
     /** The Rollcall weight that corresponds to a Nacos weight of 1. */
-    private static final int WEIGHT = 100;
+    private static final int WEIGHT_SCALE = 100;
 
     private static final int MAX_WEIGHT = 10_000;
-    private static final String GIVEN_WEIGHT = "givenWeight";
+    private static final String ORIGINAL_WEIGHT_KEY = "givenWeight";
     /** The metadata key for the heartbeat timeout. After this timeout, Nacos marks an instance as unhealthy. */
-    private static final String UNHEALTHY_AFTER = "preserved.heart.beat.timeout";
+    private static final String HEARTBEAT_TIMEOUT_KEY = "preserved.heart.beat.timeout";
 
-    private static final String REMOVED_AFTER = "preserved.ip.delete.timeout";
-    private static final String HEARTBEAT = "preserved.heart.beat.interval";
+    private static final String DELETE_TIMEOUT_KEY = "preserved.ip.delete.timeout";
+    private static final String HEARTBEAT_INTERVAL_KEY = "preserved.heart.beat.interval";
 
     private NacosInstances() {}
 
@@ -33,26 +33,27 @@ final class NacosInstances {
         return InstanceValidator.port(parameters.requireValue("port"));
     }
 
-    static RegistrationRequest read(NacosServiceKey place, Parameters parameters) {
+    static RegistrationRequest read(NacosServiceKey serviceKey, Parameters parameters) {
         String ip = parameters.requireValue("ip");
         int port = port(parameters);
         String cluster = NacosServiceKey.cluster(parameters);
-        RegistrationRequest.Builder builder = RegistrationRequest.of(place.service(), ip, port)
-                .id(place.instanceId(ip, port, cluster))
+        RegistrationRequest.Builder builder = RegistrationRequest.of(serviceKey.service(), ip, port)
+                .id(serviceKey.instanceId(ip, port, cluster))
                 .status(status(parameters));
-        place.keep(builder, cluster);
-        JsonNode metadata = metadata(parameters.get("metadata", "{}"));
+        serviceKey.addTo(builder, cluster);
+        JsonNode metadata = parseMetadata(parameters.get("metadata", "{}"));
         for (Map.Entry<String, JsonNode> entry : metadata.properties()) {
-            NacosServiceKey.KEPT.addMetadata(
+            NacosServiceKey.FIELDS.addMetadata(
                     builder, entry.getKey(), entry.getValue().asString(""));
         }
         addWeight(builder, parameters.get("weight", "1"), metadata);
         boolean ephemeral = parameters.flag(EPHEMERAL, true);
-        NacosServiceKey.KEPT.keep(builder, EPHEMERAL, Boolean.toString(ephemeral), "true");
-        Duration ttl = millis(metadata, UNHEALTHY_AFTER, 15_000);
-        Duration grace = millis(metadata, REMOVED_AFTER, 30_000).minus(ttl);
+        NacosServiceKey.FIELDS.put(builder, EPHEMERAL, Boolean.toString(ephemeral), "true");
+        Duration ttl = readDuration(metadata, HEARTBEAT_TIMEOUT_KEY, 15_000);
+        Duration grace = readDuration(metadata, DELETE_TIMEOUT_KEY, 30_000).minus(ttl);
         LeaseTerms.entries(
-                        ephemeral ? ttl : LeaseTerms.FOREVER, ephemeral && !grace.isNegative() ? grace : Duration.ZERO)
+                        ephemeral ? ttl : LeaseTerms.MAX_DURATION,
+                        ephemeral && !grace.isNegative() ? grace : Duration.ZERO)
                 .forEach(builder::metadata);
         return builder.build();
     }
@@ -65,17 +66,17 @@ final class NacosInstances {
     }
 
     /** Parses metadata given as either JSON or {@code key=value,key=value}. */
-    private static JsonNode metadata(String text) {
+    private static JsonNode parseMetadata(String text) {
         if (text.startsWith("{")) {
-            return DialectJson.object(text.getBytes(StandardCharsets.UTF_8));
+            return DialectJson.parseObject(text.getBytes(StandardCharsets.UTF_8));
         }
         ObjectNode metadata = DialectJson.object();
         for (String entry : text.split(",", -1)) {
-            int equals = entry.indexOf('=');
-            if (equals < 1) {
+            int separator = entry.indexOf('=');
+            if (separator < 1) {
                 throw RejectedRequestException.invalid("metadata", text, "a JSON object, or key=value,key=value");
             }
-            metadata.put(entry.substring(0, equals), entry.substring(equals + 1));
+            metadata.put(entry.substring(0, separator), entry.substring(separator + 1));
         }
         return metadata;
     }
@@ -85,15 +86,15 @@ final class NacosInstances {
             throw RejectedRequestException.invalid("weight", text, "0 to " + MAX_WEIGHT);
         }
         long weight = rollcallWeight(text);
-        if (weight != WEIGHT || metadata.has("weight")) {
-            NacosServiceKey.KEPT.addWeight(builder, weight, DialectJson.text(metadata, "weight", ""));
-            NacosServiceKey.KEPT.keep(builder, GIVEN_WEIGHT, text, null);
+        if (weight != WEIGHT_SCALE || metadata.has("weight")) {
+            NacosServiceKey.FIELDS.addWeight(builder, weight, DialectJson.text(metadata, "weight", ""));
+            NacosServiceKey.FIELDS.put(builder, ORIGINAL_WEIGHT_KEY, text, null);
         }
     }
 
     /** Converts a Nacos weight to an integer Rollcall weight. Rounding up keeps a small positive weight above 0. */
     private static long rollcallWeight(String text) {
-        return Math.min(InstanceValidator.MAX_WEIGHT, (long) Math.ceil(WEIGHT * Double.parseDouble(text)));
+        return Math.min(InstanceValidator.MAX_WEIGHT, (long) Math.ceil(WEIGHT_SCALE * Double.parseDouble(text)));
     }
 
     /**
@@ -101,21 +102,22 @@ final class NacosInstances {
      * changed weight.
      */
     private static double weight(RegisteredInstance instance) {
-        String weight = instance.metadata().getOrDefault("weight", Integer.toString(WEIGHT));
-        String given = NacosServiceKey.KEPT.get(instance, GIVEN_WEIGHT, "");
-        return !given.isEmpty() && Long.toString(rollcallWeight(given)).equals(weight)
-                ? Double.parseDouble(given)
-                : Double.parseDouble(weight) / WEIGHT;
+        String weight = instance.metadata().getOrDefault("weight", Integer.toString(WEIGHT_SCALE));
+        String originalWeight = NacosServiceKey.FIELDS.get(instance, ORIGINAL_WEIGHT_KEY, "");
+        return !originalWeight.isEmpty()
+                        && Long.toString(rollcallWeight(originalWeight)).equals(weight)
+                ? Double.parseDouble(originalWeight)
+                : Double.parseDouble(weight) / WEIGHT_SCALE;
     }
 
-    private static Duration millis(JsonNode metadata, String key, int otherwise) {
+    private static Duration readDuration(JsonNode metadata, String key, int defaultMillis) {
         String millis = DialectJson.text(metadata, key, "");
-        return Duration.ofMillis(millis.matches("[1-9][0-9]{0,9}") ? Long.parseLong(millis) : otherwise);
+        return Duration.ofMillis(millis.matches("[1-9][0-9]{0,9}") ? Long.parseLong(millis) : defaultMillis);
     }
 
     /** Returns the instance's heartbeat interval, in milliseconds. */
-    static long heartbeat(RegisteredInstance instance) {
-        String millis = instance.metadata().getOrDefault(HEARTBEAT, "");
+    static long heartbeatMillis(RegisteredInstance instance) {
+        String millis = instance.metadata().getOrDefault(HEARTBEAT_INTERVAL_KEY, "");
         return millis.matches("[1-9][0-9]{0,9}") ? Long.parseLong(millis) : 5_000;
     }
 
@@ -129,10 +131,10 @@ final class NacosInstances {
         return instance.status() != RegisteredStatus.DRAINING;
     }
 
-    static ObjectNode json(NacosServiceKey place, RegisteredInstance instance, boolean isOverdue) {
+    static ObjectNode toJson(NacosServiceKey serviceKey, RegisteredInstance instance, boolean isOverdue) {
         String cluster = NacosServiceKey.cluster(instance);
         ObjectNode json = DialectJson.object()
-                .put("instanceId", instance.ip() + "#" + instance.port() + "#" + cluster + "#" + place.fullName())
+                .put("instanceId", instance.ip() + "#" + instance.port() + "#" + cluster + "#" + serviceKey.fullName())
                 .put("ip", instance.ip())
                 .put("port", instance.port())
                 .put("weight", weight(instance))
@@ -140,11 +142,11 @@ final class NacosInstances {
                 .put("enabled", isEnabled(instance))
                 .put(
                         EPHEMERAL,
-                        NacosServiceKey.KEPT.get(instance, EPHEMERAL, "true").equals("true"))
+                        NacosServiceKey.FIELDS.get(instance, EPHEMERAL, "true").equals("true"))
                 .put("clusterName", cluster)
-                .put("serviceName", place.fullName());
+                .put("serviceName", serviceKey.fullName());
         ObjectNode metadata = json.putObject("metadata");
-        NacosServiceKey.KEPT.metadata(instance).forEach(metadata::put);
-        return json.put("instanceHeartBeatInterval", heartbeat(instance));
+        NacosServiceKey.FIELDS.metadata(instance).forEach(metadata::put);
+        return json.put("instanceHeartBeatInterval", heartbeatMillis(instance));
     }
 }

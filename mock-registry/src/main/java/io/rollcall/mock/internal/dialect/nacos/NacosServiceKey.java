@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * @param service the service name without the group prefix
  */
 record NacosServiceKey(String service, String group, String namespace) {
-    static final DialectFields KEPT = new DialectFields("nacos.");
+    static final DialectFields FIELDS = new DialectFields("nacos.");
     private static final String SEPARATOR = "@@";
     private static final Pattern NAME = Pattern.compile("[0-9A-Za-z_-]{1,64}");
     private static final String GROUP = "groupName";
@@ -53,7 +53,7 @@ record NacosServiceKey(String service, String group, String namespace) {
     }
 
     static String cluster(RegisteredInstance instance) {
-        return KEPT.get(instance, CLUSTER, DEFAULT_CLUSTER);
+        return FIELDS.get(instance, CLUSTER, DEFAULT_CLUSTER);
     }
 
     /** Returns the name in the Nacos format, {@code group@@service}. */
@@ -61,9 +61,9 @@ record NacosServiceKey(String service, String group, String namespace) {
         return group + SEPARATOR + service;
     }
 
-    boolean has(RegisteredInstance instance) {
-        return KEPT.get(instance, GROUP, DEFAULT_GROUP).equals(group)
-                && KEPT.get(instance, NAMESPACE, DEFAULT_NAMESPACE).equals(namespace);
+    boolean contains(RegisteredInstance instance) {
+        return FIELDS.get(instance, GROUP, DEFAULT_GROUP).equals(group)
+                && FIELDS.get(instance, NAMESPACE, DEFAULT_NAMESPACE).equals(namespace);
     }
 
     /**
@@ -77,9 +77,9 @@ record NacosServiceKey(String service, String group, String namespace) {
         return InstanceValidator.legalId(isDefault ? id : id + "-" + cluster + "-" + group + "-" + namespace);
     }
 
-    void keep(RegistrationRequest.Builder builder, String cluster) {
-        KEPT.keep(builder, GROUP, group, DEFAULT_GROUP);
-        KEPT.keep(builder, NAMESPACE, namespace, DEFAULT_NAMESPACE);
-        KEPT.keep(builder, CLUSTER, cluster, DEFAULT_CLUSTER);
+    void addTo(RegistrationRequest.Builder builder, String cluster) {
+        FIELDS.put(builder, GROUP, group, DEFAULT_GROUP);
+        FIELDS.put(builder, NAMESPACE, namespace, DEFAULT_NAMESPACE);
+        FIELDS.put(builder, CLUSTER, cluster, DEFAULT_CLUSTER);
     }
 }

@@ -15,15 +15,16 @@ record Parameters(DialectRequest request, Map<String, String> form) {
 
     static Parameters of(DialectRequest request) {
         boolean isForm = request.header("Content-Type").startsWith("application/x-www-form-urlencoded");
-        return new Parameters(request, isForm ? form(new String(request.body(), StandardCharsets.UTF_8)) : Map.of());
+        return new Parameters(
+                request, isForm ? parseForm(new String(request.body(), StandardCharsets.UTF_8)) : Map.of());
     }
 
-    private static Map<String, String> form(String body) {
+    private static Map<String, String> parseForm(String body) {
         Map<String, String> fields = new HashMap<>();
         for (String field : body.split("&", MAX_FIELDS)) {
-            int equals = field.indexOf('=');
-            if (equals > 0) {
-                fields.putIfAbsent(urlDecode(field.substring(0, equals)), urlDecode(field.substring(equals + 1)));
+            int separator = field.indexOf('=');
+            if (separator > 0) {
+                fields.putIfAbsent(urlDecode(field.substring(0, separator)), urlDecode(field.substring(separator + 1)));
             }
         }
         return fields;
@@ -34,28 +35,28 @@ record Parameters(DialectRequest request, Map<String, String> form) {
      * parameters take precedence.
      */
     Parameters withFieldsOf(String name) {
-        Map<String, String> all = new HashMap<>(form);
-        DialectJson.object(get(name, "{}").getBytes(StandardCharsets.UTF_8))
+        Map<String, String> fields = new HashMap<>(form);
+        DialectJson.parseObject(get(name, "{}").getBytes(StandardCharsets.UTF_8))
                 .properties()
                 .forEach(field -> {
                     JsonNode value = field.getValue();
-                    all.putIfAbsent(field.getKey(), value.isContainer() ? value.toString() : value.asString(""));
+                    fields.putIfAbsent(field.getKey(), value.isContainer() ? value.toString() : value.asString(""));
                 });
-        return new Parameters(request, all);
+        return new Parameters(request, fields);
     }
 
     private static String urlDecode(String text) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException broken) {
+        } catch (IllegalArgumentException e) {
             throw RejectedRequestException.invalid("body", text, "a form in URL encoding");
         }
     }
 
-    /** Returns a parameter, or {@code otherwise} if the parameter is absent or empty. */
-    String get(String name, String otherwise) {
+    /** Returns a parameter, or {@code defaultValue} if the parameter is absent or empty. */
+    String get(String name, String defaultValue) {
         String value = request.query(name, form.getOrDefault(name, ""));
-        return value.isEmpty() ? otherwise : value;
+        return value.isEmpty() ? defaultValue : value;
     }
 
     /** @throws RejectedRequestException if the parameter is absent or empty */
@@ -67,7 +68,7 @@ record Parameters(DialectRequest request, Map<String, String> form) {
         return value;
     }
 
-    boolean flag(String name, boolean otherwise) {
-        return get(name, Boolean.toString(otherwise)).equalsIgnoreCase("true");
+    boolean flag(String name, boolean defaultValue) {
+        return get(name, Boolean.toString(defaultValue)).equalsIgnoreCase("true");
     }
 }

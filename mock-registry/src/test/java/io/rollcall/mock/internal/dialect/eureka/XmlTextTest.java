@@ -15,15 +15,15 @@ class XmlTextTest {
 
     @Test
     void rejectsInvalidUtf8WithoutPrinting() {
-        PrintStream errors = System.err;
-        ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(printed, true, UTF_8));
+        PrintStream originalErr = System.err;
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(output, true, UTF_8));
         try {
-            byte[] cutOff = {'<', 'a', '>', (byte) 0xc3, '<', '/', 'a', '>'};
-            assertThatThrownBy(() -> XmlText.object(cutOff)).isInstanceOf(RejectedRequestException.class);
+            byte[] invalidUtf8 = {'<', 'a', '>', (byte) 0xc3, '<', '/', 'a', '>'};
+            assertThatThrownBy(() -> XmlText.parseObject(invalidUtf8)).isInstanceOf(RejectedRequestException.class);
         } finally {
-            System.setErr(errors);
+            System.setErr(originalErr);
         }
-        assertThat(printed.toString(UTF_8)).isEmpty();
+        assertThat(output.toString(UTF_8)).isEmpty();
     }
 }
