@@ -45,20 +45,20 @@ final class AclToken implements Interceptor {
                         response.code(), response.peekBody(MAX_ERROR_BODY).string())) {
             return response;
         }
-        Request renewed = withRotatedToken(chain.request());
-        if (renewed == null) {
+        Request retryRequest = withRotatedToken(chain.request());
+        if (retryRequest == null) {
             return response;
         }
         response.close();
-        return chain.proceed(renewed);
+        return chain.proceed(retryRequest);
     }
 
     /** Returns the request with a rotated token, or null if the token is unchanged or the token source fails. */
-    private @Nullable Request withRotatedToken(Request rejected) {
-        String used = rejected.header(HEADER);
+    private @Nullable Request withRotatedToken(Request rejectedRequest) {
+        String rejectedToken = rejectedRequest.header(HEADER);
         try {
-            boolean isAnother = credentials.renewedAfter(used == null ? null : "Bearer " + used);
-            return isAnother ? addTo(rejected.newBuilder()).build() : null;
+            boolean isRotated = credentials.renewedAfter(rejectedToken == null ? null : "Bearer " + rejectedToken);
+            return isRotated ? addTo(rejectedRequest.newBuilder()).build() : null;
         } catch (RuntimeException e) {
             LOG.debug("Failed to refresh the ACL token", e);
             return null;

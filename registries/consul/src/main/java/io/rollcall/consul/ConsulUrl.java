@@ -41,7 +41,7 @@ record ConsulUrl(
     static final RegistryUrl.Form FORM = new RegistryUrl.Form(
             "Consul", "consul", 8500, 8501, Set.of("consistency", "dc", "queries", "query-tag", "tag", "token", "ttl"));
     /** Matches tokens that are valid in an HTTP header. */
-    private static final String TOKEN = "[\\x21-\\x7e]{1,4096}";
+    private static final String TOKEN_REGEX = "[\\x21-\\x7e]{1,4096}";
 
     /** Consul's consistency modes for reads. */
     enum Consistency {
@@ -68,7 +68,7 @@ record ConsulUrl(
                 url.parameters("query-tag"),
                 url.duration("ttl", Duration.ofSeconds(30), Duration.ofSeconds(3), Duration.ofHours(1)),
                 url.number("queries", 50, 999),
-                url.parameter("token", TOKEN, "visible ASCII characters"));
+                url.parameter("token", TOKEN_REGEX, "visible ASCII characters"));
     }
 
     private static IllegalArgumentException unsupportedBasicAuth(String url) {
@@ -83,42 +83,42 @@ record ConsulUrl(
 
     /** Returns a URL of the agent's API, with {@code segments} appended to the base path. */
     HttpUrl.Builder path(String... segments) {
-        HttpUrl.Builder to = HttpUrl.get(url.base().toString()).newBuilder();
+        HttpUrl.Builder builder = HttpUrl.get(url.base().toString()).newBuilder();
         for (String segment : segments) {
-            to.addPathSegment(segment);
+            builder.addPathSegment(segment);
         }
-        return to;
+        return builder;
     }
 
     /**
-     * Returns credentials for the URL's token, or {@code given} if the URL has no token.
+     * Returns credentials for the URL's token, or {@code configuredCredentials} if the URL has no token.
      *
-     * @throws IllegalArgumentException if both the URL and {@code given} have a token, or if {@code given} is a user
-     *     name and password
+     * @throws IllegalArgumentException if both the URL and {@code configuredCredentials} have a token, or if
+     *     {@code configuredCredentials} is a user name and password
      */
-    Credentials credentials(Credentials given) {
-        if (given.isBasic()) {
+    Credentials credentials(Credentials configuredCredentials) {
+        if (configuredCredentials.isBasic()) {
             throw unsupportedBasicAuth(toString());
         }
-        String own = token;
-        if (own == null) {
-            return given;
+        String urlToken = token;
+        if (urlToken == null) {
+            return configuredCredentials;
         }
-        if (given != Credentials.none()) {
+        if (configuredCredentials != Credentials.none()) {
             throw new IllegalArgumentException("registry: " + this
                     + " with two tokens (expected: one, either ?token=… in the URL or a token on the builder)");
         }
-        return Credentials.token(() -> own);
+        return Credentials.token(() -> urlToken);
     }
 
     /** Returns the address, the datacenter and the query tags. The token is omitted. */
     @Override
     public String toString() {
-        StringJoiner discovered = new StringJoiner("&", "?", "").setEmptyValue("");
+        StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
         if (!datacenter.isEmpty()) {
-            discovered.add("dc=" + URLEncoder.encode(datacenter, UTF_8));
+            query.add("dc=" + URLEncoder.encode(datacenter, UTF_8));
         }
-        queryTags.forEach(tag -> discovered.add("query-tag=" + URLEncoder.encode(tag, UTF_8)));
-        return url.toString() + discovered;
+        queryTags.forEach(tag -> query.add("query-tag=" + URLEncoder.encode(tag, UTF_8)));
+        return url.toString() + query;
     }
 }

@@ -14,49 +14,49 @@ import java.util.regex.Pattern;
  */
 final class MetaKey {
     /** The prefix of the keys that this backend uses internally. */
-    static final String OWN_PREFIX = "rollcall-";
+    static final String INTERNAL_PREFIX = "rollcall-";
 
     /** The key that tells Spring Cloud clients to use TLS. */
     static final String SECURE = "secure";
 
-    private static final String CONSULS_PREFIX = "consul-";
-    private static final Map<String, String> ADMIN = Map.of(
+    private static final String RESERVED_PREFIX = "consul-";
+    private static final Map<String, String> BOOT_ADMIN_KEYS = Map.of(
             "health.path", "health-path",
             "management.address", "management-address",
             "management.context-path", "management-context-path",
             "management.port", "management-port",
             "management.scheme", "management-scheme");
-    private static final Pattern ILLEGAL = Pattern.compile("[^A-Za-z0-9_-]|_(?=x)");
-    private static final Pattern FIRST_OR_ILLEGAL = Pattern.compile("^.|" + ILLEGAL);
-    private static final Pattern ENCODED = Pattern.compile("_x([0-9A-F]{1,6})_");
+    private static final Pattern INVALID_CHAR = Pattern.compile("[^A-Za-z0-9_-]|_(?=x)");
+    private static final Pattern FIRST_OR_INVALID_CHAR = Pattern.compile("^.|" + INVALID_CHAR);
+    private static final Pattern ESCAPE_SEQUENCE = Pattern.compile("_x([0-9A-F]{1,6})_");
 
     private MetaKey() {}
 
     /** Returns whether a key is internal to this backend and is not instance metadata. */
-    static boolean isOwn(String encoded) {
-        return encoded.startsWith(OWN_PREFIX) || encoded.equals(SECURE);
+    static boolean isInternal(String encodedKey) {
+        return encodedKey.startsWith(INTERNAL_PREFIX) || encodedKey.equals(SECURE);
     }
 
     static String encode(String key) {
-        String dashed = ADMIN.get(key);
-        if (dashed != null) {
-            return dashed;
+        String dashedKey = BOOT_ADMIN_KEYS.get(key);
+        if (dashedKey != null) {
+            return dashedKey;
         }
-        boolean reserved = key.startsWith(CONSULS_PREFIX) || isOwn(key) || ADMIN.containsValue(key);
-        return (reserved ? FIRST_OR_ILLEGAL : ILLEGAL)
+        boolean reserved = key.startsWith(RESERVED_PREFIX) || isInternal(key) || BOOT_ADMIN_KEYS.containsValue(key);
+        return (reserved ? FIRST_OR_INVALID_CHAR : INVALID_CHAR)
                 .matcher(key)
                 .replaceAll(match -> String.format("_x%X_", match.group().codePointAt(0)));
     }
 
-    static String decode(String encoded) {
-        for (Map.Entry<String, String> key : ADMIN.entrySet()) {
-            if (key.getValue().equals(encoded)) {
+    static String decode(String encodedKey) {
+        for (Map.Entry<String, String> key : BOOT_ADMIN_KEYS.entrySet()) {
+            if (key.getValue().equals(encodedKey)) {
                 return key.getKey();
             }
         }
-        return ENCODED.matcher(encoded).replaceAll(match -> {
-            int character = Integer.parseInt(match.group(1), 16);
-            String text = Character.isValidCodePoint(character) ? Character.toString(character) : match.group();
+        return ESCAPE_SEQUENCE.matcher(encodedKey).replaceAll(match -> {
+            int codePoint = Integer.parseInt(match.group(1), 16);
+            String text = Character.isValidCodePoint(codePoint) ? Character.toString(codePoint) : match.group();
             return java.util.regex.Matcher.quoteReplacement(text);
         });
     }

@@ -17,30 +17,30 @@ final class QueryLimit {
             + " queries option of the processes on this host.";
 
     private static final Logger LOG = LoggerFactory.getLogger(QueryLimit.class);
-    private static final long INCREASE_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long INCREASE_INTERVAL_NANOS = Duration.ofSeconds(30).toNanos();
     /**
      * After the query limit has been halved, further rejected connections are ignored for this long. The agent may need
      * some time to notice that the canceled queries have closed their connections.
      */
-    private static final long BURST_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long COOLDOWN_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final String endpoint;
     private final int max;
     private final TimeSource time;
-    private int lowered;
-    private long loweredNanos;
-    private int running;
+    private int reducedLimit;
+    private long lastReductionNanos;
+    private int runningQueries;
 
     QueryLimit(String endpoint, int max, TimeSource time) {
         this.endpoint = endpoint;
         this.max = max;
         this.time = time;
-        this.lowered = max;
-        this.loweredNanos = time.nanoTime() - BURST_NANOS;
+        this.reducedLimit = max;
+        this.lastReductionNanos = time.nanoTime() - COOLDOWN_NANOS;
     }
 
     synchronized int get() {
-        return (int) Math.min(max, lowered + (time.nanoTime() - loweredNanos) / INCREASE_NANOS);
+        return (int) Math.min(max, reducedLimit + (time.nanoTime() - lastReductionNanos) / INCREASE_INTERVAL_NANOS);
     }
 
     /**
@@ -49,23 +49,23 @@ final class QueryLimit {
      * close any connection.
      */
     synchronized void recordRunningQueries(int queries) {
-        running = queries;
+        runningQueries = queries;
     }
 
     /** Halves the limit after the agent has rejected a connection. */
     synchronized void onConnectionRejected() {
-        if (time.nanoTime() - loweredNanos < BURST_NANOS) {
+        if (time.nanoTime() - lastReductionNanos < COOLDOWN_NANOS) {
             return;
         }
-        int before = get();
-        lowered = Math.max(1, (running == 0 ? before : Math.min(before, running)) / 2);
-        loweredNanos = time.nanoTime();
-        if (lowered < before) {
+        int previousLimit = get();
+        reducedLimit = Math.max(1, (runningQueries == 0 ? previousLimit : Math.min(previousLimit, runningQueries)) / 2);
+        lastReductionNanos = time.nanoTime();
+        if (reducedLimit < previousLimit) {
             LOG.warn(
                     "{}: Consul rejected a connection, because this host has too many connections. Rollcall lowers"
                             + " its blocking queries to {} for now, and polls the other services. Next: {}",
                     endpoint,
-                    lowered,
+                    reducedLimit,
                     ADVICE);
         }
     }

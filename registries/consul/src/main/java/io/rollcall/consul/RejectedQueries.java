@@ -13,31 +13,32 @@ import io.rollcall.registry.RegistryException.Kind;
  * <p>This class is thread-safe. All state is guarded by this object's monitor.
  */
 final class RejectedQueries {
-    private boolean onlyService = true;
-    private boolean answered;
+    private boolean hasSingleService = true;
+    private boolean hasResponded;
     /**
      * The name of the service whose query was rejected last. This field is reset to an empty string when a query for
      * another service succeeds.
      */
-    private String last = "";
+    private String lastRejectedService = "";
 
     /** Records the number of queried services. Call this method before the first query. */
-    synchronized void setServiceCount(int services) {
-        onlyService = services == 1;
+    synchronized void setServiceCount(int count) {
+        hasSingleService = count == 1;
     }
 
     synchronized void recordResponse(String service) {
-        answered = true;
-        if (!last.equals(service)) {
-            last = "";
+        hasResponded = true;
+        if (!lastRejectedService.equals(service)) {
+            lastRejectedService = "";
         }
     }
 
     /** Records a rejected query, and returns whether the rejection affects only {@code service}. */
-    synchronized boolean concernsOnly(String service, RegistryException rejection) {
-        boolean first = !onlyService && (last.isEmpty() || last.equals(service));
-        boolean wrongQuery = answered && rejection.kind() == Kind.INVALID;
-        last = service;
-        return rejection.kind() != Kind.UNAUTHORIZED && (first || wrongQuery);
+    synchronized boolean affectsOnly(String service, RegistryException rejection) {
+        boolean isFirstRejection =
+                !hasSingleService && (lastRejectedService.isEmpty() || lastRejectedService.equals(service));
+        boolean isInvalidQuery = hasResponded && rejection.kind() == Kind.INVALID;
+        lastRejectedService = service;
+        return rejection.kind() != Kind.UNAUTHORIZED && (isFirstRejection || isInvalidQuery);
     }
 }

@@ -19,17 +19,17 @@ import tools.jackson.databind.node.ObjectNode;
  * instance from plain Consul clients, but does not make Consul remove the instance.
  */
 final class ServiceDefinition {
-    static final String STATUS = MetaKey.OWN_PREFIX + "status";
-    static final String GENERATION = MetaKey.OWN_PREFIX + "generation";
-    static final String REGISTERED_AT = MetaKey.OWN_PREFIX + "registered-at";
+    static final String STATUS = MetaKey.INTERNAL_PREFIX + "status";
+    static final String GENERATION = MetaKey.INTERNAL_PREFIX + "generation";
+    static final String REGISTERED_AT = MetaKey.INTERNAL_PREFIX + "registered-at";
 
-    private static final String LEASE_CHECK = "rollcall-lease:";
-    private static final String STATUS_CHECK = "rollcall-status:";
+    private static final String LEASE_CHECK_PREFIX = "rollcall-lease:";
+    private static final String STATUS_CHECK_PREFIX = "rollcall-status:";
     /** The minimum value that Consul allows for {@code DeregisterCriticalServiceAfter}. */
-    private static final Duration MIN_REMOVAL = Duration.ofMinutes(1);
+    private static final Duration MIN_REMOVAL_DELAY = Duration.ofMinutes(1);
 
-    private static final String NEVER = "87600h";
-    private static final List<String> TAGGED = List.of(Metadata.VERSION, Metadata.ENV, Metadata.ZONE);
+    private static final String INFINITE_TTL = "87600h";
+    private static final List<String> TAGGED_KEYS = List.of(Metadata.VERSION, Metadata.ENV, Metadata.ZONE);
 
     private ServiceDefinition() {}
 
@@ -42,11 +42,11 @@ final class ServiceDefinition {
     }
 
     static String leaseCheck(String consulId) {
-        return LEASE_CHECK + consulId;
+        return LEASE_CHECK_PREFIX + consulId;
     }
 
     static String statusCheck(String consulId) {
-        return STATUS_CHECK + consulId;
+        return STATUS_CHECK_PREFIX + consulId;
     }
 
     /**
@@ -63,8 +63,8 @@ final class ServiceDefinition {
                 .put("Name", instance.service())
                 .put("Address", instance.host())
                 .put("Port", instance.port());
-        ArrayNode tagged = json.putArray("Tags");
-        tags(instance, tags).forEach(tagged::add);
+        ArrayNode tagArray = json.putArray("Tags");
+        tags(instance, tags).forEach(tagArray::add);
         ObjectNode meta = json.putObject("Meta")
                 .put(STATUS, instance.status().name())
                 .put(GENERATION, Long.toString(instance.generation()))
@@ -83,21 +83,21 @@ final class ServiceDefinition {
     }
 
     private static Stream<String> tags(ServiceInstance instance, List<String> tags) {
-        Stream<String> own = TAGGED.stream()
+        Stream<String> metadataTags = TAGGED_KEYS.stream()
                 .filter(key -> instance.metadata(key) != null)
                 .map(key -> key + "=" + instance.metadata(key));
-        return Stream.concat(tags.stream(), own).distinct();
+        return Stream.concat(tags.stream(), metadataTags).distinct();
     }
 
     private static void addChecks(ArrayNode checks, ServiceInstance instance, Duration ttl) {
         String id = id(instance.service(), instance.id());
-        Duration removal = ttl.compareTo(MIN_REMOVAL) < 0 ? MIN_REMOVAL : ttl;
+        Duration removalDelay = ttl.compareTo(MIN_REMOVAL_DELAY) < 0 ? MIN_REMOVAL_DELAY : ttl;
         checks.addObject()
                 .put("CheckID", leaseCheck(id))
                 .put("Name", "Lease of " + instance.id())
                 .put("TTL", ttl.toMillis() + "ms")
                 .put("Status", "passing")
-                .put("DeregisterCriticalServiceAfter", removal.toSeconds() + "s");
+                .put("DeregisterCriticalServiceAfter", removalDelay.toSeconds() + "s");
         if (!acceptsTraffic(instance)) {
             String reason = instance.status() == InstanceStatus.UP
                     ? "weight 0"
@@ -106,7 +106,7 @@ final class ServiceDefinition {
                     .put("CheckID", statusCheck(id))
                     .put("Name", "Status of " + instance.id())
                     .put("Notes", "The instance accepts no traffic: " + reason)
-                    .put("TTL", NEVER)
+                    .put("TTL", INFINITE_TTL)
                     .put("Status", "critical");
         }
     }

@@ -13,13 +13,13 @@ import java.time.Duration;
  *     polled
  */
 record WatchConfig(int queries, Duration longPoll, Duration pollPeriod) {
-    private static final int AGENT_JITTER = 16;
+    private static final int AGENT_JITTER_DIVISOR = 16;
     private static final int CONCURRENT_POLLS = 8;
     /**
      * The number of watches that can run at the same time. When a new watch replaces an old watch, both run for a short
      * time.
      */
-    private static final int WATCHES = 2;
+    private static final int MAX_CONCURRENT_WATCHES = 2;
 
     /**
      * Returns the default settings with the given query limit and a polling interval of 5 seconds. Each query blocks
@@ -31,15 +31,15 @@ record WatchConfig(int queries, Duration longPoll, Duration pollPeriod) {
     }
 
     int maxQueries() {
-        return WATCHES * (queries + CONCURRENT_POLLS);
+        return MAX_CONCURRENT_WATCHES * (queries + CONCURRENT_POLLS);
     }
 
-    Duration longestWait() {
+    Duration maxWait() {
         return addAgentJitter(longPoll);
     }
 
     /** Returns the longest time that the agent blocks if a query asks for {@code wait}. */
     static Duration addAgentJitter(Duration wait) {
-        return wait.plus(wait.dividedBy(AGENT_JITTER));
+        return wait.plus(wait.dividedBy(AGENT_JITTER_DIVISOR));
     }
 }

@@ -26,16 +26,16 @@ class AgentFailoverTest {
     @AutoClose
     private static ConsulAgent client;
 
-    private final BackendContext context = Backend.CONTEXT.withScope(new RegistryScope());
+    private final BackendContext context = TestBackends.CONTEXT.withScope(new RegistryScope());
 
     @AutoClose
     private final TcpProxy network = TcpProxy.to(server.uri());
 
     @AutoClose
-    private final RegistryBackend former = connect(network.address().getPort());
+    private final RegistryBackend formerBackend = connect(network.address().getPort());
 
     @AutoClose
-    private final RegistryBackend next = connect(client.port());
+    private final RegistryBackend nextBackend = connect(client.port());
 
     @BeforeAll
     static void start() {
@@ -50,7 +50,7 @@ class AgentFailoverTest {
     private ServiceInstance registerAtFormerAgent(String id) {
         ServiceInstance instance =
                 ServiceInstance.named("orders").id(id).host("10.0.0.1").port(80).build();
-        former.register(instance);
+        formerBackend.register(instance);
         return instance;
     }
 
@@ -62,7 +62,7 @@ class AgentFailoverTest {
     void removesFormerEntry() {
         ServiceInstance instance = registerAtFormerAgent("moved");
 
-        next.register(instance);
+        nextBackend.register(instance);
 
         assertThat(isAtFormerAgent(instance)).isFalse();
     }
@@ -71,8 +71,8 @@ class AgentFailoverTest {
     void keepsEntryIfBothUrlsLeadToOneAgent() {
         ServiceInstance instance = registerAtFormerAgent("same");
 
-        try (RegistryBackend same = connect(server.port())) {
-            same.register(instance);
+        try (RegistryBackend aliasBackend = connect(server.port())) {
+            aliasBackend.register(instance);
         }
 
         assertThat(isAtFormerAgent(instance)).isTrue();
@@ -83,19 +83,19 @@ class AgentFailoverTest {
         ServiceInstance instance = registerAtFormerAgent("maintained");
         server.put("/v1/agent/service/maintenance/orders:maintained?enable=true", "");
 
-        next.register(instance);
+        nextBackend.register(instance);
         assertThat(isAtFormerAgent(instance)).isTrue();
 
-        next.deregister(instance);
+        nextBackend.deregister(instance);
         assertThat(isAtFormerAgent(instance)).isFalse();
     }
 
     @Test
     void keepsNewerGenerationAtFormerAgent() {
         ServiceInstance instance = registerAtFormerAgent("replaced");
-        former.register(instance.toBuilder().generation(2).build());
+        formerBackend.register(instance.toBuilder().generation(2).build());
 
-        next.register(instance);
+        nextBackend.register(instance);
 
         assertThat(isAtFormerAgent(instance)).isTrue();
     }
@@ -104,11 +104,11 @@ class AgentFailoverTest {
     void waitsForNextHeartbeatIfFormerAgentHasJustFailed() {
         ServiceInstance instance = registerAtFormerAgent("interrupted");
         network.refuse();
-        assertThatThrownBy(() -> former.renew(instance)).isInstanceOf(RegistryException.class);
-        next.register(instance);
+        assertThatThrownBy(() -> formerBackend.renew(instance)).isInstanceOf(RegistryException.class);
+        nextBackend.register(instance);
         network.heal();
 
-        next.renew(instance);
+        nextBackend.renew(instance);
 
         assertThat(isAtFormerAgent(instance)).isFalse();
     }
@@ -117,10 +117,10 @@ class AgentFailoverTest {
     void triesOnlyOnceIfFormerAgentIsUnreachable() {
         ServiceInstance instance = registerAtFormerAgent("stranded");
         network.refuse();
-        next.register(instance);
+        nextBackend.register(instance);
         network.heal();
 
-        next.renew(instance);
+        nextBackend.renew(instance);
 
         assertThat(isAtFormerAgent(instance)).isTrue();
     }

@@ -6,7 +6,7 @@ import static com.github.tomakehurst.wiremock.client.WireMock.get;
 import static com.github.tomakehurst.wiremock.client.WireMock.put;
 import static com.github.tomakehurst.wiremock.client.WireMock.putRequestedFor;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathMatching;
-import static io.rollcall.consul.Backend.assertKind;
+import static io.rollcall.consul.TestBackends.assertKind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.model.ServiceInstance;
@@ -26,7 +26,7 @@ class AgentRegistrationTest {
             .build();
 
     @RegisterExtension
-    static final PlayedAgent AGENT = PlayedAgent.start();
+    static final FakeAgent AGENT = FakeAgent.start();
 
     private final ConsulRegistry backend = AGENT.connect("");
 
@@ -35,8 +35,8 @@ class AgentRegistrationTest {
         backend.close();
     }
 
-    private static void has(long generation, String leaseStatus) {
-        AGENT.every(aResponse().withBody("{}"));
+    private static void stubRegistration(long generation, String leaseStatus) {
+        AGENT.stubAll(aResponse().withBody("{}"));
         AGENT.server()
                 .stubFor(get(urlPathMatching("/v1/agent/health/service/id/.*"))
                         .willReturn(aResponse()
@@ -49,7 +49,7 @@ class AgentRegistrationTest {
     @Test
     @Tag("F10")
     void doesNotOverwriteNewerGeneration() {
-        has(6, "passing");
+        stubRegistration(6, "passing");
 
         assertKind(Kind.CONFLICT, () -> backend.register(ORDERS));
         assertKind(Kind.CONFLICT, () -> backend.renew(ORDERS));
@@ -61,7 +61,7 @@ class AgentRegistrationTest {
     @Test
     @Tag("F18")
     void expiredNewerGenerationIsReplaced() {
-        has(6, "critical");
+        stubRegistration(6, "critical");
 
         backend.register(ORDERS);
 
@@ -71,7 +71,7 @@ class AgentRegistrationTest {
     @Test
     @Tag("F10")
     void olderGenerationIsReplaced() {
-        has(4, "passing");
+        stubRegistration(4, "passing");
 
         assertKind(Kind.NOT_FOUND, () -> backend.renew(ORDERS));
         backend.register(ORDERS);
@@ -82,7 +82,7 @@ class AgentRegistrationTest {
     @Test
     @Tag("F08")
     void unknownInstanceIsNotFound() {
-        AGENT.every(aResponse().withBody("{}"));
+        AGENT.stubAll(aResponse().withBody("{}"));
         AGENT.server()
                 .stubFor(get(urlPathMatching("/v1/agent/health/service/id/.*"))
                         .willReturn(aResponse().withStatus(404)));
@@ -94,20 +94,20 @@ class AgentRegistrationTest {
 
     @Test
     @Tag("F08")
-    void silenceIsNoLoss() {
-        AGENT.every(PlayedAgent.list(7, "[]"));
-        assertThat(backend.holds(ORDERS)).isFalse();
+    void assumesRegisteredIfCatalogIsUnavailable() {
+        AGENT.stubAll(FakeAgent.list(7, "[]"));
+        assertThat(backend.isRegistered(ORDERS)).isFalse();
 
-        AGENT.every(aResponse().withStatus(500).withBody("No cluster leader"));
-        assertThat(backend.holds(ORDERS)).isTrue();
+        AGENT.stubAll(aResponse().withStatus(500).withBody("No cluster leader"));
+        assertThat(backend.isRegistered(ORDERS)).isTrue();
 
-        AGENT.every(PlayedAgent.list(7, "<html>"));
-        assertThat(backend.holds(ORDERS)).isTrue();
+        AGENT.stubAll(FakeAgent.list(7, "<html>"));
+        assertThat(backend.isRegistered(ORDERS)).isTrue();
     }
 
     @Test
     void deregistrationSucceedsIfInstanceIsAlreadyGone() {
-        has(5, "passing");
+        stubRegistration(5, "passing");
         AGENT.server()
                 .stubFor(put(urlPathMatching("/v1/agent/service/deregister/.*"))
                         .willReturn(aResponse().withStatus(404)));

@@ -1,8 +1,8 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.Backend.assertKind;
-import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
-import static io.rollcall.consul.Connected.orders;
+import static io.rollcall.consul.TestBackends.assertKind;
+import static io.rollcall.consul.TestClients.AWAIT_TIMEOUT;
+import static io.rollcall.consul.TestClients.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -74,9 +74,10 @@ class ConsulAclTest {
     }
 
     @Test
-    void theDocumentedPolicyIsEnough() {
+    void registersAndDiscoversWithDocumentedPolicy() {
         String token = secret(newToken());
-        try (Rollcall rollcall = Connected.to(agent.uri("token=" + token)).build()) {
+        try (Rollcall rollcall =
+                TestClients.builder(agent.uri("token=" + token)).build()) {
             rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);
 
             assertThat(rollcall.service("orders")
@@ -89,8 +90,9 @@ class ConsulAclTest {
     }
 
     @Test
-    void withoutATokenNothingCanBeRegistered() {
-        try (Rollcall rollcall = Connected.to(agent.uri("")).failFast(true).build()) {
+    void rejectsRegistrationWithoutToken() {
+        try (Rollcall rollcall =
+                TestClients.builder(agent.uri("")).failFast(true).build()) {
             assertThatThrownBy(() -> rollcall.register(orders(8080)))
                     .isInstanceOfSatisfying(
                             RegistryException.class, e -> assertThat(e.kind()).isEqualTo(Kind.UNAUTHORIZED))
@@ -99,9 +101,9 @@ class ConsulAclTest {
     }
 
     @Test
-    void aTokenThatIsUnknownIsUnauthorizedAndNotShown() {
+    void rejectsUnknownTokenWithoutRevealingIt() {
         String token = "0b0b0b0b-1111-2222-3333-444444444444";
-        try (ConsulRegistry backend = Backend.of(agent, "token=" + token)) {
+        try (ConsulRegistry backend = TestBackends.of(agent, "token=" + token)) {
             assertKind(Kind.UNAUTHORIZED, () -> backend.fetch("orders", null)).hasMessageNotContaining(token);
             assertKind(Kind.UNAUTHORIZED, () -> backend.register(orders(80))).hasMessageNotContaining(token);
         }
@@ -109,9 +111,9 @@ class ConsulAclTest {
 
     @Test
     @Tag("F08")
-    void tokensRotate(@TempDir Path directory) throws IOException {
-        JsonNode old = newToken();
-        Path file = Files.writeString(directory.resolve("token"), secret(old));
+    void staysRegisteredDuringTokenRotation(@TempDir Path directory) throws IOException {
+        JsonNode oldToken = newToken();
+        Path file = Files.writeString(directory.resolve("token"), secret(oldToken));
         List<State> states = new CopyOnWriteArrayList<>();
         RollcallListener listener = new RollcallListener() {
             @Override
@@ -119,7 +121,7 @@ class ConsulAclTest {
                 states.add(event.after());
             }
         };
-        try (Rollcall rollcall = Connected.to(agent.uri("ttl=3s"))
+        try (Rollcall rollcall = TestClients.builder(agent.uri("ttl=3s"))
                 .registryTokenFile(file)
                 .listener(listener)
                 .build()) {
@@ -127,7 +129,7 @@ class ConsulAclTest {
             rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
 
             Files.writeString(file, secret(newToken()));
-            delete(old);
+            delete(oldToken);
 
             await().during(Duration.ofSeconds(7))
                     .atMost(AWAIT_TIMEOUT)
@@ -144,10 +146,10 @@ class ConsulAclTest {
     @Test
     @Tag("F12")
     @Tag("F37")
-    void aServiceThatAnAclHidesHarmsNoOther() {
+    void watchesOtherServicesIfAclHidesOne() {
         registerSecret(80);
         agent.registerForeign("{\"ID\":\"o\",\"Name\":\"open\",\"Port\":80}");
-        JsonNode policy = agent.put("/v1/acl/policy", readable("secret", "open"));
+        JsonNode policy = agent.put("/v1/acl/policy", readPolicy("secret", "open"));
         String token = secret(agent.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"reader\"}]}"));
         List<WatchFailedEvent> failures = new CopyOnWriteArrayList<>();
         RollcallListener listener = new InstrumentationListener() {
@@ -156,14 +158,14 @@ class ConsulAclTest {
                 failures.add(event);
             }
         };
-        try (FilteringAgent newer = FilteringAgent.before(agent);
-                Rollcall rollcall = Connected.to(newer.uri("token=" + token))
+        try (FilteringAgent proxy = FilteringAgent.inFrontOf(agent);
+                Rollcall rollcall = TestClients.builder(proxy.uri("token=" + token))
                         .listener(listener)
                         .build()) {
             rollcall.service("secret").awaitInstances(1, AWAIT_TIMEOUT);
             rollcall.service("open").awaitInstances(1, AWAIT_TIMEOUT);
 
-            agent.put("/v1/acl/policy/" + policy.path("ID").stringValue(), readable("open"));
+            agent.put("/v1/acl/policy/" + policy.path("ID").stringValue(), readPolicy("open"));
             // A blocking query keeps the permissions that it had when it started.
             AtomicInteger port = new AtomicInteger(1_000);
             await().atMost(AWAIT_TIMEOUT).pollInterval(Duration.ofSeconds(1)).until(() -> {
@@ -180,7 +182,7 @@ class ConsulAclTest {
                 assertThat(event.failure().kind()).isEqualTo(Kind.UNAUTHORIZED);
             });
 
-            agent.put("/v1/acl/policy/" + policy.path("ID").stringValue(), readable("open", "secret"));
+            agent.put("/v1/acl/policy/" + policy.path("ID").stringValue(), readPolicy("open", "secret"));
             await().atMost(Duration.ofSeconds(40))
                     .until(() -> rollcall.service("secret").choose().port() == port.get());
         } finally {
@@ -193,7 +195,7 @@ class ConsulAclTest {
     }
 
     /** Returns a policy that allows reading the given services. */
-    private static String readable(String... services) {
+    private static String readPolicy(String... services) {
         String rules = Stream.of(services)
                 .map(service -> "service \"" + service + "\" { policy = \"read\" } ")
                 .collect(Collectors.joining("", "node_prefix \"\" { policy = \"read\" } ", ""));
@@ -203,11 +205,11 @@ class ConsulAclTest {
     @Test
     @Tag("F05")
     void deregistersAfterTokenRotation() {
-        JsonNode old = newToken();
-        AtomicReference<String> token = new AtomicReference<>(secret(old));
-        try (ConsulRegistry backend = Backend.with(agent.uri(""), Credentials.token(token::get), null)) {
+        JsonNode oldToken = newToken();
+        AtomicReference<String> token = new AtomicReference<>(secret(oldToken));
+        try (ConsulRegistry backend = TestBackends.withSecurity(agent.uri(""), Credentials.token(token::get), null)) {
             backend.register(orders(8080));
-            delete(old);
+            delete(oldToken);
             assertKind(Kind.UNAUTHORIZED, () -> backend.renew(orders(8080)));
 
             token.set(secret(newToken()));
@@ -221,13 +223,14 @@ class ConsulAclTest {
     @Test
     @Tag("F15")
     void leaseExpiryIsReportedAfterTokenRotation() {
-        JsonNode old = newToken();
-        AtomicReference<String> token = new AtomicReference<>(secret(old));
-        try (ConsulRegistry backend = Backend.with(agent.uri("ttl=3s"), Credentials.token(token::get), null)) {
+        JsonNode oldToken = newToken();
+        AtomicReference<String> token = new AtomicReference<>(secret(oldToken));
+        try (ConsulRegistry backend =
+                TestBackends.withSecurity(agent.uri("ttl=3s"), Credentials.token(token::get), null)) {
             backend.register(orders(8080));
             token.set(secret(newToken()));
             backend.renew(orders(8080));
-            delete(old);
+            delete(oldToken);
 
             await().atMost(AWAIT_TIMEOUT)
                     .until(() -> agent.get("/v1/health/service/orders?passing").isEmpty());

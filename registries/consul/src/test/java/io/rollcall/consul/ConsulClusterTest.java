@@ -1,6 +1,6 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
+import static io.rollcall.consul.TestClients.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,7 +24,7 @@ class ConsulClusterTest {
     private static final int INSTANCES = 6;
 
     private final List<ConsulAgent> servers = ConsulAgent.cluster();
-    private final Fleet fleet = new Fleet(INSTANCES, this::connected);
+    private final Fleet fleet = new Fleet(INSTANCES, this::clientBuilder);
 
     @AfterEach
     void close() throws Exception {
@@ -32,7 +32,7 @@ class ConsulClusterTest {
         ConsulAgent.closeAll(servers.toArray(new AutoCloseable[0]));
     }
 
-    private RollcallBuilder connected() {
+    private RollcallBuilder clientBuilder() {
         return Rollcall.builder()
                 .registry(servers.stream()
                         .map(server -> server.uri("ttl=10s").toString())
@@ -40,65 +40,65 @@ class ConsulClusterTest {
                 .drainDelay(Duration.ZERO);
     }
 
-    private static Set<String> passing(ConsulAgent server) {
+    private static Set<String> passingIds(ConsulAgent server) {
         return StreamSupport.stream(
                         server.get("/v1/health/service/orders?passing").spliterator(), false)
                 .map(entry -> entry.path("Service").path("ID").stringValue(""))
                 .collect(Collectors.toSet());
     }
 
-    private Duration untilAllPassAt(ConsulAgent server) {
+    private Duration awaitAllPassing(ConsulAgent server) {
         TimeSource time = TimeSource.system();
-        long begin = time.nanoTime();
+        long startNanos = time.nanoTime();
         await().atMost(Duration.ofSeconds(90))
                 .pollInterval(Duration.ofMillis(200))
                 .ignoreExceptions()
-                .until(() -> passing(server).size() == INSTANCES && fleet.isRegistered());
-        return Duration.ofNanos(time.nanoTime() - begin);
+                .until(() -> passingIds(server).size() == INSTANCES && fleet.isRegistered());
+        return Duration.ofNanos(time.nanoTime() - startNanos);
     }
 
-    private static void pass(Duration time) {
+    private static void waitFor(Duration time) {
         await().pollDelay(time).atMost(time.plusSeconds(5)).until(() -> true);
     }
 
     @Test
     @Tag("F26")
-    void leaderAndMajorityAreLost() {
+    void noCallFailsIfLeaderAndMajorityAreLost() {
         fleet.register();
-        fleet.keepCalling();
+        fleet.startCalls();
         ConsulAgent leader = servers.stream()
                 .filter(server -> server.isLeader(servers.get(0)))
                 .findFirst()
                 .orElseThrow();
-        List<ConsulAgent> others =
+        List<ConsulAgent> followers =
                 servers.stream().filter(server -> server != leader).toList();
-        ConsulAgent survivor = others.get(0);
-        int held = leader.get("/v1/agent/services").size();
+        ConsulAgent survivor = followers.get(0);
+        int instancesAtLeader = leader.get("/v1/agent/services").size();
 
         leader.kill();
         await().atMost(AWAIT_TIMEOUT)
                 .ignoreExceptions()
-                .until(() -> others.get(1).isLeader(survivor) || survivor.isLeader(survivor));
-        pass(Duration.ofSeconds(11));
-        Duration healed = untilAllPassAt(survivor);
+                .until(() -> followers.get(1).isLeader(survivor) || survivor.isLeader(survivor));
+        waitFor(Duration.ofSeconds(11));
+        Duration firstRecoveryTime = awaitAllPassing(survivor);
 
-        others.get(1).kill();
-        pass(Duration.ofSeconds(15));
+        followers.get(1).kill();
+        waitFor(Duration.ofSeconds(15));
         leader.launch();
-        others.get(1).launch();
-        Duration healedAgain = untilAllPassAt(survivor);
+        followers.get(1).launch();
+        Duration secondRecoveryTime = awaitAllPassing(survivor);
 
         System.out.printf(
                 "three servers, leader killed (%d of %d instances there), majority gone for 15 s: %d calls, %d failed,"
                         + " fewest known %d; all registered %d ms and %d ms later%n",
-                held,
+                instancesAtLeader,
                 INSTANCES,
                 fleet.calls(),
-                fleet.failed(),
-                fleet.fewestKnown(),
-                healed.toMillis(),
-                healedAgain.toMillis());
-        assertThat(fleet.failed()).isZero();
-        assertThat(fleet.fewestKnown()).isEqualTo(INSTANCES);
+                fleet.failedCalls(),
+                fleet.minKnownInstances(),
+                firstRecoveryTime.toMillis(),
+                secondRecoveryTime.toMillis());
+        assertThat(fleet.failedCalls()).isZero();
+        assertThat(fleet.minKnownInstances()).isEqualTo(INSTANCES);
     }
 }

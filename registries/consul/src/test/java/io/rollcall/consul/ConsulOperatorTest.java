@@ -1,7 +1,7 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
-import static io.rollcall.consul.Connected.orders;
+import static io.rollcall.consul.TestClients.AWAIT_TIMEOUT;
+import static io.rollcall.consul.TestClients.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,8 +29,8 @@ class ConsulOperatorTest {
     @RegisterExtension
     static final SharedAgent AGENT = new SharedAgent();
 
-    private static void maintain(String what, boolean enable) {
-        AGENT.get().put("/v1/agent/" + what + "?enable=" + enable, "");
+    private static void setMaintenance(String path, boolean enable) {
+        AGENT.get().put("/v1/agent/" + path + "?enable=" + enable, "");
     }
 
     private static void addCheck(String status) {
@@ -40,11 +40,12 @@ class ConsulOperatorTest {
 
     @Test
     @Tag("F75")
-    void othersChecksStay() {
+    void keepsOperatorChecksOnUpdate() {
         AtomicReference<String> token = new AtomicReference<>("first");
-        try (ConsulRegistry backend = Backend.with(AGENT.get().uri(""), Credentials.token(token::get), null)) {
+        try (ConsulRegistry backend =
+                TestBackends.withSecurity(AGENT.get().uri(""), Credentials.token(token::get), null)) {
             backend.register(ORDERS);
-            maintain("service/maintenance/orders:o-1", true);
+            setMaintenance("service/maintenance/orders:o-1", true);
             addCheck("passing");
 
             backend.register(ORDERS.toBuilder().version("1.5.0").build());
@@ -66,23 +67,23 @@ class ConsulOperatorTest {
     @ParameterizedTest
     @ValueSource(strings = {"service/maintenance/orders:o-1", "maintenance"})
     @Tag("F75")
-    void instanceKnowsOfMaintenance(String what) {
-        try (Rollcall rollcall = Connected.to(AGENT.get().uri("ttl=3s")).build()) {
+    void instanceKnowsOfMaintenance(String path) {
+        try (Rollcall rollcall = TestClients.builder(AGENT.get().uri("ttl=3s")).build()) {
             Registration orders = rollcall.register(ORDERS);
             orders.awaitUp(AWAIT_TIMEOUT);
             rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
             try {
-                maintain(what, true);
+                setMaintenance(path, true);
 
                 await().atMost(AWAIT_TIMEOUT).until(() -> orders.state() == State.DRAINING);
                 assertThat(orders.isUp()).isFalse();
                 assertThat(orders.problem()).contains("operator");
                 orders.update(change -> change.version("1.5.0"));
                 await().atMost(AWAIT_TIMEOUT)
-                        .until(() -> "1.5.0".equals(seen(rollcall).version()));
-                assertThat(seen(rollcall).status()).isEqualTo(InstanceStatus.DRAINING);
+                        .until(() -> "1.5.0".equals(discoveredInstance(rollcall).version()));
+                assertThat(discoveredInstance(rollcall).status()).isEqualTo(InstanceStatus.DRAINING);
             } finally {
-                maintain(what, false);
+                setMaintenance(path, false);
             }
             orders.awaitUp(AWAIT_TIMEOUT);
             assertThat(orders.problem()).isNull();
@@ -92,7 +93,7 @@ class ConsulOperatorTest {
     @Test
     @Tag("F75")
     void instanceKnowsOfAFailingCheck() {
-        try (Rollcall rollcall = Connected.to(AGENT.get().uri("ttl=3s")).build()) {
+        try (Rollcall rollcall = TestClients.builder(AGENT.get().uri("ttl=3s")).build()) {
             Registration orders = rollcall.register(ORDERS);
             orders.awaitUp(AWAIT_TIMEOUT);
 
@@ -102,48 +103,50 @@ class ConsulOperatorTest {
 
             await().atMost(AWAIT_TIMEOUT).until(() -> orders.problem() != null);
             assertThat(orders.isUp()).isFalse();
-            await().atMost(AWAIT_TIMEOUT).until(() -> seen(rollcall).status() == InstanceStatus.DOWN);
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> discoveredInstance(rollcall).status() == InstanceStatus.DOWN);
         }
     }
 
     @Test
     @Tag("F79")
     void thirdPartyDuplicateSharesStatusOfInstance() {
-        try (Rollcall caller = Connected.to(AGENT.get().uri("")).build();
-                Rollcall rollcall = Connected.to(AGENT.get().uri("ttl=3s")).build()) {
-            nomadRegisters("task-1");
+        try (Rollcall caller = TestClients.builder(AGENT.get().uri("")).build();
+                Rollcall rollcall =
+                        TestClients.builder(AGENT.get().uri("ttl=3s")).build()) {
+            registerLikeNomad("task-1");
             Registration orders = rollcall.register(ORDERS);
             orders.awaitUp(AWAIT_TIMEOUT);
-            awaitSeen(caller, "o-1 UP");
+            awaitInstances(caller, "o-1 UP");
             for (String entry : List.of("task-1", "orders:o-1")) {
-                maintain("service/maintenance/" + entry, true);
-                awaitSeen(caller, "o-1 DRAINING");
-                maintain("service/maintenance/" + entry, false);
-                awaitSeen(caller, "o-1 UP");
+                setMaintenance("service/maintenance/" + entry, true);
+                awaitInstances(caller, "o-1 DRAINING");
+                setMaintenance("service/maintenance/" + entry, false);
+                awaitInstances(caller, "o-1 UP");
             }
 
             orders.close();
-            awaitSeen(caller);
-            nomadRegisters("task-2");
-            awaitSeen(caller, "task-2 UP");
+            awaitInstances(caller);
+            registerLikeNomad("task-2");
+            awaitInstances(caller, "task-2 UP");
         } finally {
             List.of("task-1", "task-2").forEach(id -> AGENT.get().put("/v1/agent/service/deregister/" + id, ""));
         }
     }
 
-    private static void nomadRegisters(String id) {
+    private static void registerLikeNomad(String id) {
         AGENT.get().put("/v1/agent/service/register", """
                 {"ID":"%s","Name":"orders","Address":"%s","Port":%d}""".formatted(id, ORDERS.host(), ORDERS.port()));
     }
 
-    private static void awaitSeen(Rollcall caller, String... instances) {
+    private static void awaitInstances(Rollcall caller, String... instances) {
         await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(caller.service("orders").instances())
-                        .extracting(one -> one.id().replaceAll("[.].*", "") + " " + one.status())
+                        .extracting(instance -> instance.id().replaceAll("[.].*", "") + " " + instance.status())
                         .containsExactly(instances));
     }
 
-    private static ServiceInstance seen(Rollcall rollcall) {
+    private static ServiceInstance discoveredInstance(Rollcall rollcall) {
         return rollcall.service("orders").instances().get(0);
     }
 }

@@ -1,7 +1,7 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
-import static io.rollcall.consul.Connected.orders;
+import static io.rollcall.consul.TestClients.AWAIT_TIMEOUT;
+import static io.rollcall.consul.TestClients.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
@@ -27,18 +27,18 @@ class ConsulRollcallTest {
     @Test
     @Tag("F18")
     void expiredLeaseDoesNotBlockRegistration() {
-        ServiceInstance killed =
+        ServiceInstance killedInstance =
                 orders(8080).toBuilder().id("o-1").generation(9).build();
         ServiceInstance successor =
                 orders(8081).toBuilder().id("o-1").generation(8).build();
-        try (ConsulRegistry backend = Backend.of(AGENT.get(), "ttl=3s")) {
-            backend.register(killed);
-            Backend.assertKind(Kind.CONFLICT, () -> backend.register(successor));
+        try (ConsulRegistry backend = TestBackends.of(AGENT.get(), "ttl=3s")) {
+            backend.register(killedInstance);
+            TestBackends.assertKind(Kind.CONFLICT, () -> backend.register(successor));
 
             // The agent keeps listing the instance for another minute.
             await().atMost(AWAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> backend.register(successor));
 
-            assertThat(backend.holds(successor)).isTrue();
+            assertThat(backend.isRegistered(successor)).isTrue();
         }
     }
 
@@ -46,7 +46,7 @@ class ConsulRollcallTest {
     @Tag("F06")
     @Tag("F27")
     void changeOfMetadataReachesCallers() {
-        try (Rollcall rollcall = Connected.to(AGENT.get().uri("")).build()) {
+        try (Rollcall rollcall = TestClients.builder(AGENT.get().uri("")).build()) {
             Registration registration =
                     rollcall.register(orders(8080).toBuilder().version("1.4.0").build());
             registration.awaitUp(AWAIT_TIMEOUT);
@@ -55,20 +55,20 @@ class ConsulRollcallTest {
             registration.update(change -> change.version("1.5.0").weight(0));
 
             await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> "1.5.0".equals(only(rollcall).version()));
-            assertThat(only(rollcall).weight()).isZero();
+                    .until(() -> "1.5.0".equals(onlyInstance(rollcall).version()));
+            assertThat(onlyInstance(rollcall).weight()).isZero();
             assertThat(criticalChecks())
                     .as("Consul's own readers send it nothing")
                     .isOne();
 
             registration.update(change -> change.weight(3));
 
-            await().atMost(AWAIT_TIMEOUT).until(() -> only(rollcall).weight() == 3);
+            await().atMost(AWAIT_TIMEOUT).until(() -> onlyInstance(rollcall).weight() == 3);
             assertThat(criticalChecks()).isZero();
         }
     }
 
-    private static ServiceInstance only(Rollcall rollcall) {
+    private static ServiceInstance onlyInstance(Rollcall rollcall) {
         return rollcall.service("orders").instances().get(0);
     }
 
@@ -79,31 +79,32 @@ class ConsulRollcallTest {
     @Test
     @Tag("F15")
     void instanceWithoutHeartbeatsGetsNoTraffic() {
-        try (ConsulRegistry silent = backend("ttl=3s");
-                Rollcall caller = Connected.to(AGENT.get().uri("")).build()) {
-            silent.register(orders(8080));
+        try (ConsulRegistry provider = backend("ttl=3s");
+                Rollcall caller = TestClients.builder(AGENT.get().uri("")).build()) {
+            provider.register(orders(8080));
             caller.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
-            long begin = TimeSource.system().nanoTime();
+            long startNanos = TimeSource.system().nanoTime();
 
-            await().atMost(AWAIT_TIMEOUT).until(() -> only(caller).status() == InstanceStatus.DOWN);
-            assertThat(Duration.ofNanos(TimeSource.system().nanoTime() - begin)).isGreaterThan(Duration.ofSeconds(2));
+            await().atMost(AWAIT_TIMEOUT).until(() -> onlyInstance(caller).status() == InstanceStatus.DOWN);
+            assertThat(Duration.ofNanos(TimeSource.system().nanoTime() - startNanos))
+                    .isGreaterThan(Duration.ofSeconds(2));
 
-            silent.renew(orders(8080));
+            provider.renew(orders(8080));
 
-            await().atMost(AWAIT_TIMEOUT).until(() -> only(caller).status() == InstanceStatus.UP);
+            await().atMost(AWAIT_TIMEOUT).until(() -> onlyInstance(caller).status() == InstanceStatus.UP);
         }
     }
 
     @Test
     @Tag("F08")
-    void lostInstanceIsNotHeld() {
+    void detectsLostRegistration() {
         try (ConsulRegistry backend = backend("")) {
             backend.register(orders(8080));
-            assertThat(backend.holds(orders(8080))).isTrue();
+            assertThat(backend.isRegistered(orders(8080))).isTrue();
 
             AGENT.get().clear();
 
-            assertThat(backend.holds(orders(8080))).isFalse();
+            assertThat(backend.isRegistered(orders(8080))).isFalse();
         }
     }
 
@@ -133,12 +134,12 @@ class ConsulRollcallTest {
     void instancesAreDiscoveredByTag() {
         try (ConsulRegistry blue = backend("tag=blue&tag=eu");
                 ConsulRegistry eu = backend("tag=eu");
-                ConsulRegistry both = backend("query-tag=blue&query-tag=eu")) {
+                ConsulRegistry filteringBackend = backend("query-tag=blue&query-tag=eu")) {
             blue.register(orders(8080));
             eu.register(orders(8081));
             AGENT.get().registerForeign("{\"Name\":\"orders\",\"Port\":8082,\"Tags\":[\"eu\",\"blue\"]}");
 
-            assertThat(both.fetch("orders", null).orElseThrow().instances())
+            assertThat(filteringBackend.fetch("orders", null).orElseThrow().instances())
                     .extracting(ServiceInstance::port, instance -> instance.metadata("tag.blue"))
                     .containsExactlyInAnyOrder(tuple(8080, "true"), tuple(8082, "true"));
             assertThat(eu.fetch("orders", null).orElseThrow().instances()).hasSize(3);
@@ -148,15 +149,15 @@ class ConsulRollcallTest {
     @Test
     @Tag("F24")
     void closedClientLeavesNoThread() {
-        try (Rollcall rollcall = Connected.to(AGENT.get().uri("")).build()) {
+        try (Rollcall rollcall = TestClients.builder(AGENT.get().uri("")).build()) {
             rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);
             rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
-            await().atMost(AWAIT_TIMEOUT).until(() -> !ownThreads().isEmpty());
+            await().atMost(AWAIT_TIMEOUT).until(() -> !backendThreads().isEmpty());
         }
-        await().atMost(AWAIT_TIMEOUT).until(() -> ownThreads().isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> backendThreads().isEmpty());
     }
 
-    private static List<String> ownThreads() {
+    private static List<String> backendThreads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.contains(":" + AGENT.get().port()))
@@ -164,6 +165,6 @@ class ConsulRollcallTest {
     }
 
     private static ConsulRegistry backend(String query) {
-        return Backend.of(AGENT.get(), query);
+        return TestBackends.of(AGENT.get(), query);
     }
 }

@@ -1,6 +1,6 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
+import static io.rollcall.consul.TestClients.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,14 +40,14 @@ class ConsulStandstillTest {
             .mapToObj(i -> HttpInstance.start("orders", "o-" + i))
             .toList();
     private final TcpProxy network = TcpProxy.to(AGENT.get().uri(""));
-    private final Rollcall fleet = Connected.to(
+    private final Rollcall fleet = TestClients.builder(
                     URI.create("consul://127.0.0.1:" + network.address().getPort() + "?ttl=3s"))
             .build();
-    private final Rollcall caller = Connected.to(AGENT.get().uri("")).build();
+    private final Rollcall caller = TestClients.builder(AGENT.get().uri("")).build();
     private final DiscoveredService orders = caller.service("orders");
 
     @AfterEach
-    void end() {
+    void close() {
         network.heal();
         fleet.close();
         caller.close();
@@ -57,20 +57,20 @@ class ConsulStandstillTest {
 
     @Test
     @Tag("F36")
-    void fleetIsCalledOn() {
+    void keepsCallingIfAllLeasesExpire() {
         register();
 
         network.stall();
         await().atMost(AWAIT_TIMEOUT).until(() -> call() && criticalChecks() == INSTANCES);
-        await().atMost(AWAIT_TIMEOUT).until(() -> call() && retained().size() == INSTANCES);
-        assertThat(up()).isEqualTo(INSTANCES);
+        await().atMost(AWAIT_TIMEOUT).until(() -> call() && retainedIds().size() == INSTANCES);
+        assertThat(upCount()).isEqualTo(INSTANCES);
 
         network.heal();
         await().atMost(AWAIT_TIMEOUT).until(() -> call() && criticalChecks() == 0);
         await().atMost(AWAIT_TIMEOUT)
                 .until(() -> call()
                         && orders.snapshot().unconfirmed().equals(UnconfirmedInstances.NONE)
-                        && up() == INSTANCES);
+                        && upCount() == INSTANCES);
     }
 
     @Test
@@ -78,31 +78,31 @@ class ConsulStandstillTest {
     void deadInstanceIsDropped() {
         register();
         network.stall();
-        await().atMost(AWAIT_TIMEOUT).until(() -> retained().size() == INSTANCES);
+        await().atMost(AWAIT_TIMEOUT).until(() -> retainedIds().size() == INSTANCES);
 
         instances.get(3).close();
-        await().atMost(AWAIT_TIMEOUT).until(() -> call() && up() == INSTANCES - 1);
+        await().atMost(AWAIT_TIMEOUT).until(() -> call() && upCount() == INSTANCES - 1);
 
-        Set<String> others =
+        Set<String> survivorIds =
                 IntStream.range(0, INSTANCES).mapToObj(i -> "o-" + i).collect(Collectors.toCollection(HashSet::new));
-        others.remove("o-3");
+        survivorIds.remove("o-3");
         assertThat(orders.snapshot().unconfirmed())
-                .isEqualTo(new UnconfirmedInstances(others, Set.of(), Set.of("o-3")));
+                .isEqualTo(new UnconfirmedInstances(survivorIds, Set.of(), Set.of("o-3")));
     }
 
     @Test
     @Tag("F36")
-    void removalIsBelieved() {
-        try (ConsulRegistry backend = Backend.of(AGENT.get(), "")) {
-            instances.forEach(one -> backend.register(one.instance().build()));
+    void retainsNothingAfterDeregistrationOrFailedCheck() {
+        try (ConsulRegistry backend = TestBackends.of(AGENT.get(), "")) {
+            instances.forEach(instance -> backend.register(instance.instance().build()));
             orders.awaitInstances(INSTANCES, AWAIT_TIMEOUT);
 
             for (int i = 0; i < INSTANCES; i += 2) {
                 deregister("orders:o-" + i);
                 failCheck("orders:o-" + (i + 1));
-                int left = INSTANCES - 2 - i;
-                await().atMost(AWAIT_TIMEOUT).until(() -> up() == left);
-                assertThat(retained()).isEmpty();
+                int remainingCount = INSTANCES - 2 - i;
+                await().atMost(AWAIT_TIMEOUT).until(() -> upCount() == remainingCount);
+                assertThat(retainedIds()).isEmpty();
             }
         }
     }
@@ -128,11 +128,11 @@ class ConsulStandstillTest {
         return AGENT.get().get("/v1/health/state/critical").size();
     }
 
-    private Set<String> retained() {
+    private Set<String> retainedIds() {
         return orders.snapshot().unconfirmed().retained();
     }
 
-    private long up() {
+    private long upCount() {
         return orders.instances().stream()
                 .filter(instance -> instance.status() == InstanceStatus.UP)
                 .count();

@@ -1,8 +1,8 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.Backend.assertKind;
-import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
-import static io.rollcall.consul.Connected.orders;
+import static io.rollcall.consul.TestBackends.assertKind;
+import static io.rollcall.consul.TestClients.AWAIT_TIMEOUT;
+import static io.rollcall.consul.TestClients.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.Rollcall;
@@ -34,16 +34,18 @@ class ConsulTlsTest {
 
     private static ConsulAgent agent;
     private static Path authority;
-    private static Path own;
+    private static Path clientPem;
 
     @BeforeAll
     static void start() throws IOException {
-        authority = pem("ca.pem", AUTHORITY.certificatePem());
-        HeldCertificate server = issued("consul");
-        HeldCertificate client = issued("orders");
-        own = pem("client.pem", client.certificatePem() + client.privateKeyPkcs8Pem());
+        authority = writePem("ca.pem", AUTHORITY.certificatePem());
+        HeldCertificate server = issueCertificate("consul");
+        HeldCertificate client = issueCertificate("orders");
+        clientPem = writePem("client.pem", client.certificatePem() + client.privateKeyPkcs8Pem());
         agent = ConsulAgent.withTls(
-                pem("server.pem", server.certificatePem()), pem("key.pem", server.privateKeyPkcs8Pem()), authority);
+                writePem("server.pem", server.certificatePem()),
+                writePem("key.pem", server.privateKeyPkcs8Pem()),
+                authority);
     }
 
     @AfterAll
@@ -51,11 +53,11 @@ class ConsulTlsTest {
         ConsulAgent.closeAll(agent);
     }
 
-    private static Path pem(String name, String content) throws IOException {
+    private static Path writePem(String name, String content) throws IOException {
         return Files.writeString(directory.resolve(name), content);
     }
 
-    private static HeldCertificate issued(String name) {
+    private static HeldCertificate issueCertificate(String name) {
         return new HeldCertificate.Builder()
                 .commonName(name)
                 .addSubjectAlternativeName("127.0.0.1")
@@ -65,9 +67,9 @@ class ConsulTlsTest {
 
     @Test
     void registersAndDiscoversOverMutualTls() {
-        Tls tls = Tls.builder().trust(authority).identity(own, own).build();
+        Tls tls = Tls.builder().trust(authority).identity(clientPem, clientPem).build();
         try (Rollcall rollcall =
-                Connected.to(agent.secureUri("")).registryTls(tls).build()) {
+                TestClients.builder(agent.secureUri("")).registryTls(tls).build()) {
             rollcall.register(orders(8080)).awaitUp(AWAIT_TIMEOUT);
 
             assertThat(rollcall.service("orders")
@@ -80,20 +82,21 @@ class ConsulTlsTest {
     }
 
     @Test
-    void anAgentOfAnotherAuthorityIsRefused() throws IOException {
-        Path other = pem("untrusted.pem", UNTRUSTED.certificatePem());
-        Tls tls = Tls.builder().trust(other).identity(own, own).build();
-        try (ConsulRegistry backend = Backend.with(agent.secureUri(""), Credentials.none(), tls)) {
+    void rejectsAgentWithUntrustedCertificate() throws IOException {
+        Path untrustedPem = writePem("untrusted.pem", UNTRUSTED.certificatePem());
+        Tls tls =
+                Tls.builder().trust(untrustedPem).identity(clientPem, clientPem).build();
+        try (ConsulRegistry backend = TestBackends.withSecurity(agent.secureUri(""), Credentials.none(), tls)) {
             assertKind(Kind.UNAVAILABLE, () -> backend.fetch("orders", null))
                     .hasMessageContaining("certification path");
         }
     }
 
     @Test
-    void theHostNameIsVerified() {
-        Tls tls = Tls.builder().trust(authority).identity(own, own).build();
-        URI byName = URI.create(agent.secureUri("").toString().replace("127.0.0.1", "localhost"));
-        try (ConsulRegistry backend = Backend.with(byName, Credentials.none(), tls)) {
+    void verifiesHostName() {
+        Tls tls = Tls.builder().trust(authority).identity(clientPem, clientPem).build();
+        URI hostNameUri = URI.create(agent.secureUri("").toString().replace("127.0.0.1", "localhost"));
+        try (ConsulRegistry backend = TestBackends.withSecurity(hostNameUri, Credentials.none(), tls)) {
             assertKind(Kind.UNAVAILABLE, () -> backend.fetch("orders", null)).hasMessageContaining("localhost");
         }
     }
@@ -101,7 +104,7 @@ class ConsulTlsTest {
     @Test
     void failsWithoutRequiredClientCertificate() {
         Tls tls = Tls.builder().trust(authority).build();
-        try (ConsulRegistry backend = Backend.with(agent.secureUri(""), Credentials.none(), tls)) {
+        try (ConsulRegistry backend = TestBackends.withSecurity(agent.secureUri(""), Credentials.none(), tls)) {
             assertKind(Kind.UNAVAILABLE, () -> backend.fetch("orders", null));
         }
     }

@@ -77,9 +77,9 @@ class ConsulUrlTest {
 
     @Test
     void acceptsTokenFromEitherBuilderOrUrl() {
-        Credentials given = Credentials.token(() -> "s3cret");
+        Credentials credentials = Credentials.token(() -> "s3cret");
 
-        assertThat(url("consul://h").credentials(given)).isSameAs(given);
+        assertThat(url("consul://h").credentials(credentials)).isSameAs(credentials);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Rollcall.builder()
                         .registry("consul://h?token=s3cret-2")
@@ -90,7 +90,7 @@ class ConsulUrlTest {
     }
 
     @Test
-    void aNameAndAPasswordAreRefused() {
+    void rejectsBasicAuth() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Rollcall.connect("consul://ann:s3cret@h"))
                 .withMessageContaining("consul://h:8500 with a user and a password (expected: an ACL token")

@@ -19,17 +19,17 @@ import java.net.URI;
  */
 final class FilteringAgent implements AutoCloseable {
     private final WireMockServer proxy = new WireMockServer(
-            WireMockConfiguration.options().dynamicPort().gzipDisabled(true).extensions(new Marking()));
+            WireMockConfiguration.options().dynamicPort().gzipDisabled(true).extensions(new AclHeaderTransformer()));
 
-    static FilteringAgent before(ConsulAgent agent) {
-        FilteringAgent filtering = new FilteringAgent();
-        filtering.proxy.start();
+    static FilteringAgent inFrontOf(ConsulAgent agent) {
+        FilteringAgent filteringAgent = new FilteringAgent();
+        filteringAgent.proxy.start();
         // Otherwise, the lists would be compressed.
-        filtering.proxy.stubFor(any(anyUrl())
+        filteringAgent.proxy.stubFor(any(anyUrl())
                 .willReturn(aResponse()
                         .proxiedFrom("http://127.0.0.1:" + agent.port())
                         .withRemoveRequestHeader("Accept-Encoding")));
-        return filtering;
+        return filteringAgent;
     }
 
     URI uri(String query) {
@@ -41,7 +41,7 @@ final class FilteringAgent implements AutoCloseable {
         proxy.stop();
     }
 
-    private static final class Marking implements ResponseTransformerV2 {
+    private static final class AclHeaderTransformer implements ResponseTransformerV2 {
         @Override
         public Response transform(Response response, ServeEvent event) {
             return response.getBodyAsString().strip().equals("[]")

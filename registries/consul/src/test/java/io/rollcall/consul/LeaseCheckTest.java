@@ -1,6 +1,6 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.PlayedAgent.list;
+import static io.rollcall.consul.FakeAgent.list;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.model.InstanceStatus;
@@ -18,7 +18,7 @@ class LeaseCheckTest {
     private static final String LEASE = "rollcall-lease:orders:o-1";
 
     @RegisterExtension
-    static final PlayedAgent AGENT = PlayedAgent.start();
+    static final FakeAgent AGENT = FakeAgent.start();
 
     private final ConsulRegistry backend = AGENT.connect("");
 
@@ -30,7 +30,7 @@ class LeaseCheckTest {
     @Test
     @Tag("F36")
     void expiredLeaseIsSuspect() {
-        ServiceView view = listed("UP", LEASE);
+        ServiceView view = fetchWithChecks("UP", LEASE);
 
         assertThat(status(view)).isEqualTo(InstanceStatus.DOWN);
         assertThat(view.suspects()).containsExactly("o-1");
@@ -39,7 +39,7 @@ class LeaseCheckTest {
     @Test
     @Tag("F36")
     void renewedLeaseIsNoSuspect() {
-        ServiceView view = listed("UP");
+        ServiceView view = fetchWithChecks("UP");
 
         assertThat(status(view)).isEqualTo(InstanceStatus.UP);
         assertThat(view.suspects()).isEmpty();
@@ -59,8 +59,8 @@ class LeaseCheckTest {
         "DOWN, rollcall-lease:orders:o-1 rollcall-status:orders:o-1"
     })
     @Tag("F36")
-    void instanceIsNotSuspectIfOtherCheckFails(String reported, String critical) {
-        ServiceView view = listed(reported, critical.split(" "));
+    void instanceIsNotSuspectIfOtherCheckFails(String reportedStatus, String criticalChecks) {
+        ServiceView view = fetchWithChecks(reportedStatus, criticalChecks.split(" "));
 
         assertThat(status(view)).isEqualTo(InstanceStatus.DOWN);
         assertThat(view.suspects()).isEmpty();
@@ -68,8 +68,8 @@ class LeaseCheckTest {
 
     @Test
     @Tag("F36")
-    void renewedEntryDecides() {
-        AGENT.every(list(7, "[" + entry("UP", LEASE) + "," + entry("UP") + "]"));
+    void prefersRenewedEntryToExpiredDuplicate() {
+        AGENT.stubAll(list(7, "[" + entry("UP", LEASE) + "," + entry("UP") + "]"));
 
         ServiceView view = backend.fetch("orders", null).orElseThrow();
 
@@ -77,8 +77,8 @@ class LeaseCheckTest {
         assertThat(view.suspects()).isEmpty();
     }
 
-    private ServiceView listed(String reported, String... critical) {
-        AGENT.every(list(7, "[" + entry(reported, critical) + "]"));
+    private ServiceView fetchWithChecks(String reportedStatus, String... criticalChecks) {
+        AGENT.stubAll(list(7, "[" + entry(reportedStatus, criticalChecks) + "]"));
         return backend.fetch("orders", null).orElseThrow();
     }
 
@@ -87,14 +87,14 @@ class LeaseCheckTest {
         return view.instances().get(0).status();
     }
 
-    private static String entry(String reported, String... critical) {
+    private static String entry(String reportedStatus, String... criticalChecks) {
         StringBuilder checks = new StringBuilder("{\"CheckID\":\"any\",\"Status\":\"passing\"}");
-        for (String check : critical) {
+        for (String check : criticalChecks) {
             checks.append(",{\"CheckID\":\"").append(check).append("\",\"Status\":\"critical\"}");
         }
         return """
                 {"Node":{"Node":"n","Address":"10.0.0.1"},
                  "Service":{"ID":"orders:o-1","Service":"orders","Port":80,"Meta":{"rollcall-status":"%s"}},
-                 "Checks":[%s]}""".formatted(reported, checks);
+                 "Checks":[%s]}""".formatted(reportedStatus, checks);
     }
 }

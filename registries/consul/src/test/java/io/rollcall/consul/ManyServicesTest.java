@@ -7,8 +7,8 @@ import static com.github.tomakehurst.wiremock.client.WireMock.anyUrl;
 import static com.github.tomakehurst.wiremock.client.WireMock.getRequestedFor;
 import static com.github.tomakehurst.wiremock.client.WireMock.matching;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
-import static io.rollcall.consul.PlayedAgent.list;
-import static io.rollcall.consul.PlayedAgent.listOf;
+import static io.rollcall.consul.FakeAgent.list;
+import static io.rollcall.consul.FakeAgent.listOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -30,29 +30,29 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests a backend that is limited to two blocking queries. */
 class ManyServicesTest {
     @RegisterExtension
-    static final PlayedAgent AGENT = PlayedAgent.start();
+    static final FakeAgent AGENT = FakeAgent.start();
 
     private static final Set<String> SERVICES = Set.of("a", "b", "c", "d");
 
     private final ConsulRegistry backend =
-            Backend.of(AGENT.uri(""), new WatchConfig(2, Duration.ofMinutes(5), Duration.ofMillis(100)));
-    private final Set<String> inUse = ConcurrentHashMap.newKeySet();
-    private final Set<String> paused = ConcurrentHashMap.newKeySet();
+            TestBackends.of(AGENT.uri(""), new WatchConfig(2, Duration.ofMinutes(5), Duration.ofMillis(100)));
+    private final Set<String> servicesInUse = ConcurrentHashMap.newKeySet();
+    private final Set<String> pausedServices = ConcurrentHashMap.newKeySet();
     private final RecordingListener listener = new RecordingListener() {
         @Override
         public boolean isInUse(String service) {
-            return inUse.contains(service);
+            return servicesInUse.contains(service);
         }
 
         @Override
         public void onPause(String service) {
-            paused.add(service);
+            pausedServices.add(service);
         }
     };
 
     @BeforeEach
     void blockQueriesWithIndex() {
-        AGENT.every(list(7, "[]").withFixedDelay(600_000));
+        AGENT.stubAll(list(7, "[]").withFixedDelay(600_000));
         AGENT.server().stubFor(any(anyUrl()).withQueryParam("index", absent()).willReturn(list(7, "[]")));
     }
 
@@ -65,23 +65,23 @@ class ManyServicesTest {
     void watchesIdleServicesIfAllFit() {
         backend.watch(Set.of("a", "b"), listener);
 
-        eventually(() -> blocked().size() == 2);
-        assertThat(paused).isEmpty();
+        eventually(() -> blockingServices().size() == 2);
+        assertThat(pausedServices).isEmpty();
     }
 
     @Test
     void movesBlockingQueriesToServicesInUse() {
-        inUse.addAll(Set.of("a", "b"));
+        servicesInUse.addAll(Set.of("a", "b"));
         backend.watch(SERVICES, listener);
-        eventually(() -> blocked().equals(Set.of("a", "b")));
-        assertThat(paused).containsOnly("c", "d");
+        eventually(() -> blockingServices().equals(Set.of("a", "b")));
+        assertThat(pausedServices).containsOnly("c", "d");
         assertThat(AGENT.server().findAll(requestsFor("c"))).isEmpty();
 
-        inUse.remove("a");
-        inUse.add("c");
+        servicesInUse.remove("a");
+        servicesInUse.add("c");
 
-        eventually(() -> blocked().contains("c"));
-        assertThat(paused).contains("a").doesNotContain("b");
+        eventually(() -> blockingServices().contains("c"));
+        assertThat(pausedServices).contains("a").doesNotContain("b");
         assertThat(listener.ends()).isZero();
     }
 
@@ -89,28 +89,28 @@ class ManyServicesTest {
     void keepsOneQueryIfAllServicesAreIdle() {
         backend.watch(SERVICES, listener);
 
-        eventually(() -> blocked().size() == 1);
-        assertThat(paused).hasSize(3);
+        eventually(() -> blockingServices().size() == 1);
+        assertThat(pausedServices).hasSize(3);
     }
 
     @Test
     void endsWatchWithoutLoweringLimitIfAllConnectionsAreClosed() {
-        AGENT.every(aResponse().withFault(Fault.EMPTY_RESPONSE));
+        AGENT.stubAll(aResponse().withFault(Fault.EMPTY_RESPONSE));
 
         backend.watch(Set.of("a", "b"), listener);
 
         eventually(() -> listener.ends() == 1);
-        assertThat(paused).isEmpty();
+        assertThat(pausedServices).isEmpty();
     }
 
     @Test
     void lowersLimitAndKeepsWatchIfAgentClosesFurtherConnections() {
-        inUse.add("a");
+        servicesInUse.add("a");
         backend.watch(SERVICES, listener);
-        eventually(() -> blocked().contains("a"));
+        eventually(() -> blockingServices().contains("a"));
         AGENT.server().stubFor(listOf("b").willReturn(aResponse().withFault(Fault.EMPTY_RESPONSE)));
 
-        inUse.add("b");
+        servicesInUse.add("b");
 
         eventually(() -> backend.queryLimit() == 1);
         assertThat(listener.ends()).isZero();
@@ -118,18 +118,18 @@ class ManyServicesTest {
 
     @Test
     void lowersLimitAndKeepsWatchIfAgentRespondsWith429() {
-        inUse.add("a");
+        servicesInUse.add("a");
         AGENT.server().stubFor(listOf("b").willReturn(tooManyConnections()));
 
         backend.watch(Set.of("a", "b"), listener);
 
-        eventually(() -> paused.contains("b") && blocked().contains("a"));
+        eventually(() -> pausedServices.contains("b") && blockingServices().contains("a"));
         assertThat(listener.ends()).isZero();
     }
 
     @Test
     void namesAgentSettingIfFetchIsRejected() {
-        AGENT.every(tooManyConnections());
+        AGENT.stubAll(tooManyConnections());
 
         assertThatThrownBy(() -> backend.fetch("a", null)).hasMessageContaining("http_max_conns_per_client");
     }
@@ -141,7 +141,7 @@ class ManyServicesTest {
     }
 
     /** Returns the services that have had a blocking query. */
-    private static Set<String> blocked() {
+    private static Set<String> blockingServices() {
         return SERVICES.stream()
                 .filter(service -> !AGENT.server()
                         .findAll(requestsFor(service).withQueryParam("index", matching("7")))

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("F20")
 class QueryBackoffTest {
-    private final QueryBackoff pace = new QueryBackoff();
+    private final QueryBackoff backoff = new QueryBackoff();
 
     private static long millis(long nanos) {
         return Duration.ofNanos(nanos).toMillis();
@@ -21,40 +21,41 @@ class QueryBackoffTest {
 
     @Test
     void hasNoDelayAfterLongBlockingQuery() {
-        assertThat(pace.afterNoChange(nanos(30_000))).isZero();
-        assertThat(pace.afterChange(nanos(30_000))).isZero();
+        assertThat(backoff.delayAfterNoChange(nanos(30_000))).isZero();
+        assertThat(backoff.delayAfterChange(nanos(30_000))).isZero();
     }
 
     @Test
-    void newsAreSpaced() {
-        assertThat(millis(pace.afterChange(0))).isEqualTo(20);
-        assertThat(millis(pace.afterChange(nanos(15)))).isEqualTo(5);
+    void keepsMinimumIntervalAfterChange() {
+        assertThat(millis(backoff.delayAfterChange(0))).isEqualTo(20);
+        assertThat(millis(backoff.delayAfterChange(nanos(15)))).isEqualTo(5);
     }
 
     @Test
     void delayGrowsWithUnchangedResponses() {
-        assertThat(LongStream.range(0, 8).map(i -> millis(pace.afterNoChange(0))))
+        assertThat(LongStream.range(0, 8).map(i -> millis(backoff.delayAfterNoChange(0))))
                 .containsExactly(20L, 40L, 80L, 160L, 320L, 640L, 1_000L, 1_000L);
-        pace.afterChange(0);
-        assertThat(millis(pace.afterNoChange(0))).isEqualTo(20);
+        backoff.delayAfterChange(0);
+        assertThat(millis(backoff.delayAfterNoChange(0))).isEqualTo(20);
     }
 
     @Test
     void delayIsLongestAfterFailures() {
-        assertThat(LongStream.range(0, 7).map(i -> millis(pace.afterFailure())))
+        assertThat(LongStream.range(0, 7).map(i -> millis(backoff.delayAfterFailure())))
                 .containsExactly(1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 30_000L, 30_000L);
-        assertThat(pace.isAfterFailure()).isTrue();
-        pace.afterNoChange(0);
-        assertThat(pace.isAfterFailure()).isFalse();
+        assertThat(backoff.isAfterFailure()).isTrue();
+        backoff.delayAfterNoChange(0);
+        assertThat(backoff.isAfterFailure()).isFalse();
     }
 
     @Test
     void queriesTwicePerSecondAfterBurstOfChanges() {
-        assertThat(LongStream.range(0, 8).map(i -> millis(pace.afterChange(nanos(50)))))
+        assertThat(LongStream.range(0, 8).map(i -> millis(backoff.delayAfterChange(nanos(50)))))
                 .containsExactly(0L, 0L, 0L, 0L, 0L, 250L, 450L, 450L);
-        assertThat(millis(pace.afterNoChange(nanos(50)))).isEqualTo(450);
+        assertThat(millis(backoff.delayAfterNoChange(nanos(50)))).isEqualTo(450);
 
-        pace.afterNoChange(nanos(3_000));
-        assertThat(LongStream.range(0, 5).map(i -> pace.afterChange(nanos(50)))).containsOnly(0L);
+        backoff.delayAfterNoChange(nanos(3_000));
+        assertThat(LongStream.range(0, 5).map(i -> backoff.delayAfterChange(nanos(50))))
+                .containsOnly(0L);
     }
 }

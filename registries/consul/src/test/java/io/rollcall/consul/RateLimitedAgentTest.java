@@ -31,7 +31,7 @@ class RateLimitedAgentTest {
         services.forEach(service -> registerInstance(service, 80));
         RecordingListener listener = new RecordingListener();
 
-        try (RegistryBackend backend = new ConsulRegistryProvider().create(agent.uri(""), Backend.CONTEXT);
+        try (RegistryBackend backend = new ConsulRegistryProvider().create(agent.uri(""), TestBackends.CONTEXT);
                 Watch watch = backend.watch(Set.copyOf(services), listener)) {
             awaitLists(listener, services, 1);
             services.forEach(service -> registerInstance(service, 81));

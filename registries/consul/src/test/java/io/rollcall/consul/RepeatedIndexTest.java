@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests a server that restarts empty and reaches its former index. A real server does so often, but not always. */
 class RepeatedIndexTest {
     @RegisterExtension
-    static final PlayedAgent AGENT = PlayedAgent.start();
+    static final FakeAgent AGENT = FakeAgent.start();
 
     @Test
     void fetchReturnsOtherInstancesWithKnownIndex() {
@@ -27,6 +27,6 @@ class RepeatedIndexTest {
     }
 
     private static void listInstance(int port) {
-        AGENT.every(PlayedAgent.list(13, "[" + PlayedAgent.entry("orders", port) + "]"));
+        AGENT.stubAll(FakeAgent.list(13, "[" + FakeAgent.entry("orders", port) + "]"));
     }
 }

@@ -1,6 +1,6 @@
 package io.rollcall.consul;
 
-import static io.rollcall.consul.Connected.AWAIT_TIMEOUT;
+import static io.rollcall.consul.TestClients.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,14 +39,16 @@ class ReplicasAtTwoAgentsTest {
 
     @Test
     void startingReplicaDoesNotHideTheReplicaAtAnotherAgent() {
-        try (Rollcall older = Connected.to(server.uri("ttl=10m")).build();
-                Rollcall newer = Connected.to(client.uri("ttl=10m")).build()) {
-            older.register(replica("orders").build()).awaitUp(AWAIT_TIMEOUT);
-            newer.register(replica("orders").status(InstanceStatus.STARTING).build());
+        try (Rollcall olderReplica = TestClients.builder(server.uri("ttl=10m")).build();
+                Rollcall newerReplica =
+                        TestClients.builder(client.uri("ttl=10m")).build()) {
+            olderReplica.register(replica("orders").build()).awaitUp(AWAIT_TIMEOUT);
+            newerReplica.register(
+                    replica("orders").status(InstanceStatus.STARTING).build());
             await().atMost(AWAIT_TIMEOUT)
                     .until(() -> server.get("/v1/health/service/orders").size() == 2);
 
-            DiscoveredService orders = older.service("orders");
+            DiscoveredService orders = olderReplica.service("orders");
 
             assertThat(orders.awaitInstances(1, AWAIT_TIMEOUT).instances())
                     .extracting(ServiceInstance::status)
@@ -56,21 +58,22 @@ class ReplicasAtTwoAgentsTest {
 
     @Test
     void olderReplicaMovesToANewIdAndRemovesItsFormerEntry() {
-        try (Rollcall older = Connected.to(server.uri(""))
+        try (Rollcall olderReplica = TestClients.builder(server.uri(""))
                         .heartbeatInterval(Duration.ofMillis(100))
                         .build();
-                Rollcall newer = Connected.to(client.uri("")).build()) {
-            Registration first = older.register(replica("stock").build());
-            first.awaitUp(AWAIT_TIMEOUT);
+                Rollcall newerReplica = TestClients.builder(client.uri("")).build()) {
+            Registration registration = olderReplica.register(replica("stock").build());
+            registration.awaitUp(AWAIT_TIMEOUT);
             String defaultId =
-                    newer.register(replica("stock").build()).instance().id();
-
-            await().atMost(AWAIT_TIMEOUT).until(() -> !first.instance().id().equals(defaultId));
+                    newerReplica.register(replica("stock").build()).instance().id();
 
             await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(
-                            () -> assertThat(server.get("/v1/agent/services").propertyNames())
-                                    .containsExactly("stock:" + first.instance().id()));
+                    .until(() -> !registration.instance().id().equals(defaultId));
+
+            await().atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() -> assertThat(
+                                    server.get("/v1/agent/services").propertyNames())
+                            .containsExactly("stock:" + registration.instance().id()));
         }
     }
 }

@@ -21,11 +21,12 @@ import org.xbill.DNS.Section;
  *
  * @param records the records of the requested type, which may be empty
  * @param alias the CNAME target to query next if there are no records, or null
- * @param added the IPv4 addresses from the additional section, by host. IPv6 addresses in that section are ignored.
- *     Rollcall prefers IPv4, and the host may have an IPv4 address that a DNS cache left out
+ * @param additionalAddresses the IPv4 addresses from the additional section, by host. IPv6 addresses in that section
+ *     are ignored. Rollcall prefers IPv4, and the host may have an IPv4 address that a DNS cache left out
  * @param ttl the time to live in seconds, which also applies to an empty result
  */
-record DnsAnswer(List<Record> records, @Nullable Name alias, Map<Name, List<InetAddress>> added, long ttl) {
+record DnsAnswer(
+        List<Record> records, @Nullable Name alias, Map<Name, List<InetAddress>> additionalAddresses, long ttl) {
 
     /** Parses a successful response. */
     static DnsAnswer of(Message response, int type) {
@@ -36,22 +37,27 @@ record DnsAnswer(List<Record> records, @Nullable Name alias, Map<Name, List<Inet
             ttl = Math.min(ttl, record.getTTL());
             if (record.getType() == type) {
                 records.add(record);
-            } else if (record instanceof CNAMERecord canonical) {
-                alias = canonical.getTarget();
+            } else if (record instanceof CNAMERecord cname) {
+                alias = cname.getTarget();
             }
         }
-        Map<Name, List<InetAddress>> added = new HashMap<>();
+        Map<Name, List<InetAddress>> additionalAddresses = new HashMap<>();
         for (Record record : response.getSection(Section.ADDITIONAL)) {
-            if (record instanceof ARecord four) {
-                added.computeIfAbsent(four.getName(), name -> new ArrayList<>()).add(four.getAddress());
+            if (record instanceof ARecord ipv4Record) {
+                additionalAddresses
+                        .computeIfAbsent(ipv4Record.getName(), name -> new ArrayList<>())
+                        .add(ipv4Record.getAddress());
             }
         }
         return new DnsAnswer(
-                records, records.isEmpty() ? alias : null, added, ttl == Long.MAX_VALUE ? none(response) : ttl);
+                records,
+                records.isEmpty() ? alias : null,
+                additionalAddresses,
+                ttl == Long.MAX_VALUE ? negativeTtl(response) : ttl);
     }
 
     /** Returns the TTL of a negative response, as defined in RFC 2308. */
-    private static long none(Message response) {
+    private static long negativeTtl(Message response) {
         return response.getSection(Section.AUTHORITY).stream()
                 .filter(SOARecord.class::isInstance)
                 .map(SOARecord.class::cast)
@@ -66,9 +72,9 @@ record DnsAnswer(List<Record> records, @Nullable Name alias, Map<Name, List<Inet
 
     /** Returns the address of an A or AAAA record, or an empty stream for other records. */
     private static Stream<InetAddress> address(Record record) {
-        if (record instanceof ARecord four) {
-            return Stream.of(four.getAddress());
+        if (record instanceof ARecord ipv4Record) {
+            return Stream.of(ipv4Record.getAddress());
         }
-        return record instanceof AAAARecord six ? Stream.of(six.getAddress()) : Stream.empty();
+        return record instanceof AAAARecord ipv6Record ? Stream.of(ipv6Record.getAddress()) : Stream.empty();
     }
 }

@@ -16,14 +16,13 @@ import org.jspecify.annotations.Nullable;
  *     stands for the service name
  * @param port the port for instances that have an address record but no SRV record, or 0 to ignore such instances
  * @param isTcp true to always use TCP, or false to use TCP only for truncated responses
- * @param poll the minimum time between two queries for a service
+ * @param pollInterval the minimum time between two queries for a service
  */
-record DnsUrl(RegistryUrl url, @Nullable String domain, int port, boolean isTcp, Duration poll) {
+record DnsUrl(RegistryUrl url, @Nullable String domain, int port, boolean isTcp, Duration pollInterval) {
     static final RegistryUrl.Form FORM =
             new RegistryUrl.Form("DNS", "dns", 53, 53, Set.of("domain", "poll", "port", "transport"), false);
 
-    /** The placeholder for the service name in a domain. */
-    private static final String SERVICE = "*";
+    private static final String SERVICE_PLACEHOLDER = "*";
 
     /**
      * Parses a DNS URL.
@@ -44,8 +43,7 @@ record DnsUrl(RegistryUrl url, @Nullable String domain, int port, boolean isTcp,
                 url.duration("poll", Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ofHours(1)));
     }
 
-    /** Returns whether the system's name servers are used. */
-    boolean isOfMachine() {
+    boolean usesSystemServers() {
         return !url.hasHost();
     }
 
@@ -56,15 +54,15 @@ record DnsUrl(RegistryUrl url, @Nullable String domain, int port, boolean isTcp,
 
     /** Returns whether service names are completed with the system's search path. */
     boolean hasSearchPath() {
-        return isOfMachine() && domain == null;
+        return usesSystemServers() && domain == null;
     }
 
     String nameOf(String service) {
         if (domain == null) {
             return service;
         }
-        String pattern = domain.contains(SERVICE) ? domain : SERVICE + "." + domain;
-        return pattern.replace(SERVICE, service);
+        String pattern = domain.contains(SERVICE_PLACEHOLDER) ? domain : SERVICE_PLACEHOLDER + "." + domain;
+        return pattern.replace(SERVICE_PLACEHOLDER, service);
     }
 
     /** Returns the address and the domain, if set. URLs with different domains identify different registries. */

@@ -32,25 +32,25 @@ record Endpoint(String target, @Nullable InetAddress address, int port, int prio
      * @throws IllegalArgumentException if the instance is invalid. The message starts with the name of the invalid
      *     field
      */
-    ServiceInstance instance(String service, int weight) {
+    ServiceInstance toInstance(String service, int weight) {
         if (address == null) {
             throw new IllegalArgumentException("target: " + target + " (expected: a host with an address)");
         }
-        ServiceInstance.Builder instance =
-                ServiceInstance.named(service).host(text(address)).port(port);
+        ServiceInstance.Builder builder =
+                ServiceInstance.named(service).host(formatAddress(address)).port(port);
         if (priority >= 0) {
-            instance.metadata("priority", Integer.toString(priority));
+            builder.metadata("priority", Integer.toString(priority));
         }
         if (weight != ServiceInstance.DEFAULT_WEIGHT) {
-            instance.weight(weight);
+            builder.weight(weight);
         }
-        return instance.build();
+        return builder.build();
     }
 
     /**
      * Formats an address. IPv6 addresses use the short form of RFC 5952, which {@link InetAddress} does not produce.
      */
-    private static String text(InetAddress address) {
+    private static String formatAddress(InetAddress address) {
         HttpUrl url = new HttpUrl.Builder()
                 .scheme("http")
                 .host(address.getHostAddress())

@@ -16,30 +16,30 @@ import org.xbill.DNS.Type;
  * <p>This class is thread-safe. It caches up to 10,000 hosts.
  */
 final class HostAddresses {
-    private final Map<Name, List<InetAddress>> last = new RecentlyUsed<>();
+    private final Map<Name, List<InetAddress>> cache = new RecentlyUsed<>();
 
-    CompletableFuture<DnsAnswer> ask(NameServers.LookupQueries queries, Name host) {
-        return queries.ask(host, Type.A)
-                .thenCompose(four -> four.records().isEmpty()
-                        ? queries.ask(host, Type.AAAA)
-                        : CompletableFuture.completedFuture(four));
+    CompletableFuture<DnsAnswer> query(NameServers.LookupQueries queries, Name host) {
+        return queries.query(host, Type.A)
+                .thenCompose(ipv4Response -> ipv4Response.records().isEmpty()
+                        ? queries.query(host, Type.AAAA)
+                        : CompletableFuture.completedFuture(ipv4Response));
     }
 
     /**
      * Returns the addresses of {@code host}, which may be empty. The future fails if the lookup fails and no addresses
      * are cached.
      */
-    CompletableFuture<List<InetAddress>> of(NameServers.LookupQueries queries, Name host) {
-        return ask(queries, host).handle((answer, failure) -> {
-            synchronized (last) {
+    CompletableFuture<List<InetAddress>> resolve(NameServers.LookupQueries queries, Name host) {
+        return query(queries, host).handle((response, failure) -> {
+            synchronized (cache) {
                 if (failure == null) {
-                    last.put(host, answer.addresses());
+                    cache.put(host, response.addresses());
                 }
-                List<InetAddress> known = last.get(host);
-                if (known == null) {
+                List<InetAddress> addresses = cache.get(host);
+                if (addresses == null) {
                     throw new CompletionException(failure);
                 }
-                return known;
+                return addresses;
             }
         });
     }

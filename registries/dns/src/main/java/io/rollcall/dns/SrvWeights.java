@@ -12,22 +12,23 @@ import java.util.List;
 final class SrvWeights {
     private static final int MAX_WEIGHT = 10_000;
 
-    private final int first;
-    private final int greatest;
-    private final boolean equal;
+    private final int bestPriority;
+    private final int highestWeight;
+    private final boolean allEqual;
 
     SrvWeights(List<Endpoint> endpoints) {
-        this.first = endpoints.stream().mapToInt(Endpoint::priority).min().orElse(0);
-        this.greatest = endpoints.stream()
-                .filter(this::isFirst)
+        this.bestPriority =
+                endpoints.stream().mapToInt(Endpoint::priority).min().orElse(0);
+        this.highestWeight = endpoints.stream()
+                .filter(this::hasBestPriority)
                 .mapToInt(Endpoint::weight)
                 .max()
                 .orElse(0);
-        this.equal = endpoints.stream().allMatch(e -> isFirst(e) && e.weight() == greatest);
+        this.allEqual = endpoints.stream().allMatch(e -> hasBestPriority(e) && e.weight() == highestWeight);
     }
 
-    private boolean isFirst(Endpoint endpoint) {
-        return endpoint.priority() == first;
+    private boolean hasBestPriority(Endpoint endpoint) {
+        return endpoint.priority() == bestPriority;
     }
 
     /**
@@ -35,12 +36,14 @@ final class SrvWeights {
      * Rollcall, weight 0 would mean no traffic at all.
      */
     int weight(Endpoint endpoint) {
-        if (equal) {
+        if (allEqual) {
             return ServiceInstance.DEFAULT_WEIGHT;
         }
-        if (!isFirst(endpoint)) {
+        if (!hasBestPriority(endpoint)) {
             return 1;
         }
-        return greatest == 0 ? MAX_WEIGHT : Math.max(1, Math.round((float) MAX_WEIGHT * endpoint.weight() / greatest));
+        return highestWeight == 0
+                ? MAX_WEIGHT
+                : Math.max(1, Math.round((float) MAX_WEIGHT * endpoint.weight() / highestWeight));
     }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
  * that callers temporarily keep the last known instances. This class is thread-safe.
  */
 final class ZoneHistory {
-    private final Map<String, Answer> newest = new RecentlyUsed<>();
+    private final Map<String, Answer> latestAnswers = new RecentlyUsed<>();
 
     private record Answer(ServiceView view, int losses) {}
 
@@ -21,15 +21,15 @@ final class ZoneHistory {
      * @param view the answer, with the revision from before the query was sent
      */
     synchronized ServiceView recordAnswer(ServiceView view) {
-        Answer answer = newest.getOrDefault(view.service(), new Answer(view, 0));
-        if (view.revision() >= answer.view.revision()) {
+        Answer latestAnswer = latestAnswers.getOrDefault(view.service(), new Answer(view, 0));
+        if (view.revision() >= latestAnswer.view.revision()) {
             boolean isLoss =
-                    view.instances().isEmpty() && !answer.view.instances().isEmpty();
-            answer = new Answer(view, answer.losses + (isLoss ? 1 : 0));
-            newest.put(view.service(), answer);
+                    view.instances().isEmpty() && !latestAnswer.view.instances().isEmpty();
+            latestAnswer = new Answer(view, latestAnswer.losses + (isLoss ? 1 : 0));
+            latestAnswers.put(view.service(), latestAnswer);
         }
-        return answer.view.toBuilder()
-                .incarnation(Integer.toString(answer.losses))
+        return latestAnswer.view.toBuilder()
+                .incarnation(Integer.toString(latestAnswer.losses))
                 .build();
     }
 }

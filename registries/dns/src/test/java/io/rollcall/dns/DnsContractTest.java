@@ -22,8 +22,8 @@ class DnsContractTest extends RegistryBackendContract {
 
     @Override
     protected void add(ServiceInstance instance) {
-        boolean six = instance.host().contains(":");
-        KNOT.set("host", six ? Type.AAAA : Type.A, List.of(instance.host()));
+        boolean isIpv6 = instance.host().contains(":");
+        KNOT.set("host", isIpv6 ? Type.AAAA : Type.A, List.of(instance.host()));
         KNOT.srv(instance.service(), "0 0 " + instance.port() + " host");
     }
 

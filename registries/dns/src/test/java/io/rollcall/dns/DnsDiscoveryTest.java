@@ -110,7 +110,7 @@ class DnsDiscoveryTest {
 
     @Test
     @Tag("F37")
-    void illegalRecordsAreLeftOut() {
+    void dropsInvalidRecords() {
         KNOT.address("n1", "10.0.0.1");
         KNOT.address("nowhere", "0.0.0.0");
         KNOT.srv("orders", "0 0 8080 n1", "0 0 0 n1", "0 0 8080 nowhere", "0 0 8080 missing");
@@ -124,7 +124,7 @@ class DnsDiscoveryTest {
     }
 
     @Test
-    void thereIsNoServiceWhoseNameDoesNotExistOrWhoseTargetIsTheRoot() {
+    void findsNoInstancesForUnknownNameOrRootTarget() {
         KNOT.srv("closed", "0 0 0 .");
 
         assertThat(fetch("domain=shop.test", "unknown").instances()).isEmpty();

@@ -19,7 +19,7 @@ class DnsRollcallTest {
     @RegisterExtension
     static final KnotServer KNOT = new KnotServer();
 
-    private static RollcallBuilder connected() {
+    private static RollcallBuilder clientBuilder() {
         return Rollcall.builder().registry(KNOT.uri("domain=shop.test&poll=1s").toString());
     }
 
@@ -28,18 +28,18 @@ class DnsRollcallTest {
         KNOT.srv(
                 "orders",
                 instances.stream()
-                        .map(one -> "0 0 " + one.instance().build().port() + " local")
+                        .map(server -> "0 0 " + server.instance().build().port() + " local")
                         .toArray(String[]::new));
     }
 
     @Test
     @Tag("F12")
     @Tag("F26")
-    void noCallFails() throws Exception {
-        try (Fleet fleet = new Fleet(3, DnsRollcallTest::connected)) {
+    void noCallFailsDuringNameServerFaults() throws Exception {
+        try (Fleet fleet = new Fleet(3, DnsRollcallTest::clientBuilder)) {
             List<HttpInstance> instances = fleet.serve();
             publish(instances);
-            fleet.keepCalling();
+            fleet.startCalls();
 
             KNOT.srv("orders");
             fleet.awaitCalls(150);
@@ -47,20 +47,20 @@ class DnsRollcallTest {
             fleet.awaitCalls(150);
             KNOT.launchBroken();
             fleet.awaitCalls(150);
-            KNOT.mend();
+            KNOT.repair();
             publish(instances);
             fleet.awaitCalls(150);
 
-            assertThat(fleet.failed()).isZero();
-            assertThat(fleet.fewestKnown()).isEqualTo(3);
+            assertThat(fleet.failedCalls()).isZero();
+            assertThat(fleet.minKnownInstances()).isEqualTo(3);
         }
     }
 
     @Test
-    void aFurtherPriorityServesWhenTheFirstCannotBeReached() throws Exception {
+    void usesBackupPriorityIfPrimaryIsUnreachable() throws Exception {
         Route byPriority = Route.to(Subset.metadata("priority").is("10"))
                 .orElse(Subset.metadata("priority").is("20"));
-        try (Fleet fleet = new Fleet(3, () -> connected().service("orders", policy -> policy.route(byPriority)))) {
+        try (Fleet fleet = new Fleet(3, () -> clientBuilder().service("orders", policy -> policy.route(byPriority)))) {
             List<HttpInstance> instances = fleet.serve();
             KNOT.address("local", "127.0.0.1");
             KNOT.srv(
@@ -68,7 +68,7 @@ class DnsRollcallTest {
                     "10 1 " + instances.get(0).instance().build().port() + " local",
                     "10 1 " + instances.get(1).instance().build().port() + " local",
                     "20 1 " + instances.get(2).instance().build().port() + " local");
-            fleet.keepCalling();
+            fleet.startCalls();
             fleet.awaitCalls(100);
             assertThat(instances.get(2).requests()).hasSizeLessThan(10);
 
@@ -76,7 +76,7 @@ class DnsRollcallTest {
             instances.get(1).close();
             fleet.awaitCalls(100);
 
-            assertThat(fleet.failed()).isZero();
+            assertThat(fleet.failedCalls()).isZero();
             assertThat(instances.get(2).requests()).hasSizeGreaterThan(50);
         }
     }

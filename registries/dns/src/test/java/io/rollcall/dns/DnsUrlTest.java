@@ -21,12 +21,12 @@ class DnsUrlTest {
         "dns://[::1]:8600?domain=service.consul&poll=1s, orders.service.consul, false, "
                 + "dns://[::1]:8600?domain=service.consul",
     })
-    void namesTheServerAndTheDomain(String url, String name, boolean ofMachine, String shown) {
-        DnsUrl parsed = DnsUrl.of(URI.create(url));
+    void namesTheServerAndTheDomain(String url, String name, boolean usesSystemServers, String expectedString) {
+        DnsUrl dnsUrl = DnsUrl.of(URI.create(url));
 
-        assertThat(parsed.nameOf("orders")).isEqualTo(name);
-        assertThat(parsed.isOfMachine()).isEqualTo(ofMachine);
-        assertThat(parsed).hasToString(shown);
+        assertThat(dnsUrl.nameOf("orders")).isEqualTo(name);
+        assertThat(dnsUrl.usesSystemServers()).isEqualTo(usesSystemServers);
+        assertThat(dnsUrl).hasToString(expectedString);
     }
 
     @ParameterizedTest
@@ -47,7 +47,7 @@ class DnsUrlTest {
     }
 
     @Test
-    void theSchemeAloneIsEnough() {
+    void acceptsUrlWithOnlyScheme() {
         try (Rollcall rollcall = Rollcall.connect("dns:")) {
             assertThat(rollcall).isNotNull();
         }

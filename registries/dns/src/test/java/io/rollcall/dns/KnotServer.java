@@ -83,24 +83,24 @@ final class KnotServer implements AutoCloseable, BeforeAllCallback, BeforeEachCa
     /** Starts the server with its initial records. */
     void launch() {
         process.launch();
-        process.awaitReady(() -> ask().getRcode() == Rcode.NOERROR);
+        process.awaitReady(() -> querySoa().getRcode() == Rcode.NOERROR);
     }
 
     /** Starts the server with an unreadable zone, so that it responds to every query with SERVFAIL. */
     void launchBroken() {
         write("zone", "this is no zone");
         process.launch();
-        process.awaitReady(() -> ask().getRcode() == Rcode.SERVFAIL);
+        process.awaitReady(() -> querySoa().getRcode() == Rcode.SERVFAIL);
     }
 
     /** Repairs the zone and restarts the server. */
-    void mend() {
+    void repair() {
         process.kill();
         write("zone", RECORDS);
         launch();
     }
 
-    private Message ask() throws IOException {
+    private Message querySoa() throws IOException {
         return send(Message.newQuery(
                 org.xbill.DNS.Record.newRecord(Name.fromString(ZONE), Type.SOA, org.xbill.DNS.DClass.IN)));
     }
@@ -118,8 +118,8 @@ final class KnotServer implements AutoCloseable, BeforeAllCallback, BeforeEachCa
             Name owner = Name.fromString(name, zone);
             Update update = new Update(zone);
             update.delete(owner, type);
-            for (String each : data) {
-                update.add(owner, type, 1, each);
+            for (String value : data) {
+                update.add(owner, type, 1, value);
             }
             Message response = send(update);
             if (response.getRcode() != Rcode.NOERROR) {

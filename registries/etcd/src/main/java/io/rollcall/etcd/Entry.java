@@ -43,7 +43,7 @@ final class Entry {
      */
     static ServiceInstance read(String service, String id, byte[] value) {
         if (value.length == 0 || value[0] != '{') {
-            return foreign(service, id, new String(value, UTF_8)).build();
+            return parseForeignEntry(service, id, new String(value, UTF_8)).build();
         }
         JsonNode json;
         try {
@@ -59,7 +59,8 @@ final class Entry {
             }
             return InstanceJson.read(service, metadata);
         }
-        ServiceInstance.Builder builder = foreign(service, id, json.path("Addr").stringValue(""));
+        ServiceInstance.Builder builder =
+                parseForeignEntry(service, id, json.path("Addr").stringValue(""));
         Map<String, String> entries = new LinkedHashMap<>();
         metadata.properties().stream()
                 .filter(entry -> entry.getValue().isValueNode())
@@ -77,7 +78,7 @@ final class Entry {
         }
     }
 
-    private static ServiceInstance.Builder foreign(String service, String id, String address) {
+    private static ServiceInstance.Builder parseForeignEntry(String service, String id, String address) {
         Matcher matcher = ADDRESS.matcher(address);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("Addr: the entry has no address of the form host:port");

@@ -36,48 +36,48 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
     private final Gateway gateway;
     private final Keys keys;
     private final Duration ttl;
-    private final SharedLease shared;
+    private final SharedLease sharedLease;
 
-    EtcdRegistrations(Gateway gateway, Keys keys, Duration ttl, SharedLease shared) {
+    EtcdRegistrations(Gateway gateway, Keys keys, Duration ttl, SharedLease sharedLease) {
         this.gateway = gateway;
         this.keys = keys;
         this.ttl = ttl;
-        this.shared = shared;
+        this.sharedLease = sharedLease;
     }
 
     /** The current state of an instance's key. All fields are 0 or empty if the key does not exist. */
-    private record Registered(long revision, long lease, byte[] value) {
-        private static final Registered NOTHING = new Registered(0, 0, new byte[0]);
+    private record KeyState(long revision, long lease, byte[] value) {
+        private static final KeyState ABSENT = new KeyState(0, 0, new byte[0]);
 
-        boolean isNothing() {
+        boolean isAbsent() {
             return revision == 0;
         }
     }
 
     Lease register(ServiceInstance instance) {
         String operation = "registering " + describeInstance(instance);
-        Granted lease = lease(operation);
-        change(operation, instance, registered -> put(instance, lease.id));
-        Duration actual = Duration.ofSeconds(lease.seconds);
-        return new Lease(actual, actual.dividedBy(HEARTBEATS_PER_TTL));
+        GrantedLease lease = acquireLease(operation);
+        updateKey(operation, instance, entry -> putOperation(instance, lease.id));
+        Duration grantedTtl = Duration.ofSeconds(lease.ttlSeconds);
+        return new Lease(grantedTtl, grantedTtl.dividedBy(HEARTBEATS_PER_TTL));
     }
 
-    private record Granted(long id, long seconds) {}
+    private record GrantedLease(long id, long ttlSeconds) {}
 
     /** Renews and returns the lease of this process. Requests a new lease if there is no valid lease. */
-    private synchronized Granted lease(String operation) {
-        long id = shared.id();
-        long seconds = id == 0 ? 0 : renewLease(operation, id);
-        if (seconds < 1) {
-            JsonNode granted =
+    private synchronized GrantedLease acquireLease(String operation) {
+        long id = sharedLease.id();
+        long ttlSeconds = id == 0 ? 0 : renewLease(operation, id);
+        if (ttlSeconds < 1) {
+            JsonNode response =
                     gateway.call(operation, "lease/grant", Json.newObject().put("TTL", Long.toString(ttl.toSeconds())));
-            id = shared.replace(id, Ranges.number(granted, "ID"));
-            seconds = Ranges.number(granted, "TTL");
+            id = sharedLease.replace(id, Ranges.readLong(response, "ID"));
+            ttlSeconds = Ranges.readLong(response, "TTL");
         }
-        if (id == 0 || seconds < 1) {
+        if (id == 0 || ttlSeconds < 1) {
             throw gateway.unreadable(operation, "the response contains no lease");
         }
-        return new Granted(id, seconds);
+        return new GrantedLease(id, ttlSeconds);
     }
 
     /**
@@ -85,25 +85,25 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
      * successful response without a TTL.
      */
     private long renewLease(String operation, long lease) {
-        JsonNode renewed =
+        JsonNode response =
                 gateway.call(operation, "lease/keepalive", Json.newObject().put("ID", Long.toString(lease)));
-        return Ranges.number(renewed.path("result"), "TTL");
+        return Ranges.readLong(response.path("result"), "TTL");
     }
 
     /** Renews the lease of this process, and returns the instances whose keys are no longer attached to that lease. */
     @Override
     public Set<String> send(List<ServiceInstance> instances) {
         String operation = "renewing leases";
-        long lease = shared.id();
-        Set<String> kept = new HashSet<>();
+        long lease = sharedLease.id();
+        Set<String> attachedKeys = new HashSet<>();
         if (renewLease(operation, lease) > 0) {
             ObjectNode query = Json.newObject().put("ID", Long.toString(lease)).put("keys", true);
             gateway.call(operation, "lease/timetolive", query)
                     .path("keys")
-                    .forEach(key -> kept.add(key.stringValue("")));
+                    .forEach(key -> attachedKeys.add(key.stringValue("")));
         }
         return instances.stream()
-                .filter(instance -> !kept.contains(keys.of(instance)))
+                .filter(instance -> !attachedKeys.contains(keys.of(instance)))
                 .map(JointHeartbeats::key)
                 .collect(Collectors.toSet());
     }
@@ -113,44 +113,49 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
      * since been registered again, by this process or with another process's lease.
      */
     void deleteExpiredKeys() {
-        for (ServiceInstance instance : shared.expired(ttl)) {
+        for (ServiceInstance instance : sharedLease.findExpired(ttl)) {
             try {
-                change(
+                updateKey(
                         "removing " + describeInstance(instance),
                         instance,
-                        now -> now.lease == shared.id() && shared.isAbandoned(instance) ? delete(instance) : null);
+                        currentEntry -> currentEntry.lease == sharedLease.id() && sharedLease.isAbandoned(instance)
+                                ? deleteOperation(instance)
+                                : null);
             } catch (RegistryException e) {
                 if (e.kind().isTransient()) {
                     return; // The next heartbeat tries again.
                 }
             }
-            shared.remove(instance);
+            sharedLease.remove(instance);
         }
     }
 
     void renew(ServiceInstance instance) {
         String operation = "renewing " + describeInstance(instance);
         byte[] value = Entry.write(instance);
-        Registered registered = fetchRegistration(operation, instance);
-        if (registered.lease == 0 || Entry.generation(registered.value) < instance.generation()) {
+        KeyState entry = fetchRegistration(operation, instance);
+        if (entry.lease == 0 || Entry.generation(entry.value) < instance.generation()) {
             throw gateway.failures().failed(Kind.NOT_FOUND, operation, "the instance is not registered");
         }
-        if (renewLease(operation, registered.lease) < 1) {
+        if (renewLease(operation, entry.lease) < 1) {
             throw gateway.failures().failed(Kind.NOT_FOUND, operation, "the lease has expired");
         }
-        if (!Arrays.equals(registered.value, value)) {
-            change(operation, instance, now -> now.isNothing() ? null : put(instance, now.lease));
+        if (!Arrays.equals(entry.value, value)) {
+            updateKey(
+                    operation,
+                    instance,
+                    currentEntry -> currentEntry.isAbsent() ? null : putOperation(instance, currentEntry.lease));
         }
     }
 
     void deregister(ServiceInstance instance) {
-        change(
+        updateKey(
                 "deregistering " + describeInstance(instance),
                 instance,
-                registered -> registered.isNothing() ? null : delete(instance));
+                entry -> entry.isAbsent() ? null : deleteOperation(instance));
     }
 
-    private ObjectNode delete(ServiceInstance instance) {
+    private ObjectNode deleteOperation(ServiceInstance instance) {
         ObjectNode delete = Json.newObject();
         delete.putObject("request_delete_range").put("key", keys.of(instance));
         return delete;
@@ -161,11 +166,12 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
      *
      * @param change a function that returns the operation to apply, or null to leave the key unchanged
      */
-    private void change(String operation, ServiceInstance instance, Function<Registered, @Nullable ObjectNode> change) {
+    private void updateKey(
+            String operation, ServiceInstance instance, Function<KeyState, @Nullable ObjectNode> change) {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            Registered registered = fetchRegistration(operation, instance);
-            ObjectNode write = change.apply(registered);
-            if (write == null || isApplied(operation, instance, registered, write)) {
+            KeyState entry = fetchRegistration(operation, instance);
+            ObjectNode write = change.apply(entry);
+            if (write == null || compareAndSwap(operation, instance, entry, write)) {
                 return;
             }
         }
@@ -174,19 +180,19 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
     }
 
     /** Applies {@code write} only if the key has not changed since it was read. */
-    private boolean isApplied(String operation, ServiceInstance instance, Registered registered, ObjectNode write) {
+    private boolean compareAndSwap(String operation, ServiceInstance instance, KeyState entry, ObjectNode write) {
         ObjectNode transaction = Json.newObject();
         transaction
                 .putArray("compare")
                 .addObject()
                 .put("key", keys.of(instance))
                 .put("target", "MOD")
-                .put("mod_revision", Long.toString(registered.revision));
+                .put("mod_revision", Long.toString(entry.revision));
         transaction.putArray("success").add(write);
         return gateway.call(operation, "kv/txn", transaction).path("succeeded").booleanValue(false);
     }
 
-    private ObjectNode put(ServiceInstance instance, long lease) {
+    private ObjectNode putOperation(ServiceInstance instance, long lease) {
         ObjectNode put = Json.newObject();
         put.putObject("request_put")
                 .put("key", keys.of(instance))
@@ -200,17 +206,17 @@ final class EtcdRegistrations implements JointHeartbeats.Sender {
      *
      * @throws io.rollcall.registry.RegistryException of kind CONFLICT if a newer generation is registered
      */
-    private Registered fetchRegistration(String operation, ServiceInstance instance) {
+    private KeyState fetchRegistration(String operation, ServiceInstance instance) {
         JsonNode response = gateway.call(operation, "kv/range", Json.newObject().put("key", keys.of(instance)));
         JsonNode entry = response.path("kvs").path(0);
         if (entry.isMissingNode()) {
-            return Registered.NOTHING;
+            return KeyState.ABSENT;
         }
         byte[] value = Keys.decodeBase64(entry.path("value").stringValue(""));
         long generation = Entry.generation(value);
         if (generation > instance.generation()) {
             throw gateway.failures().superseded(operation, generation, instance.generation());
         }
-        return new Registered(Ranges.number(entry, "mod_revision"), Ranges.number(entry, "lease"), value);
+        return new KeyState(Ranges.readLong(entry, "mod_revision"), Ranges.readLong(entry, "lease"), value);
     }
 }

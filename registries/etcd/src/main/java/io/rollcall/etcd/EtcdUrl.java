@@ -19,7 +19,7 @@ record EtcdUrl(RegistryUrl url, String prefix, Duration ttl) {
     static final RegistryUrl.Form FORM = new RegistryUrl.Form("etcd", "etcd", 2379, 2379, Set.of("prefix", "ttl"));
 
     private static final String DEFAULT_PREFIX = "/rollcall/services";
-    private static final String PREFIX = "[\\x21-\\x7e]{0,255}[\\x21-\\x7e&&[^/]]";
+    private static final String PREFIX_REGEX = "[\\x21-\\x7e]{0,255}[\\x21-\\x7e&&[^/]]";
 
     /**
      * Parses an etcd URL.
@@ -28,7 +28,7 @@ record EtcdUrl(RegistryUrl url, String prefix, Duration ttl) {
      */
     static EtcdUrl of(URI uri) {
         RegistryUrl url = RegistryUrl.parse(uri, FORM);
-        String prefix = url.parameter("prefix", PREFIX, "1 to 256 visible ASCII characters, no slash at the end");
+        String prefix = url.parameter("prefix", PREFIX_REGEX, "1 to 256 visible ASCII characters, no slash at the end");
         return new EtcdUrl(
                 url,
                 Objects.requireNonNullElse(prefix, DEFAULT_PREFIX),
@@ -36,7 +36,7 @@ record EtcdUrl(RegistryUrl url, String prefix, Duration ttl) {
     }
 
     /** Returns the gateway URL for an API path such as {@code kv/range}. */
-    HttpUrl call(String path) {
+    HttpUrl apiUrl(String path) {
         return HttpUrl.get(url.base().toString())
                 .newBuilder()
                 .addPathSegment("v3")

@@ -60,7 +60,7 @@ record GatewayError(Kind kind, String reason) {
     }
 
     /** Returns whether a new token may fix this error. A new token does not fix a missing permission. */
-    boolean isOfToken() {
+    boolean isTokenError() {
         return kind == Kind.UNAUTHORIZED && !reason.endsWith("permission denied");
     }
 
@@ -70,7 +70,7 @@ record GatewayError(Kind kind, String reason) {
     }
 
     /** Returns this error as a login failure. etcd reports a wrong user name or password as an invalid argument. */
-    GatewayError ofLogin() {
+    GatewayError asLoginError() {
         return kind == Kind.INVALID ? new GatewayError(Kind.UNAUTHORIZED, reason) : this;
     }
 

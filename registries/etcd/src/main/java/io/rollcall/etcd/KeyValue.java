@@ -18,7 +18,7 @@ final class KeyValue {
 
     KeyValue(JsonNode json) {
         this.key = json.path("key").stringValue("");
-        this.revision = Ranges.number(json, "mod_revision");
+        this.revision = Ranges.readLong(json, "mod_revision");
         this.value = json.path("value").stringValue("");
         this.contentHash = Objects.hash(key, value);
     }
@@ -45,12 +45,12 @@ final class KeyValue {
      *     field
      */
     ServiceInstance instance(String service, Keys keys) {
-        ServiceInstance known = instance;
-        if (known == null) {
-            known = Entry.read(service, keys.idOf(key), Keys.decodeBase64(value));
-            instance = known;
+        ServiceInstance result = instance;
+        if (result == null) {
+            result = Entry.read(service, keys.idOf(key), Keys.decodeBase64(value));
+            instance = result;
             value = "";
         }
-        return known;
+        return result;
     }
 }

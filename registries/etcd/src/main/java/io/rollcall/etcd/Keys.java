@@ -30,8 +30,9 @@ record Keys(String prefix) {
     ObjectNode rangeOf(Collection<String> services) {
         // Sort the names with their trailing slash, as in the keys. For example, "a-b/" sorts before "a/", but "a-b"
         // sorts after "a".
-        List<String> starts = services.stream().map(name -> name + "/").sorted().toList();
-        return range(prefix + starts.get(0), prefix + starts.get(starts.size() - 1));
+        List<String> prefixes =
+                services.stream().map(name -> name + "/").sorted().toList();
+        return range(prefix + prefixes.get(0), prefix + prefixes.get(prefixes.size() - 1));
     }
 
     /** Returns the key range that covers all services. */
@@ -40,32 +41,32 @@ record Keys(String prefix) {
     }
 
     /**
-     * Returns the key range from {@code start} up to and including all keys with the prefix {@code last}. etcd expects
-     * an exclusive end key, which this method computes by incrementing the final byte of {@code last}.
+     * Returns the key range from {@code start} up to and including all keys with the prefix {@code lastPrefix}. etcd
+     * expects an exclusive end key, which this method computes by incrementing the final byte of {@code lastPrefix}.
      */
-    private static ObjectNode range(String start, String last) {
-        byte[] end = last.getBytes(UTF_8);
+    private static ObjectNode range(String start, String lastPrefix) {
+        byte[] end = lastPrefix.getBytes(UTF_8);
         end[end.length - 1]++;
         return Json.newObject().put("key", encodeBase64(start.getBytes(UTF_8))).put("range_end", encodeBase64(end));
     }
 
     /** Returns the name of the service that a key belongs to. */
     String serviceOf(String key) {
-        String rest = rest(key);
-        int slash = rest.indexOf('/');
-        return slash < 0 ? rest : rest.substring(0, slash);
+        String relativeKey = stripPrefix(key);
+        int slash = relativeKey.indexOf('/');
+        return slash < 0 ? relativeKey : relativeKey.substring(0, slash);
     }
 
     /** Returns the instance id, which is the part of the key after the service name. */
     String idOf(String key) {
-        String rest = rest(key);
-        return rest.substring(rest.indexOf('/') + 1);
+        String relativeKey = stripPrefix(key);
+        return relativeKey.substring(relativeKey.indexOf('/') + 1);
     }
 
-    private String rest(String key) {
-        byte[] whole = decodeBase64(key);
-        int skipped = Math.min(whole.length, prefix.length());
-        return new String(Arrays.copyOfRange(whole, skipped, whole.length), UTF_8);
+    private String stripPrefix(String key) {
+        byte[] keyBytes = decodeBase64(key);
+        int prefixLength = Math.min(keyBytes.length, prefix.length());
+        return new String(Arrays.copyOfRange(keyBytes, prefixLength, keyBytes.length), UTF_8);
     }
 
     static String encodeBase64(byte[] bytes) {

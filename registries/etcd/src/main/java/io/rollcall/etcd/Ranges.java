@@ -15,9 +15,9 @@ record Ranges(Gateway gateway, Keys keys) {
     /**
      * A query for the entries of a service.
      *
-     * @param after a revision, to get only the entries that changed after it, or 0 to get all entries
+     * @param baseRevision a revision, to get only the entries that changed after it, or 0 to get all entries
      */
-    record Query(String service, long after) {}
+    record Query(String service, long baseRevision) {}
 
     /**
      * The result of a query.
@@ -29,7 +29,7 @@ record Ranges(Gateway gateway, Keys keys) {
     record Entries(long revision, long count, List<KeyValue> entries) {}
 
     /** Reads all entries of one service. */
-    Entries of(String operation, String service) {
+    Entries readService(String operation, String service) {
         return read(operation, List.of(new Query(service, 0))).get(0);
     }
 
@@ -39,8 +39,8 @@ record Ranges(Gateway gateway, Keys keys) {
         ArrayNode operations = body.putArray("success");
         for (Query query : queries) {
             ObjectNode range = keys.rangeOf(query.service);
-            if (query.after > 0) {
-                range.put("min_mod_revision", Long.toString(query.after + 1));
+            if (query.baseRevision > 0) {
+                range.put("min_mod_revision", Long.toString(query.baseRevision + 1));
             }
             operations.addObject().set("request_range", range);
         }
@@ -50,18 +50,18 @@ record Ranges(Gateway gateway, Keys keys) {
         if (responses.size() != queries.size()) {
             throw gateway.unreadable(operation, "the response is missing a range");
         }
-        List<Entries> all = new ArrayList<>();
-        for (JsonNode each : responses) {
-            JsonNode range = each.path("response_range");
+        List<Entries> results = new ArrayList<>();
+        for (JsonNode rangeResponse : responses) {
+            JsonNode range = rangeResponse.path("response_range");
             List<KeyValue> entries = new ArrayList<>();
             range.path("kvs").forEach(entry -> entries.add(new KeyValue(entry)));
-            all.add(new Entries(revision, number(range, "count"), entries));
+            results.add(new Entries(revision, readLong(range, "count"), entries));
         }
-        return all;
+        return results;
     }
 
     /** Reads the keys of all services, without their values. */
-    JsonNode names(String operation) {
+    JsonNode readKeys(String operation) {
         JsonNode response =
                 gateway.call(operation, "kv/range", keys.rangeOfAll().put("keys_only", true));
         revision(operation, response);
@@ -73,7 +73,7 @@ record Ranges(Gateway gateway, Keys keys) {
      * Without this check, any JSON object from another server would look like an empty result.
      */
     private long revision(String operation, JsonNode response) {
-        long revision = number(response.path("header"), "revision");
+        long revision = readLong(response.path("header"), "revision");
         if (revision < 1) {
             throw gateway.unreadable(operation, "the response has no revision");
         }
@@ -81,7 +81,7 @@ record Ranges(Gateway gateway, Keys keys) {
     }
 
     /** Reads a 64-bit number. The gateway encodes such numbers as strings, and omits the value 0. */
-    static long number(JsonNode json, String field) {
+    static long readLong(JsonNode json, String field) {
         return json.path(field).asLong(0);
     }
 }

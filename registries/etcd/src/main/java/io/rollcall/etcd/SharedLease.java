@@ -19,11 +19,11 @@ import java.util.Set;
  */
 final class SharedLease {
     private final TimeSource time;
-    private final Set<RegistrationKey> running = new HashSet<>();
-    private final Map<RegistrationKey, Abandoned> abandoned = new HashMap<>();
+    private final Set<RegistrationKey> runningInstances = new HashSet<>();
+    private final Map<RegistrationKey, AbandonedInstance> abandonedInstances = new HashMap<>();
     private long id;
 
-    private record Abandoned(ServiceInstance instance, long sinceNanos) {}
+    private record AbandonedInstance(ServiceInstance instance, long startNanos) {}
 
     private SharedLease(TimeSource time) {
         this.time = time;
@@ -39,41 +39,41 @@ final class SharedLease {
     }
 
     /** Replaces an expired lease, unless another endpoint has already done so. Returns the lease id to use. */
-    synchronized long replace(long expired, long granted) {
-        if (id == expired) {
-            id = granted;
+    synchronized long replace(long expiredId, long grantedId) {
+        if (id == expiredId) {
+            id = grantedId;
         }
         return id;
     }
 
     /** Records a running instance. Call this method before a write, because a failed write may have been applied. */
     synchronized void add(ServiceInstance instance) {
-        abandoned.remove(RegistrationKey.of(instance));
-        running.add(RegistrationKey.of(instance));
+        abandonedInstances.remove(RegistrationKey.of(instance));
+        runningInstances.add(RegistrationKey.of(instance));
     }
 
     /** Records that the SDK no longer renews {@code instance}. */
     synchronized void abandon(ServiceInstance instance) {
-        if (running.remove(RegistrationKey.of(instance))) {
-            abandoned.put(RegistrationKey.of(instance), new Abandoned(instance, time.nanoTime()));
+        if (runningInstances.remove(RegistrationKey.of(instance))) {
+            abandonedInstances.put(RegistrationKey.of(instance), new AbandonedInstance(instance, time.nanoTime()));
         }
     }
 
     synchronized boolean isAbandoned(ServiceInstance instance) {
-        return abandoned.containsKey(RegistrationKey.of(instance));
+        return abandonedInstances.containsKey(RegistrationKey.of(instance));
     }
 
     /** Returns the instances that were abandoned at least {@code ttl} ago. */
-    synchronized List<ServiceInstance> expired(Duration ttl) {
+    synchronized List<ServiceInstance> findExpired(Duration ttl) {
         long now = time.nanoTime();
-        return abandoned.values().stream()
-                .filter(one -> now - one.sinceNanos >= ttl.toNanos())
-                .map(Abandoned::instance)
+        return abandonedInstances.values().stream()
+                .filter(entry -> now - entry.startNanos >= ttl.toNanos())
+                .map(AbandonedInstance::instance)
                 .toList();
     }
 
     /** Records that the key of an abandoned instance no longer needs to be deleted. */
     synchronized void remove(ServiceInstance instance) {
-        abandoned.remove(RegistrationKey.of(instance));
+        abandonedInstances.remove(RegistrationKey.of(instance));
     }
 }

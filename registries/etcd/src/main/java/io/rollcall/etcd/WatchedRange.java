@@ -18,7 +18,7 @@ record WatchedRange(Keys keys, List<WatchedEntries> services) {
     /** Returns the lowest revision among the services in this range. */
     long revision() {
         return services.stream()
-                .mapToLong(service -> service.query().after())
+                .mapToLong(service -> service.query().baseRevision())
                 .min()
                 .orElseThrow();
     }
@@ -37,21 +37,21 @@ record WatchedRange(Keys keys, List<WatchedEntries> services) {
     /** Applies events, which must be in revision order, and returns the views of the services that changed. */
     List<ServiceView> apply(JsonNode events) {
         Map<String, List<JsonNode>> byService = new HashMap<>();
-        long newest = 0;
+        long maxRevision = 0;
         for (JsonNode event : events) {
             KeyValue entry = new KeyValue(event.path("kv"));
-            newest = Math.max(newest, entry.revision());
+            maxRevision = Math.max(maxRevision, entry.revision());
             byService
                     .computeIfAbsent(keys.serviceOf(entry.key()), name -> new ArrayList<>())
                     .add(event);
         }
-        List<ServiceView> changed = new ArrayList<>();
+        List<ServiceView> changedViews = new ArrayList<>();
         for (WatchedEntries service : services) {
-            ServiceView view = service.apply(byService.getOrDefault(service.name(), List.of()), newest);
+            ServiceView view = service.apply(byService.getOrDefault(service.name(), List.of()), maxRevision);
             if (view != null) {
-                changed.add(view);
+                changedViews.add(view);
             }
         }
-        return changed;
+        return changedViews;
     }
 }

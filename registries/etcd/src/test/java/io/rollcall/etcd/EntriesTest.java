@@ -35,7 +35,7 @@ class EntriesTest {
     }
 
     @Test
-    void anEntryIsWhatTheNamingPackageForGrpcReads() {
+    void writesEntryInGrpcNamingFormat() {
         backend.register(ServiceInstance.named("users")
                 .id("u-1")
                 .host("2001:db8::7")
@@ -85,7 +85,7 @@ class EntriesTest {
 
     @Test
     @Tag("F37")
-    void illegalEntriesAreRefusedOneByOne() {
+    void dropsOnlyInvalidEntries() {
         backend.register(ServiceInstance.named("users")
                 .id("u-1")
                 .host("10.0.0.1")
@@ -100,7 +100,7 @@ class EntriesTest {
         ServiceView view = users();
 
         assertThat(view.instances()).extracting(ServiceInstance::id).containsExactly("u-1");
-        assertThat(view.invalidEntries().stream().map(refused -> refused.id()).collect(Collectors.toSet()))
+        assertThat(view.invalidEntries().stream().map(entry -> entry.id()).collect(Collectors.toSet()))
                 .containsExactlyInAnyOrder("garbage", "nowhere", "empty", "stolen", "large");
     }
 }

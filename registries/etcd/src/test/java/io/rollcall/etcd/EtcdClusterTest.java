@@ -18,7 +18,7 @@ class EtcdClusterTest {
     private static final int INSTANCES = 6;
 
     private final List<EtcdServer> members = EtcdServer.cluster();
-    private final Fleet fleet = new Fleet(INSTANCES, this::connected);
+    private final Fleet fleet = new Fleet(INSTANCES, this::clientBuilder);
 
     @AfterEach
     void close() throws Exception {
@@ -26,7 +26,7 @@ class EtcdClusterTest {
         members.forEach(EtcdServer::close);
     }
 
-    private RollcallBuilder connected() {
+    private RollcallBuilder clientBuilder() {
         return Rollcall.builder()
                 .registry(members.stream()
                         .map(member -> member.uri("ttl=10s").toString())
@@ -34,7 +34,7 @@ class EtcdClusterTest {
                 .drainDelay(Duration.ZERO);
     }
 
-    private static void pass(Duration time) {
+    private static void waitFor(Duration time) {
         await().pollDelay(time).atMost(time.plusSeconds(5)).until(() -> true);
     }
 
@@ -47,28 +47,28 @@ class EtcdClusterTest {
 
     @Test
     @Tag("F26")
-    void leaderAndMajorityAreLost() {
+    void noCallFailsIfLeaderAndMajorityAreLost() {
         fleet.register();
-        fleet.keepCalling();
+        fleet.startCalls();
         EtcdServer leader =
                 members.stream().filter(EtcdServer::isLeader).findFirst().orElseThrow();
-        List<EtcdServer> others =
+        List<EtcdServer> followers =
                 members.stream().filter(member -> member != leader).toList();
 
         leader.kill();
-        pass(Duration.ofSeconds(11));
-        awaitAllAt(others.get(0));
+        waitFor(Duration.ofSeconds(11));
+        awaitAllAt(followers.get(0));
 
-        others.get(1).kill();
-        pass(Duration.ofSeconds(15));
+        followers.get(1).kill();
+        waitFor(Duration.ofSeconds(15));
         leader.restart();
-        others.get(1).restart();
-        awaitAllAt(others.get(0));
+        followers.get(1).restart();
+        awaitAllAt(followers.get(0));
 
         System.out.printf(
                 "three members, leader killed, majority gone for 15 s: %d calls, %d failed, fewest known %d%n",
-                fleet.calls(), fleet.failed(), fleet.fewestKnown());
-        assertThat(fleet.failed()).isZero();
-        assertThat(fleet.fewestKnown()).isEqualTo(INSTANCES);
+                fleet.calls(), fleet.failedCalls(), fleet.minKnownInstances());
+        assertThat(fleet.failedCalls()).isZero();
+        assertThat(fleet.minKnownInstances()).isEqualTo(INSTANCES);
     }
 }

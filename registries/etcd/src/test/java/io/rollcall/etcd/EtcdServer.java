@@ -39,7 +39,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
     private final String name;
     private final int port = ServerProcess.freePort();
     private final int peerPort = ServerProcess.freePort();
-    private int life;
+    private int dataDirNumber;
 
     private EtcdServer(String name) {
         this.name = name;
@@ -62,26 +62,26 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
     /** Starts one server that issues JWTs instead of simple tokens. */
     static EtcdServer withJwt() {
         EtcdServer server = shared();
-        String key = server.file("key", UUID.randomUUID().toString());
+        String key = server.writeFile("key", UUID.randomUUID().toString());
         server.process.with("--auth-token", "jwt,priv-key=" + key + ",sign-method=HS256", "--bcrypt-cost", "4");
         server.launch();
         return server;
     }
 
     /** Starts a server that requires TLS and a client certificate from {@code authority}. */
-    static EtcdServer secure(HeldCertificate own, HeldCertificate authority) {
+    static EtcdServer secure(HeldCertificate certificate, HeldCertificate authority) {
         EtcdServer server = shared();
         String url = "https://127.0.0.1:" + server.port;
         server.process
                 .with("--listen-client-urls", url, "--advertise-client-urls", url, "--client-cert-auth")
-                .with("--cert-file", server.file("cert.pem", own.certificatePem()))
-                .with("--key-file", server.file("key.pem", own.privateKeyPkcs8Pem()))
-                .with("--trusted-ca-file", server.file("ca.pem", authority.certificatePem()));
+                .with("--cert-file", server.writeFile("cert.pem", certificate.certificatePem()))
+                .with("--key-file", server.writeFile("key.pem", certificate.privateKeyPkcs8Pem()))
+                .with("--trusted-ca-file", server.writeFile("ca.pem", authority.certificatePem()));
         server.restart();
         return server;
     }
 
-    private String file(String name, String content) {
+    private String writeFile(String name, String content) {
         try {
             return Files.writeString(process.folder().resolve(name), content).toString();
         } catch (IOException e) {
@@ -100,12 +100,12 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
     }
 
     private void configure(List<EtcdServer> members) {
-        String all = String.join(
+        String initialCluster = String.join(
                 ",", members.stream().map(m -> m.name + "=" + m.peerUrl()).toList());
         process.with("--name", name, "--data-dir", process.folder() + "/data")
                 .with("--listen-client-urls", url(), "--advertise-client-urls", url())
                 .with("--listen-peer-urls", peerUrl(), "--initial-advertise-peer-urls", peerUrl())
-                .with("--initial-cluster", all, "--logger", "zap", "--log-level", "warn")
+                .with("--initial-cluster", initialCluster, "--logger", "zap", "--log-level", "warn")
                 .with("--heartbeat-interval", "50", "--election-timeout", "500");
     }
 
@@ -145,7 +145,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
     @Override
     public void restartEmpty() {
         process.kill();
-        process.with("--data-dir", process.folder() + "/data" + ++life);
+        process.with("--data-dir", process.folder() + "/data" + ++dataDirNumber);
         launch();
     }
 
@@ -185,11 +185,11 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
 
     /** Writes an entry as a third-party tool would. */
     void put(String key, String value) {
-        call("kv/put", "{\"key\":\"" + encoded(key) + "\",\"value\":\"" + encoded(value) + "\"}");
+        call("kv/put", "{\"key\":\"" + base64(key) + "\",\"value\":\"" + base64(value) + "\"}");
     }
 
     String get(String key) {
-        JsonNode entry = call("kv/range", "{\"key\":\"" + encoded(key) + "\"}")
+        JsonNode entry = call("kv/range", "{\"key\":\"" + base64(key) + "\"}")
                 .path("kvs")
                 .path(0);
         return new String(Keys.decodeBase64(entry.path("value").asString("")), UTF_8);
@@ -200,7 +200,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
         String end = prefix.substring(0, prefix.length() - 1) + "0";
         return call(
                         "kv/range",
-                        "{\"key\":\"" + encoded(prefix) + "\",\"range_end\":\"" + encoded(end)
+                        "{\"key\":\"" + base64(prefix) + "\",\"range_end\":\"" + base64(end)
                                 + "\",\"count_only\":true}")
                 .path("count")
                 .asLong(0);
@@ -222,7 +222,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
         }
     }
 
-    static String encoded(String text) {
+    static String base64(String text) {
         return Keys.encodeBase64(text.getBytes(UTF_8));
     }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests a process with many instances, such as a relay. A proxy counts the requests to etcd. */
 @Tag("process")
 class SharedLeaseTest {
-    private static final Duration HEARTBEAT = Duration.ofSeconds(10);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
 
     @RegisterExtension
     static final EtcdServer ETCD = EtcdServer.shared();
@@ -33,19 +33,19 @@ class SharedLeaseTest {
     /** The virtual time controls only when heartbeats are due. */
     private final VirtualScheduler time = new VirtualScheduler();
 
-    private final TcpProxy line = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), ETCD.port()));
+    private final TcpProxy proxy = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), ETCD.port()));
     private final BackendContext context =
             BackendContext.of(time, Duration.ofSeconds(20)).withScope(new RegistryScope());
-    private final RegistryBackend process = new EtcdRegistryProvider()
-            .create(URI.create("etcd://127.0.0.1:" + line.address().getPort()), context);
+    private final RegistryBackend backend = new EtcdRegistryProvider()
+            .create(URI.create("etcd://127.0.0.1:" + proxy.address().getPort()), context);
 
     @AfterEach
     void close() {
-        process.close();
-        line.close();
+        backend.close();
+        proxy.close();
     }
 
-    private List<ServiceInstance> registered(int count) {
+    private List<ServiceInstance> registerInstances(int count) {
         List<ServiceInstance> instances = IntStream.range(0, count)
                 .mapToObj(i -> ServiceInstance.named("till")
                         .id("t-" + i)
@@ -54,88 +54,89 @@ class SharedLeaseTest {
                         .generation(1)
                         .build())
                 .toList();
-        instances.forEach(process::register);
+        instances.forEach(backend::register);
         return instances;
     }
 
     @Test
     void heartbeatsOfAllInstancesAreTwoRequests() {
-        List<ServiceInstance> instances = registered(20);
-        long before = line.requests();
+        List<ServiceInstance> instances = registerInstances(20);
+        long initialRequests = proxy.requests();
 
-        time.advance(HEARTBEAT);
-        instances.forEach(process::renew);
+        time.advance(HEARTBEAT_INTERVAL);
+        instances.forEach(backend::renew);
 
-        assertThat(line.requests() - before).isEqualTo(2);
+        assertThat(proxy.requests() - initialRequests).isEqualTo(2);
     }
 
     @Test
     void removesAbandonedInstanceFromSharedLease() {
-        List<ServiceInstance> instances = registered(2);
-        ServiceInstance renewed = instances.get(0);
-        process.release(instances.get(1));
+        List<ServiceInstance> instances = registerInstances(2);
+        ServiceInstance runningInstance = instances.get(0);
+        backend.release(instances.get(1));
 
         for (int i = 0; i < 3; i++) {
-            time.advance(HEARTBEAT);
-            process.renew(renewed);
+            time.advance(HEARTBEAT_INTERVAL);
+            backend.renew(runningInstance);
         }
 
-        assertThat(process.fetch("till", null).orElseThrow().instances()).containsExactly(renewed);
+        assertThat(backend.fetch("till", null).orElseThrow().instances()).containsExactly(runningInstance);
     }
 
     @Test
     void keepsInstanceWhoseHeartbeatsAreLateOrThatIsRegisteredAgain() {
-        List<ServiceInstance> instances = registered(3);
-        process.release(instances.get(1));
-        process.register(instances.get(1));
+        List<ServiceInstance> instances = registerInstances(3);
+        backend.release(instances.get(1));
+        backend.register(instances.get(1));
 
-        time.advance(HEARTBEAT.multipliedBy(4));
-        process.renew(instances.get(0));
+        time.advance(HEARTBEAT_INTERVAL.multipliedBy(4));
+        backend.renew(instances.get(0));
 
-        assertThat(process.fetch("till", null).orElseThrow().instances()).hasSize(3);
+        assertThat(backend.fetch("till", null).orElseThrow().instances()).hasSize(3);
     }
 
     @Test
     void removesAbandonedInstanceThroughAnotherEndpoint() {
-        List<ServiceInstance> instances = registered(2);
-        process.release(instances.get(1));
-        try (RegistryBackend other = new EtcdRegistryProvider().create(ETCD.uri(""), context)) {
-            other.register(instances.get(0));
-            other.renew(instances.get(0));
-            assertThat(other.fetch("till", null).orElseThrow().instances())
+        List<ServiceInstance> instances = registerInstances(2);
+        backend.release(instances.get(1));
+        try (RegistryBackend otherEndpoint = new EtcdRegistryProvider().create(ETCD.uri(""), context)) {
+            otherEndpoint.register(instances.get(0));
+            otherEndpoint.renew(instances.get(0));
+            assertThat(otherEndpoint.fetch("till", null).orElseThrow().instances())
                     .as("another relay may take over")
                     .hasSize(2);
 
-            time.advance(HEARTBEAT.multipliedBy(3));
-            other.renew(instances.get(0));
+            time.advance(HEARTBEAT_INTERVAL.multipliedBy(3));
+            otherEndpoint.renew(instances.get(0));
 
-            assertThat(other.fetch("till", null).orElseThrow().instances()).containsExactly(instances.get(0));
+            assertThat(otherEndpoint.fetch("till", null).orElseThrow().instances())
+                    .containsExactly(instances.get(0));
         }
     }
 
     @Test
     void removesInstanceLaterIfDeregistrationFailed() {
-        List<ServiceInstance> instances = registered(2);
-        line.refuse();
-        assertThatThrownBy(() -> process.deregister(instances.get(1))).isInstanceOf(RegistryException.class);
-        line.heal();
+        List<ServiceInstance> instances = registerInstances(2);
+        proxy.refuse();
+        assertThatThrownBy(() -> backend.deregister(instances.get(1))).isInstanceOf(RegistryException.class);
+        proxy.heal();
 
         for (int i = 0; i < 3; i++) {
-            time.advance(HEARTBEAT);
-            process.renew(instances.get(0));
+            time.advance(HEARTBEAT_INTERVAL);
+            backend.renew(instances.get(0));
         }
 
-        assertThat(process.fetch("till", null).orElseThrow().instances()).containsExactly(instances.get(0));
+        assertThat(backend.fetch("till", null).orElseThrow().instances()).containsExactly(instances.get(0));
     }
 
     @Test
     void renewalDetectsExternallyRemovedInstance() {
-        ServiceInstance removed = registered(3).get(0);
-        ETCD.call("kv/deleterange", "{\"key\":\"" + EtcdServer.encoded("/rollcall/services/till/t-0") + "\"}");
+        ServiceInstance removedInstance = registerInstances(3).get(0);
+        ETCD.call("kv/deleterange", "{\"key\":\"" + EtcdServer.base64("/rollcall/services/till/t-0") + "\"}");
 
-        time.advance(HEARTBEAT);
+        time.advance(HEARTBEAT_INTERVAL);
 
-        assertThatThrownBy(() -> process.renew(removed))
+        assertThatThrownBy(() -> backend.renew(removedInstance))
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.kind()).isEqualTo(Kind.NOT_FOUND));
     }

@@ -27,14 +27,14 @@ class WatchedEntriesTest {
 
     private static JsonNode entry(String id, int port, int revision) {
         return JSON.createObjectNode()
-                .put("key", EtcdServer.encoded("/shop/users/" + id))
-                .put("value", EtcdServer.encoded("10.0.0.1:" + port))
+                .put("key", EtcdServer.base64("/shop/users/" + id))
+                .put("value", EtcdServer.base64("10.0.0.1:" + port))
                 .put("mod_revision", Integer.toString(revision));
     }
 
     @Test
-    void anInstanceThatDidNotChangeIsTheSameObject() {
-        ServiceView before = users.list(
+    void reusesUnchangedInstance() {
+        ServiceView before = users.replaceEntries(
                 new Ranges.Entries(2, 2, List.of(new KeyValue(entry("a", 80, 1)), new KeyValue(entry("b", 81, 2)))),
                 "0");
 

@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
  */
 final class RecentLookups {
     /** By default, Eureka renews its response cache every 30 seconds, and a watch polls every 5 seconds. */
-    private static final Duration MAX_CACHE_LAG = Duration.ofSeconds(35);
+    private static final Duration MAX_CACHE_DELAY = Duration.ofSeconds(35);
 
     private final TimeSource clock;
     private final Map<String, Lookup> lookups = new RecentlyUsed<>();
@@ -53,7 +53,7 @@ final class RecentLookups {
     /** Returns whether {@code copy} lacks an instance that a recent lookup of {@code service} found. */
     synchronized boolean isAheadOf(LocalCopy.Contents copy, String service) {
         Lookup lookup = lookups.get(service);
-        if (lookup == null || lookup.time().hasElapsed(MAX_CACHE_LAG)) {
+        if (lookup == null || lookup.time().hasElapsed(MAX_CACHE_DELAY)) {
             lookups.remove(service);
             return false;
         }

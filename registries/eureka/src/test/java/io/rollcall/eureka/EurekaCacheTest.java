@@ -26,13 +26,13 @@ class EurekaCacheTest {
 
     private static final int ROUNDS = 50;
 
-    private final ExecutorService others = Executors.newFixedThreadPool(4);
+    private final ExecutorService executor = Executors.newFixedThreadPool(4);
     private final RegistryBackend backend = new EurekaRegistryProvider()
             .create(EUREKA.uri(), BackendContext.of(TimeSource.system(), Duration.ofSeconds(5)));
 
     @AfterEach
     void close() {
-        others.shutdownNow();
+        executor.shutdownNow();
         backend.close();
     }
 
@@ -46,22 +46,22 @@ class EurekaCacheTest {
 
     @Test
     @Tag("F73")
-    void cacheFilledDuringARegistration() throws Exception {
+    void listsInstanceIfCacheIsFilledDuringRegistration() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
-            ServiceInstance late = instance("late-" + round);
-            List<Future<?>> meanwhile = new ArrayList<>();
-            meanwhile.add(others.submit(() -> backend.register(instance("early"))));
+            ServiceInstance lateInstance = instance("late-" + round);
+            List<Future<?>> concurrentRequests = new ArrayList<>();
+            concurrentRequests.add(executor.submit(() -> backend.register(instance("early"))));
             for (int i = 0; i < 3; i++) {
-                meanwhile.add(others.submit(backend::services));
+                concurrentRequests.add(executor.submit(backend::services));
             }
-            backend.register(late);
-            for (Future<?> one : meanwhile) {
-                one.get();
+            backend.register(lateInstance);
+            for (Future<?> request : concurrentRequests) {
+                request.get();
             }
 
-            backend.renew(late);
+            backend.renew(lateInstance);
 
-            assertThat(backend.services()).contains(late.service());
+            assertThat(backend.services()).contains(lateInstance.service());
         }
     }
 }

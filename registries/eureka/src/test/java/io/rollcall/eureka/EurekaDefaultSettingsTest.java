@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(400)
 class EurekaDefaultSettingsTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
-    private static final Duration CACHE_LAG = Duration.ofSeconds(40);
+    private static final Duration CACHE_DELAY = Duration.ofSeconds(40);
 
     @AutoClose
     private final EurekaProcess server = EurekaProcess.startWithDefaultSettings();
@@ -69,7 +69,7 @@ class EurekaDefaultSettingsTest {
         register("orders", 8081);
         register("users", 8082);
 
-        await().during(CACHE_LAG)
+        await().during(CACHE_DELAY)
                 .atMost(AWAIT_TIMEOUT)
                 .failFast(() -> {
                     assertThat(listInstances("orders")).containsExactly("8081/UP");

@@ -8,6 +8,6 @@ import io.rollcall.testing.process.RegistryServer;
 class EurekaFaultsContractTest extends RegistryFaultsContract {
     @Override
     protected RegistryServer launch() {
-        return EurekaProcess.shared().running();
+        return EurekaProcess.shared().ensureRunning();
     }
 }

@@ -15,7 +15,7 @@ class EurekaFirstLookupTest extends EurekaListsFixture {
     @BeforeEach
     void replaceInstanceBehindCache() {
         register("orders", "old");
-        proxy.cache(ALL);
+        proxy.cache(ALL_APPS);
         proxy.cache(DELTA);
         registry.deregister("orders", "old");
         register("orders", "new");

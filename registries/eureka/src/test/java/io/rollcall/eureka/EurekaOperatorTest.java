@@ -36,47 +36,47 @@ class EurekaOperatorTest {
     @RegisterExtension
     static final EurekaProcess EUREKA = EurekaProcess.shared();
 
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
     /** A duration that spans several heartbeats. */
-    private static final Duration A_WHILE = Duration.ofSeconds(4);
+    private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(4);
 
     private static final OkHttpClient HTTP = new OkHttpClient();
 
-    private final List<Rollcall> open = new ArrayList<>();
+    private final List<Rollcall> clients = new ArrayList<>();
 
     @AfterEach
     void close() {
-        open.forEach(Rollcall::close);
+        clients.forEach(Rollcall::close);
     }
 
     @Test
     @Tag("F72")
-    void operatorsWordStays() throws IOException {
+    void keepsOverrideAfterUpdateAndRestart() throws IOException {
         Registration orders = register(1);
-        operator("PUT", "OUT_OF_SERVICE");
+        sendOverride("PUT", "OUT_OF_SERVICE");
 
-        await().atMost(SOON).until(() -> orders.state() == State.DRAINING);
+        await().atMost(AWAIT_TIMEOUT).until(() -> orders.state() == State.DRAINING);
         assertThat(orders.problem()).contains("operator");
         assertThat(orders.isUp()).isFalse();
         orders.update(instance -> instance.metadata("colour", "green"));
         Registration successor = register(2);
-        await().atMost(SOON).until(() -> successor.state() == State.DRAINING);
-        await().during(A_WHILE).atMost(SOON).until(() -> status().equals("OUT_OF_SERVICE"));
+        await().atMost(AWAIT_TIMEOUT).until(() -> successor.state() == State.DRAINING);
+        await().during(OBSERVATION_PERIOD).atMost(AWAIT_TIMEOUT).until(() -> status().equals("OUT_OF_SERVICE"));
 
-        operator("DELETE", "UP");
-        successor.awaitUp(SOON);
+        sendOverride("DELETE", "UP");
+        successor.awaitUp(AWAIT_TIMEOUT);
         assertThat(successor.problem()).isNull();
     }
 
     @Test
     @Tag("F72")
-    void ownDrainingEndsWithTheProcess() throws IOException {
+    void successorDoesNotInheritDraining() throws IOException {
         Registration orders = register(1);
-        orders.awaitUp(SOON);
+        orders.awaitUp(AWAIT_TIMEOUT);
         orders.drain();
-        await().atMost(SOON).until(() -> status().equals("DOWN"));
+        await().atMost(AWAIT_TIMEOUT).until(() -> status().equals("DOWN"));
 
-        register(2).awaitUp(SOON);
+        register(2).awaitUp(AWAIT_TIMEOUT);
 
         assertThat(status()).isEqualTo("UP");
     }
@@ -84,13 +84,14 @@ class EurekaOperatorTest {
     @Test
     void drainingDoesNotAffectAnotherServiceWithTheSameId() throws IOException {
         Registration stock = register("stock", 1);
-        stock.awaitUp(SOON);
+        stock.awaitUp(AWAIT_TIMEOUT);
         stock.drain();
-        DiscoveredService seen = open.get(0).service("stock");
-        await().atMost(SOON)
-                .until(() -> seen.instances().stream().anyMatch(one -> one.status() == InstanceStatus.DRAINING));
+        DiscoveredService service = clients.get(0).service("stock");
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> service.instances().stream()
+                        .anyMatch(instance -> instance.status() == InstanceStatus.DRAINING));
 
-        register(1).awaitUp(SOON);
+        register(1).awaitUp(AWAIT_TIMEOUT);
 
         assertThat(status()).isEqualTo("UP");
     }
@@ -102,13 +103,13 @@ class EurekaOperatorTest {
                  "port":{"$":8080,"@enabled":"true"},"securePort":{"$":8443,"@enabled":"true"},
                  "dataCenterInfo":{"@class":"com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo","name":"MyOwn"}}}""";
         Request request = new Request.Builder()
-                .url(instance().replace("ORDERS/o-1", "BOTH"))
+                .url(instanceUrl().replace("ORDERS/o-1", "BOTH"))
                 .post(RequestBody.create(json, MediaType.get("application/json")))
                 .build();
         HTTP.newCall(request).execute().close();
 
         try (Rollcall caller = Rollcall.connect(EUREKA.uri())) {
-            assertThat(caller.service("both").awaitInstances(1, SOON).instances())
+            assertThat(caller.service("both").awaitInstances(1, AWAIT_TIMEOUT).instances())
                     .extracting(ServiceInstance::secure, ServiceInstance::port)
                     .containsExactly(tuple(true, 8443));
         }
@@ -122,7 +123,7 @@ class EurekaOperatorTest {
                 .port(8080)
                 .build();
         try (RegistryBackend backend = new EurekaRegistryProvider()
-                .create(EUREKA.uri("ttl=90s"), BackendContext.of(TimeSource.system(), SOON))) {
+                .create(EUREKA.uri("ttl=90s"), BackendContext.of(TimeSource.system(), AWAIT_TIMEOUT))) {
             backend.register(orders);
             EUREKA.setWeight("orders", "o-1", 0);
 
@@ -140,8 +141,8 @@ class EurekaOperatorTest {
             ServiceInstance downInstance =
                     orders.toBuilder().status(InstanceStatus.DOWN).build();
             backend.register(downInstance);
-            operator("PUT", "OUT_OF_SERVICE");
-            operator("DELETE", "UNKNOWN");
+            sendOverride("PUT", "OUT_OF_SERVICE");
+            sendOverride("DELETE", "UNKNOWN");
             backend.register(downInstance);
             assertThat(status()).isEqualTo("DOWN");
         }
@@ -156,7 +157,7 @@ class EurekaOperatorTest {
                 .registry(EUREKA.uri().toString())
                 .drainDelay(Duration.ZERO)
                 .build();
-        open.add(rollcall);
+        clients.add(rollcall);
         return rollcall.register(ServiceInstance.named(service)
                 .id("o-1")
                 .host("127.0.0.1")
@@ -165,10 +166,10 @@ class EurekaOperatorTest {
                 .build());
     }
 
-    private static void operator(String method, String status) throws IOException {
-        await().atMost(SOON).until(() -> !status().isEmpty());
+    private static void sendOverride(String method, String status) throws IOException {
+        await().atMost(AWAIT_TIMEOUT).until(() -> !status().isEmpty());
         Request request = new Request.Builder()
-                .url(instance() + "/status?value=" + status)
+                .url(instanceUrl() + "/status?value=" + status)
                 .method(method, RequestBody.EMPTY)
                 .build();
         try (Response response = HTTP.newCall(request).execute()) {
@@ -179,7 +180,7 @@ class EurekaOperatorTest {
     /** Returns the status, or an empty string if the instance is not registered. */
     private static String status() throws IOException {
         Request request = new Request.Builder()
-                .url(instance())
+                .url(instanceUrl())
                 .header("Accept", "application/json")
                 .build();
         try (Response response = HTTP.newCall(request).execute()) {
@@ -190,7 +191,7 @@ class EurekaOperatorTest {
         }
     }
 
-    private static String instance() {
+    private static String instanceUrl() {
         return "http://127.0.0.1:" + EUREKA.uri().getPort() + "/eureka/apps/ORDERS/o-1";
     }
 }

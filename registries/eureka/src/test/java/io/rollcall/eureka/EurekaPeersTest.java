@@ -1,5 +1,6 @@
 package io.rollcall.eureka;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.Test;
 /** Tests two servers that replicate to each other, as in a typical Eureka deployment. */
 @Tag("slow")
 class EurekaPeersTest {
-    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final int SIZE = 3;
 
     private final List<EurekaProcess> peers = EurekaProcess.startPeers();
@@ -57,11 +57,11 @@ class EurekaPeersTest {
         return "eureka://127.0.0.1:" + network.address().getPort() + "?ttl=90s";
     }
 
-    private static void move(TcpProxy from, TcpProxy to) {
-        long before = to.requests();
+    private static void failOver(TcpProxy from, TcpProxy to) {
+        long initialRequests = to.requests();
         from.refuse();
         to.heal();
-        await().atMost(AWAIT_TIMEOUT).until(() -> to.requests() > before);
+        await().atMost(AWAIT_TIMEOUT).until(() -> to.requests() > initialRequests);
     }
 
     @Test
@@ -81,22 +81,22 @@ class EurekaPeersTest {
             second.refuse();
             Registration registration = provider.register(stock);
             awaitAtBoth("UP/100");
-            move(first, second);
+            failOver(first, second);
             registration.update(instance -> instance.weight(5));
-            move(second, first);
+            failOver(second, first);
             awaitAtBoth("UP/5");
 
             peers.get(0).setWeight("stock", "s-1", 0);
             awaitAtBoth("UP/0");
-            move(first, second);
+            failOver(first, second);
             awaitAtBoth("UP/0");
-            move(second, first);
+            failOver(second, first);
             awaitAtBoth("UP/0");
 
             peers.get(0).takeOutOfService("stock", "s-1");
-            move(first, second);
+            failOver(first, second);
             awaitAtBoth("DRAINING/0");
-            move(second, first);
+            failOver(second, first);
             awaitAtBoth("DRAINING/0");
 
             first.refuse();
@@ -115,18 +115,18 @@ class EurekaPeersTest {
         try (Fleet fleet =
                 new Fleet(SIZE, () -> Rollcall.builder().registry(urls).drainDelay(Duration.ofMillis(200)))) {
             fleet.register();
-            fleet.keepCalling();
+            fleet.startCalls();
 
-            for (EurekaProcess lost : peers) {
+            for (EurekaProcess killedPeer : peers) {
                 peers.forEach(EurekaPeersTest::awaitAllAt);
-                lost.kill();
+                killedPeer.kill();
                 fleet.awaitCalls(200);
                 await().atMost(AWAIT_TIMEOUT).until(fleet::isRegistered);
-                lost.restart();
+                killedPeer.restart();
             }
 
-            assertThat(fleet.failed()).as("of %d calls", fleet.calls()).isZero();
-            assertThat(fleet.fewestKnown()).isEqualTo(SIZE);
+            assertThat(fleet.failedCalls()).as("of %d calls", fleet.calls()).isZero();
+            assertThat(fleet.minKnownInstances()).isEqualTo(SIZE);
         }
     }
 }

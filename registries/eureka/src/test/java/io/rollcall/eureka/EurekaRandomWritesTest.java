@@ -14,7 +14,7 @@ class EurekaRandomWritesTest extends RandomWritesContract {
 
     @BeforeAll
     void start() {
-        server = EurekaProcess.shared().running();
+        server = EurekaProcess.shared().ensureRunning();
     }
 
     @Override

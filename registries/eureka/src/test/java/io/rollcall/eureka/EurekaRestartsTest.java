@@ -14,14 +14,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that each restart of Eureka changes the incarnation of all services exactly once. */
 class EurekaRestartsTest extends EurekaListsFixture {
     private ManualWatch watch;
-    private ServiceView before;
+    private ServiceView initialView;
 
     @BeforeEach
     void watchServices() {
         register("users", "u");
         register("orders", "a", "b", "c");
         watch = new ManualWatch(lists, "users", "orders");
-        before = watch.latest("orders");
+        initialView = watch.latest("orders");
     }
 
     @Test
@@ -46,29 +46,29 @@ class EurekaRestartsTest extends EurekaListsFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void reportsRestartOnceIfFetchSeesItFirst(boolean failsOver) {
-        EurekaLists next = failsOver ? newEndpoint() : lists;
-        next.services();
+        EurekaLists endpoint = failsOver ? newEndpoint() : lists;
+        endpoint.services();
         failPoll();
         registry.restartEmpty();
 
-        ServiceView fetched = next.fetch("orders", before);
+        ServiceView fetchedView = endpoint.fetch("orders", initialView);
 
-        assertThat(new ManualWatch(next, "orders").latest("orders").incarnation())
-                .isEqualTo(fetched.incarnation())
-                .isNotEqualTo(before.incarnation());
+        assertThat(new ManualWatch(endpoint, "orders").latest("orders").incarnation())
+                .isEqualTo(fetchedView.incarnation())
+                .isNotEqualTo(initialView.incarnation());
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void downloadsSoonAfterRepairIfRequestHasFailed(boolean failsOver) {
-        EurekaLists next = failsOver ? newEndpoint() : lists;
-        next.services();
+        EurekaLists endpoint = failsOver ? newEndpoint() : lists;
+        endpoint.services();
         proxy.reject(DELTA, 404);
-        next.services();
+        endpoint.services();
         failPoll();
         registry.restartEmpty();
 
-        assertRestartIsPublished(new ManualWatch(next, "users", "orders"));
+        assertRestartIsPublished(new ManualWatch(endpoint, "users", "orders"));
     }
 
     @Test
@@ -78,7 +78,7 @@ class EurekaRestartsTest extends EurekaListsFixture {
         watch.poll();
 
         assertThat(ids(watch.latest("orders"))).isEmpty();
-        assertThat(watch.latest("orders").incarnation()).isEqualTo(before.incarnation());
+        assertThat(watch.latest("orders").incarnation()).isEqualTo(initialView.incarnation());
     }
 
     private void failPoll() {
@@ -87,10 +87,10 @@ class EurekaRestartsTest extends EurekaListsFixture {
         proxy.heal();
     }
 
-    private void assertRestartIsPublished(ManualWatch by) {
-        assertThat(ids(by.latest("orders"))).doesNotContain("a");
-        assertThat(by.latest("users").incarnation())
-                .isEqualTo(by.latest("orders").incarnation())
-                .isNotEqualTo(before.incarnation());
+    private void assertRestartIsPublished(ManualWatch observer) {
+        assertThat(ids(observer.latest("orders"))).doesNotContain("a");
+        assertThat(observer.latest("users").incarnation())
+                .isEqualTo(observer.latest("orders").incarnation())
+                .isNotEqualTo(initialView.incarnation());
     }
 }

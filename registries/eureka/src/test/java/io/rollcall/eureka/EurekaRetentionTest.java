@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
-import io.rollcall.testing.Patient;
+import io.rollcall.testing.LongTimeouts;
 import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -18,8 +18,9 @@ class EurekaRetentionTest extends EurekaListsFixture {
     @Test
     void retainsInstanceUntilHeartbeatAndCacheCanShowItAgain() {
         register("orders", "a");
-        try (Rollcall caller =
-                Patient.to(URI.create(proxy.uri() + "?poll=1s")).clock(clocks).build()) {
+        try (Rollcall caller = LongTimeouts.builder(URI.create(proxy.uri() + "?poll=1s"))
+                .clock(clocks)
+                .build()) {
             DiscoveredService orders = caller.service("orders");
             orders.awaitInstances(1, Duration.ofMinutes(1));
             awaitPoll();
@@ -36,7 +37,7 @@ class EurekaRetentionTest extends EurekaListsFixture {
     }
 
     private void awaitPoll() {
-        int before = proxy.count(DELTA);
-        await().until(() -> proxy.count(DELTA) > before);
+        int initialCount = proxy.count(DELTA);
+        await().until(() -> proxy.count(DELTA) > initialCount);
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.eureka;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,7 +15,7 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
-import io.rollcall.testing.Patient;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -32,10 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests Rollcall's public API over Eureka's protocol. */
 class EurekaRollcallTest {
-    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final MockRegistry registry = MockRegistry.start();
-    private final Rollcall rollcall = Patient.to(
+    private final Rollcall rollcall = LongTimeouts.builder(
                     URI.create("eureka://127.0.0.1:" + registry.uri().getPort() + "?poll=1s&ttl=3s"))
             .drainDelay(Duration.ofMillis(200))
             .build();
@@ -47,12 +47,12 @@ class EurekaRollcallTest {
     }
 
     /** Registers an application in the same way as Spring Cloud Netflix. */
-    private void registerForeign(String application, String id, int port, String more) throws IOException {
+    private void registerForeign(String application, String id, int port, String extraFields) throws IOException {
         String json = "{\"instance\":{\"instanceId\":\"" + id + "\",\"app\":\"" + application
                 + "\",\"hostName\":\"10.0.0.1\",\"ipAddr\":\"10.0.0.1\",\"status\":\"UP\",\"vipAddress\":\""
                 + application.toLowerCase(Locale.ROOT) + "\",\"port\":{\"$\":" + port
                 + ",\"@enabled\":\"true\"},\"dataCenterInfo\":{\"@class\":\"com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo\",\"name\":\"MyOwn\"}"
-                + more + "}}";
+                + extraFields + "}}";
         Request request = new Request.Builder()
                 .url(registry.uri() + "/eureka/apps/" + application)
                 .post(RequestBody.create(json, MediaType.get("application/json")))
@@ -85,10 +85,10 @@ class EurekaRollcallTest {
         registerForeign("USERS", "host:users:80", 80, ",\"" + kind + "\":\"staff.example,people.example\"");
 
         rollcall.service("people.example").awaitInstances(1, AWAIT_TIMEOUT); // Found by the watch.
-        try (Rollcall late = Patient.to(
+        try (Rollcall newCaller = LongTimeouts.builder(
                         URI.create("eureka://127.0.0.1:" + registry.uri().getPort()))
                 .build()) {
-            assertThat(late.service("people.example").instances()).hasSize(1); // Found by a fetch.
+            assertThat(newCaller.service("people.example").instances()).hasSize(1); // Found by a fetch.
         }
     }
 
@@ -98,25 +98,26 @@ class EurekaRollcallTest {
 
         rollcall.service("users").awaitInstances(1, AWAIT_TIMEOUT);
 
-        assertThat(rollcall.service("users").instances()).allMatch(one -> one.secure() && one.port() == 8443);
-        assertThat(registry.instances("users")).allMatch(one -> one.secure() && one.port() == 8443);
+        assertThat(rollcall.service("users").instances())
+                .allMatch(instance -> instance.secure() && instance.port() == 8443);
+        assertThat(registry.instances("users")).allMatch(instance -> instance.secure() && instance.port() == 8443);
     }
 
     /** Operators restore traffic either by overriding the status with UP or by deleting their override. */
     @ParameterizedTest
     @EnumSource(names = {"DOWN", "DRAINING"})
-    void instanceThatAnOperatorReturnedMayLeaveByItself(InstanceStatus status) throws IOException {
+    void changesStatusDespiteUpOverride(InstanceStatus status) throws IOException {
         Registration orders = rollcall.register(ServiceInstance.named("orders")
                 .id("o-1")
                 .host("10.0.0.1")
                 .port(80)
                 .build());
         orders.awaitUp(AWAIT_TIMEOUT);
-        Request returned = new Request.Builder()
+        Request overrideRequest = new Request.Builder()
                 .url(registry.uri() + "/eureka/apps/ORDERS/o-1/status?value=UP")
                 .put(RequestBody.EMPTY)
                 .build();
-        new OkHttpClient().newCall(returned).execute().close();
+        new OkHttpClient().newCall(overrideRequest).execute().close();
 
         orders.setStatus(status);
 
@@ -145,12 +146,12 @@ class EurekaRollcallTest {
 
     @Test
     void appliesPolicyToEverySpellingIfOnlyOneOfTwoRegistriesIgnoresCase() {
-        try (Rollcall migrating = Patient.to(registry.uri())
+        try (Rollcall caller = LongTimeouts.builder(registry.uri())
                 .alsoDiscoverFrom("eureka://127.0.0.1:" + registry.port())
                 .service("users", policy -> policy.require(Subset.env("prod")))
                 .build()) {
-            assertThat(migrating.service("USERS").policy().required()).hasToString("[env prod]");
-            assertThat(migrating.service("USERS")).isNotSameAs(migrating.service("users"));
+            assertThat(caller.service("USERS").policy().required()).hasToString("[env prod]");
+            assertThat(caller.service("USERS")).isNotSameAs(caller.service("users"));
         }
     }
 
@@ -173,7 +174,7 @@ class EurekaRollcallTest {
     @Test
     void ignoresCopyOlderThanSnapshotMaxAge() {
         registry.add("users", "http://127.0.0.1:8081");
-        try (Rollcall caller = Patient.to(URI.create("eureka://127.0.0.1:" + registry.port()))
+        try (Rollcall caller = LongTimeouts.builder(URI.create("eureka://127.0.0.1:" + registry.port()))
                 .snapshotMaxAge(Duration.ofMillis(1))
                 .build()) {
             caller.services();

@@ -44,7 +44,7 @@ class EurekaSlowDownloadTest extends EurekaListsFixture {
         proxy.heal();
 
         nextListener.awaitView(view -> ids(view).contains("a"));
-        assertThat(proxy.count(ALL)).isOne();
+        assertThat(proxy.count(ALL_APPS)).isOne();
     }
 
     @Test
@@ -54,19 +54,19 @@ class EurekaSlowDownloadTest extends EurekaListsFixture {
         proxy.trickleDownloads();
 
         assertThat(backend.services()).containsExactly("orders");
-        assertThat(proxy.count(ALL)).isEqualTo(2);
+        assertThat(proxy.count(ALL_APPS)).isEqualTo(2);
     }
 
     @Test
     void countsRepairIntervalFromEndOfDownload() {
         ManualWatch watch = new ManualWatch(lists, "orders");
         proxy.reject(DELTA, 403);
-        proxy.beforeNextResponse(ALL, () -> clocks.advanceSeconds(40));
+        proxy.beforeNextResponse(ALL_APPS, () -> clocks.advanceSeconds(40));
 
         watch.poll();
         watch.poll();
 
-        assertThat(proxy.count(ALL)).isEqualTo(2);
+        assertThat(proxy.count(ALL_APPS)).isEqualTo(2);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.rollcall.eureka;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,7 +8,6 @@ import io.rollcall.Rollcall;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 import io.rollcall.testing.process.EurekaProcess;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests Spring Cloud Netflix and Rollcall applications that share one server. */
 @Tag("process")
 class SpringCloudNetflixTest {
-    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     static final EurekaProcess EUREKA = EurekaProcess.shared();
@@ -32,10 +31,12 @@ class SpringCloudNetflixTest {
 
             Registration orders = rollcall.register(
                     ServiceInstance.named("orders").host("127.0.0.1").port(8080).build());
-            await().atMost(AWAIT_TIMEOUT).until(() -> spring.found("orders").contains("http://127.0.0.1:8080"));
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> spring.discoverInstances("orders").contains("http://127.0.0.1:8080"));
 
             orders.close();
-            await().atMost(AWAIT_TIMEOUT).until(() -> spring.found("orders").isEmpty());
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> spring.discoverInstances("orders").isEmpty());
         }
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 class ViewsTest {
-    private static final ServiceInstance OWN = ServiceInstance.named("orders")
+    private static final ServiceInstance ORDERS = ServiceInstance.named("orders")
             .id("o-1")
             .host("10.0.0.1")
             .port(8080)
@@ -27,16 +27,18 @@ class ViewsTest {
     @Test
     @Tag("F79")
     void usesIpAddressForHostOfRollcallInstance() {
-        JsonNode own = InstanceInfo.write(OWN, Duration.ofSeconds(30)).path("instance");
-        JsonNode here = outsider("here", "10.0.0.1");
-        JsonNode elsewhere = outsider("elsewhere", "10.0.0.2");
+        JsonNode rollcallEntry =
+                InstanceInfo.write(ORDERS, Duration.ofSeconds(30)).path("instance");
+        JsonNode sameHostEntry = foreignEntry("here", "10.0.0.1");
+        JsonNode otherHostEntry = foreignEntry("elsewhere", "10.0.0.2");
 
-        assertThat(views.view("orders", List.of(own, here, elsewhere), 1, null).instances())
+        assertThat(views.view("orders", List.of(rollcallEntry, sameHostEntry, otherHostEntry), 1, null)
+                        .instances())
                 .extracting(ServiceInstance::authority)
                 .containsExactlyInAnyOrder("10.0.0.1:8080", "10.0.0.1:8080", "elsewhere:8080");
     }
 
-    private static JsonNode outsider(String name, String address) {
+    private static JsonNode foreignEntry(String name, String address) {
         return Json.newObject()
                 .put("instanceId", name + ".orders.8080")
                 .put("hostName", name)

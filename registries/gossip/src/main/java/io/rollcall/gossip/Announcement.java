@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 record Announcement(String service, String member, @Nullable ServiceInstance instance, String problem) {
 
-    private static Announcement of(String service, Member member, Supplier<ServiceInstance> reading) {
+    private static Announcement of(String service, Member member, Supplier<ServiceInstance> parser) {
         try {
-            return new Announcement(service, member.name(), reading.get(), "");
+            return new Announcement(service, member.name(), parser.get(), "");
         } catch (IllegalArgumentException e) {
             return new Announcement(service, member.name(), null, String.valueOf(e.getMessage()));
         }
@@ -27,7 +27,7 @@ record Announcement(String service, String member, @Nullable ServiceInstance ins
     /** Returns the instance that a member's tags announce, or an empty list. */
     static List<Announcement> of(Map<String, String> tags, Member member) {
         String service = tags.get(Tags.SERVICE);
-        return service == null ? List.of() : List.of(of(service, member, () -> Tags.instance(tags, member)));
+        return service == null ? List.of() : List.of(of(service, member, () -> Tags.toInstance(tags, member)));
     }
 
     /** Parses an announcement from the JSON form of an instance. */
@@ -49,7 +49,7 @@ record Announcement(String service, String member, @Nullable ServiceInstance ins
      *
      * @throws IllegalArgumentException if the announcement is invalid
      */
-    ServiceInstance read() {
+    ServiceInstance requireInstance() {
         if (!problem.isEmpty()) {
             throw new IllegalArgumentException(problem);
         }

@@ -6,13 +6,13 @@ package io.rollcall.gossip;
  * so it waits longer before it suspects another member. This class is not thread-safe.
  */
 final class Awareness {
-    private static final int WORST = 7;
+    private static final int MAX_SCORE = 7;
 
-    private final int worst;
+    private final int maxScore;
     private int score;
 
     Awareness(GossipTiming timing) {
-        this.worst = timing.lifeguard() ? WORST : 0;
+        this.maxScore = timing.lifeguard() ? MAX_SCORE : 0;
     }
 
     int score() {
@@ -23,7 +23,7 @@ final class Awareness {
         score = Math.max(0, score - 1);
     }
 
-    void worsen(int by) {
-        score = Math.min(worst, score + by);
+    void worsen(int amount) {
+        score = Math.min(maxScore, score + amount);
     }
 }

@@ -21,21 +21,21 @@ final class Broadcasts {
      */
     private static final int MAX_SIZE = Membership.MAX_MEMBERS;
 
-    private final TreeSet<Update> queue = new TreeSet<>(Comparator.comparingInt(Update::sent)
-            .thenComparing(Comparator.comparingLong(Update::number).reversed()));
+    private final TreeSet<Update> queue = new TreeSet<>(Comparator.comparingInt(Update::sendCount)
+            .thenComparing(Comparator.comparingLong(Update::sequence).reversed()));
     private final Map<String, Update> bySubject = new HashMap<>();
-    private long numbers;
+    private long nextSequence;
 
     // Records compare arrays by identity, which is harmless here because the array is never compared.
     @SuppressWarnings("ArrayRecordComponent")
-    private record Update(String subject, byte[] message, int sent, long number) {}
+    private record Update(String subject, byte[] message, int sendCount, long sequence) {}
 
     /** Queues {@code message}, replacing any queued update about {@code subject}. */
     void add(String subject, byte[] message) {
-        Update update = new Update(subject, message, 0, numbers++);
-        Update before = bySubject.put(subject, update);
-        if (before != null) {
-            queue.remove(before);
+        Update update = new Update(subject, message, 0, nextSequence++);
+        Update previousUpdate = bySubject.put(subject, update);
+        if (previousUpdate != null) {
+            queue.remove(previousUpdate);
         }
         queue.add(update);
         if (queue.size() > MAX_SIZE) {
@@ -44,7 +44,7 @@ final class Broadcasts {
     }
 
     /** Returns whether an update about {@code subject} is still queued. */
-    boolean has(String subject) {
+    boolean contains(String subject) {
         return bySubject.containsKey(subject);
     }
 
@@ -55,27 +55,29 @@ final class Broadcasts {
     /**
      * Adds queued updates to a packet.
      *
-     * @param room the number of free bytes in the packet
-     * @param transmissions the number of transmissions after which an update is removed from the queue
+     * @param freeBytes the number of free bytes in the packet
+     * @param maxTransmissions the number of transmissions after which an update is removed from the queue
      */
-    void addTo(List<byte[]> packet, int room, int transmissions) {
-        List<Update> taken = new ArrayList<>();
-        int left = room;
-        for (Iterator<Update> all = queue.iterator(); all.hasNext() && left > 0 && !Packets.isFull(packet); ) {
-            Update update = all.next();
-            int length = Packets.MESSAGE_HEAD + update.message.length;
-            if (length <= left) {
-                left -= length;
+    void addTo(List<byte[]> packet, int freeBytes, int maxTransmissions) {
+        List<Update> sentUpdates = new ArrayList<>();
+        int remainingBytes = freeBytes;
+        for (Iterator<Update> iterator = queue.iterator();
+                iterator.hasNext() && remainingBytes > 0 && !Packets.isFull(packet); ) {
+            Update update = iterator.next();
+            int length = Packets.MESSAGE_HEADER_BYTES + update.message.length;
+            if (length <= remainingBytes) {
+                remainingBytes -= length;
                 packet.add(update.message);
-                taken.add(update);
-                all.remove();
+                sentUpdates.add(update);
+                iterator.remove();
             }
         }
-        for (Update update : taken) {
-            if (update.sent + 1 < transmissions) {
-                Update again = new Update(update.subject, update.message, update.sent + 1, update.number);
-                queue.add(again);
-                bySubject.put(update.subject, again);
+        for (Update update : sentUpdates) {
+            if (update.sendCount + 1 < maxTransmissions) {
+                Update requeuedUpdate =
+                        new Update(update.subject, update.message, update.sendCount + 1, update.sequence);
+                queue.add(requeuedUpdate);
+                bySubject.put(update.subject, requeuedUpdate);
             } else {
                 bySubject.remove(update.subject);
             }

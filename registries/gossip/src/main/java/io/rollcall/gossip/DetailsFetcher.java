@@ -30,14 +30,14 @@ final class DetailsFetcher {
     static final int MAX_BYTES = 64 << 10;
 
     /** The type byte of the request and the response. Serf's own message types have lower values. */
-    private static final byte TYPE = 'R';
+    private static final byte MESSAGE_TYPE = 'R';
 
     static final int MAX_CONCURRENT_FETCHES = 32;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(3);
 
     private final Wire wire;
-    private final BiConsumer<Member, List<Announcement>> found;
+    private final BiConsumer<Member, List<Announcement>> onFetch;
     /** The last requested revision of each member. */
     private final Map<String, String> revisions = new HashMap<>();
 
@@ -45,30 +45,30 @@ final class DetailsFetcher {
      * The members whose instances must be fetched. A member that failed to respond goes to the end of the queue, so
      * that its retries do not delay other fetches.
      */
-    private final Deque<Member> due = new ArrayDeque<>();
+    private final Deque<Member> pendingMembers = new ArrayDeque<>();
 
-    private final List<Runnable> waiting = new ArrayList<>();
-    private int running;
+    private final List<Runnable> waitingTasks = new ArrayList<>();
+    private int runningFetches;
 
     /**
      * Creates a fetcher.
      *
-     * @param found the callback that receives the instances of a member
+     * @param onFetch the callback that receives the instances of a member
      */
-    DetailsFetcher(Wire wire, BiConsumer<Member, List<Announcement>> found) {
+    DetailsFetcher(Wire wire, BiConsumer<Member, List<Announcement>> onFetch) {
         this.wire = wire;
-        this.found = found;
+        this.onFetch = onFetch;
     }
 
     /** Encodes {@code instances} as the response to a details request. */
     static byte[] write(Collection<ServiceInstance> instances) {
-        List<String> texts = new ArrayList<>();
+        List<String> strings = new ArrayList<>();
         instances.forEach(instance -> {
-            texts.add(instance.service());
-            texts.add(InstanceText.of(instance));
+            strings.add(instance.service());
+            strings.add(InstanceText.of(instance));
         });
-        byte[] list = MsgPack.write(texts);
-        return ByteBuffer.allocate(1 + list.length).put(TYPE).put(list).array();
+        byte[] list = MsgPack.write(strings);
+        return ByteBuffer.allocate(1 + list.length).put(MESSAGE_TYPE).put(list).array();
     }
 
     /**
@@ -77,27 +77,27 @@ final class DetailsFetcher {
      * @throws IllegalArgumentException if the encoded instances are too large
      */
     static String revision(Collection<ServiceInstance> instances) {
-        byte[] written = write(instances);
-        if (written.length > MAX_BYTES) {
-            throw new IllegalArgumentException("the instances of this process take " + written.length
+        byte[] bytes = write(instances);
+        if (bytes.length > MAX_BYTES) {
+            throw new IllegalArgumentException("the instances of this process take " + bytes.length
                     + " bytes (expected: at most " + MAX_BYTES + ", with their metadata)");
         }
-        return hash(written);
+        return hash(bytes);
     }
 
-    private static String hash(byte[] written) {
-        return UUID.nameUUIDFromBytes(written).toString().substring(0, 8);
+    private static String hash(byte[] bytes) {
+        return UUID.nameUUIDFromBytes(bytes).toString().substring(0, 8);
     }
 
     static boolean isRequest(User message) {
-        return message.content().length == 1 && message.content()[0] == TYPE;
+        return message.content().length == 1 && message.content()[0] == MESSAGE_TYPE;
     }
 
     /** Fetches the instances of {@code member}, unless this revision has already been requested. */
     void fetch(Member member, String revision) {
         if (!revision.equals(revisions.put(member.name(), revision))) {
-            due.addFirst(member);
-            next();
+            pendingMembers.addFirst(member);
+            startFetches();
         }
     }
 
@@ -105,7 +105,7 @@ final class DetailsFetcher {
      * Stops fetching the instances of a member. Call this method when the member has left, or when the member's tags
      * contain its instance again.
      */
-    void forget(Member member) {
+    void cancelFetch(Member member) {
         revisions.remove(member.name());
     }
 
@@ -113,68 +113,70 @@ final class DetailsFetcher {
      * Runs {@code task} when all pending fetches have completed or failed, or after three seconds at the latest. The
      * timeout is needed for members that are reachable by UDP but not by TCP. Fetches from such members never succeed.
      */
-    void whenKnown(Runnable task) {
-        waiting.add(task);
+    void runAfterFetches(Runnable task) {
+        waitingTasks.add(task);
         wire.schedule(WAIT_TIMEOUT, () -> {
-            if (waiting.remove(task)) {
+            if (waitingTasks.remove(task)) {
                 task.run();
             }
         });
-        next();
+        startFetches();
     }
 
-    private void next() {
-        while (running < MAX_CONCURRENT_FETCHES && !due.isEmpty()) {
-            Member member = due.remove();
+    private void startFetches() {
+        while (runningFetches < MAX_CONCURRENT_FETCHES && !pendingMembers.isEmpty()) {
+            Member member = pendingMembers.remove();
             String revision = revisions.get(member.name());
             if (revision != null) {
-                running++;
+                runningFetches++;
                 wire.request(
-                        member.address(), new User(new byte[] {TYPE}), answer -> onResponse(member, revision, answer));
+                        member.address(),
+                        new User(new byte[] {MESSAGE_TYPE}),
+                        response -> onResponse(member, revision, response));
             }
         }
-        if (running == 0) {
-            List<Runnable> tasks = List.copyOf(waiting);
-            waiting.clear();
+        if (runningFetches == 0) {
+            List<Runnable> tasks = List.copyOf(waitingTasks);
+            waitingTasks.clear();
             tasks.forEach(Runnable::run);
         }
     }
 
-    private void onResponse(Member member, String revision, @Nullable Message answer) {
-        running--;
+    private void onResponse(Member member, String revision, @Nullable Message response) {
+        runningFetches--;
         if (revision.equals(revisions.get(member.name()))) {
-            List<Announcement> announced = read(member, answer);
-            if (announced != null) {
-                found.accept(member, announced);
+            List<Announcement> announcements = read(member, response);
+            if (announcements != null) {
+                onFetch.accept(member, announcements);
             }
             // The member may have changed since its tags were read. If it changes back, its tags show no change.
-            if (announced == null || !hasRevision(answer, revision)) {
+            if (announcements == null || !hasRevision(response, revision)) {
                 wire.schedule(RETRY_DELAY, () -> {
                     if (revision.equals(revisions.get(member.name()))) {
-                        due.addLast(member);
-                        next();
+                        pendingMembers.addLast(member);
+                        startFetches();
                     }
                 });
             }
         }
-        next();
+        startFetches();
     }
 
-    private static boolean hasRevision(@Nullable Message answer, String revision) {
-        return answer instanceof User user && hash(user.content()).equals(revision);
+    private static boolean hasRevision(@Nullable Message response, String revision) {
+        return response instanceof User user && hash(user.content()).equals(revision);
     }
 
     /** Parses a details response. Returns null if the response is missing or malformed. */
-    private static @Nullable List<Announcement> read(Member member, @Nullable Message answer) {
-        if (!(answer instanceof User user) || user.content().length < 2 || user.content().length > MAX_BYTES) {
+    private static @Nullable List<Announcement> read(Member member, @Nullable Message response) {
+        if (!(response instanceof User user) || user.content().length < 2 || user.content().length > MAX_BYTES) {
             return null;
         }
         try {
             List<Announcement> announcements = new ArrayList<>();
             ByteBuffer list = ByteBuffer.wrap(user.content(), 1, user.content().length - 1);
-            if (MsgPack.read(list, MAX_BYTES) instanceof List<?> texts) {
-                for (int i = 0; i + 1 < texts.size(); i += 2) {
-                    if (texts.get(i) instanceof byte[] service && texts.get(i + 1) instanceof byte[] text) {
+            if (MsgPack.read(list, MAX_BYTES) instanceof List<?> strings) {
+                for (int i = 0; i + 1 < strings.size(); i += 2) {
+                    if (strings.get(i) instanceof byte[] service && strings.get(i + 1) instanceof byte[] text) {
                         announcements.add(Announcement.of(new String(service, UTF_8), new String(text, UTF_8), member));
                     }
                 }

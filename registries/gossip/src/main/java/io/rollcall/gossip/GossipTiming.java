@@ -8,13 +8,13 @@ import java.time.Duration;
 /**
  * The intervals and timeouts of the gossip protocol. The predefined profiles use memberlist's defaults.
  *
- * @param probe the interval between probes
+ * @param probeInterval the interval between probes
  * @param probeTimeout how long to wait for an ack before indirect probes start
- * @param suspicion the multiplier for the suspicion timeout. A suspected member has at least {@code suspicion *
- *     log10(members)} probe intervals to show that it is alive
- * @param gossip the interval between gossip rounds
- * @param gossipTo the number of members that receive updates in each gossip round
- * @param exchange the interval between full state exchanges in a cluster of up to 32 members
+ * @param suspicionMultiplier the multiplier for the suspicion timeout. A suspected member has at least
+ *     {@code suspicionMultiplier * log10(members)} probe intervals to show that it is alive
+ * @param gossipInterval the interval between gossip rounds
+ * @param fanout the number of members that receive updates in each gossip round
+ * @param exchangeInterval the interval between full state exchanges in a cluster of up to 32 members
  * @param indirectProbes the number of members that are asked to probe indirectly
  * @param retransmissions the retransmit multiplier. An update is sent about {@code retransmissions * log10(members)}
  *     times
@@ -24,12 +24,12 @@ import java.time.Duration;
  *     members dead
  */
 record GossipTiming(
-        Duration probe,
+        Duration probeInterval,
         Duration probeTimeout,
-        int suspicion,
-        Duration gossip,
-        int gossipTo,
-        Duration exchange,
+        int suspicionMultiplier,
+        Duration gossipInterval,
+        int fanout,
+        Duration exchangeInterval,
         int indirectProbes,
         int retransmissions,
         Duration gossipToDead,
@@ -42,11 +42,11 @@ record GossipTiming(
             ofSeconds(1), ofMillis(200), 3, ofMillis(100), 3, ofSeconds(15), 1, 2, ofSeconds(15), true);
 
     private static final int MAX_SUSPICION_MULTIPLIER = 6;
-    private static final int SMALL_CLUSTER = 32;
+    private static final int SMALL_CLUSTER_SIZE = 32;
 
     /** Returns the minimum suspicion timeout for the given cluster size. */
     Duration minSuspicion(int members) {
-        return times(probe, suspicion * Math.max(1, Math.log10(members)));
+        return multiply(probeInterval, suspicionMultiplier * Math.max(1, Math.log10(members)));
     }
 
     /** Returns the maximum suspicion timeout, which applies until another member confirms the suspicion. */
@@ -63,12 +63,12 @@ record GossipTiming(
      * Returns the state exchange interval. The interval grows with the cluster size, because each exchange transfers
      * the whole member list.
      */
-    Duration exchange(int members) {
-        int factor = members <= SMALL_CLUSTER ? 1 : (int) Math.ceil(Math.log(members) / Math.log(2) - 5) + 1;
-        return exchange.multipliedBy(factor);
+    Duration exchangeInterval(int members) {
+        int factor = members <= SMALL_CLUSTER_SIZE ? 1 : (int) Math.ceil(Math.log(members) / Math.log(2) - 5) + 1;
+        return exchangeInterval.multipliedBy(factor);
     }
 
-    static Duration times(Duration duration, double factor) {
+    static Duration multiply(Duration duration, double factor) {
         return Duration.ofNanos((long) (duration.toNanos() * factor));
     }
 }

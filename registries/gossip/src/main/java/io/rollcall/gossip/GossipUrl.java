@@ -37,17 +37,17 @@ record GossipUrl(
         @Nullable KeyFile keys,
         @Nullable Path peers,
         GossipTiming timing) {
-    static final int PORT = 7946;
+    static final int DEFAULT_PORT = 7946;
     /**
      * The number of consecutive default ports. Each process binds the first free default port and looks for members on
      * the other default ports. Processes on one host therefore find each other without configuration.
      */
-    static final int PORTS = 16;
+    static final int DEFAULT_PORT_COUNT = 16;
 
     static final RegistryUrl.Form FORM = new RegistryUrl.Form(
             "a gossip cluster",
             "gossip",
-            PORT,
+            DEFAULT_PORT,
             0,
             Set.of(
                     "advertise",
@@ -81,24 +81,24 @@ record GossipUrl(
      */
     static GossipUrl of(URI uri) {
         List<RegistryUrl> urls = RegistryUrl.parseEach(uri, FORM);
-        RegistryUrl first = urls.get(0);
-        if (!first.base().getPath().equals("/")) {
+        RegistryUrl firstUrl = urls.get(0);
+        if (!firstUrl.base().getPath().equals("/")) {
             throw new IllegalArgumentException(
                     "registry: a gossip URL must not have a path. Next: use the form gossip://host:7946,host:7946.");
         }
         List<InetSocketAddress> seeds =
-                first.hasHost() ? urls.stream().flatMap(GossipUrl::seeds).toList() : local("127.0.0.1");
-        String keyFile = first.parameter("keyFile");
-        String peers = first.parameter("peers");
+                firstUrl.hasHost() ? urls.stream().flatMap(GossipUrl::seeds).toList() : localSeeds("127.0.0.1");
+        String keyFile = firstUrl.parameter("keyFile");
+        String peers = firstUrl.parameter("peers");
         GossipUrl url = new GossipUrl(
                 seeds,
-                first.parameter("advertise"),
-                first.number("port", 0, 65_535),
-                first.parameter("name", "[A-Za-z0-9.-]{1,128}", "1 to 128 of A-Z a-z 0-9 . -"),
+                firstUrl.parameter("advertise"),
+                firstUrl.number("port", 0, 65_535),
+                firstUrl.parameter("name", "[A-Za-z0-9.-]{1,128}", "1 to 128 of A-Z a-z 0-9 . -"),
                 keyFile == null ? null : KeyFile.read(Path.of(keyFile)),
                 peers == null ? null : Path.of(peers),
-                timing(first));
-        if (keyFile == null && !url.isLocal() && !"true".equals(first.parameter("unencrypted"))) {
+                timing(firstUrl));
+        if (keyFile == null && !url.isLocal() && !"true".equals(firstUrl.parameter("unencrypted"))) {
             throw new IllegalArgumentException(
                     "registry: gossip beyond this machine without a key (expected: keyFile=FILE,"
                             + " with a key from \"serf keygen\" or \"openssl rand -base64 32\"; or unencrypted=true,"
@@ -114,19 +114,20 @@ record GossipUrl(
     List<Integer> ports() {
         return port != 0
                 ? List.of(port)
-                : IntStream.concat(IntStream.range(PORT, PORT + PORTS), IntStream.of(0, 0, 0))
+                : IntStream.concat(
+                                IntStream.range(DEFAULT_PORT, DEFAULT_PORT + DEFAULT_PORT_COUNT), IntStream.of(0, 0, 0))
                         .boxed()
                         .toList();
     }
 
     private static Stream<InetSocketAddress> seeds(RegistryUrl url) {
-        return isLoopback(url.host()) && url.port() == PORT
-                ? local(url.host()).stream()
+        return isLoopback(url.host()) && url.port() == DEFAULT_PORT
+                ? localSeeds(url.host()).stream()
                 : Stream.of(InetSocketAddress.createUnresolved(url.host(), url.port()));
     }
 
-    private static List<InetSocketAddress> local(String host) {
-        return IntStream.range(PORT, PORT + PORTS)
+    private static List<InetSocketAddress> localSeeds(String host) {
+        return IntStream.range(DEFAULT_PORT, DEFAULT_PORT + DEFAULT_PORT_COUNT)
                 .mapToObj(port -> InetSocketAddress.createUnresolved(host, port))
                 .toList();
     }
@@ -143,12 +144,12 @@ record GossipUrl(
     }
 
     private static GossipTiming timing(RegistryUrl url) {
-        GossipTiming usual = PROFILES.get(Objects.requireNonNullElse(url.parameter("profile"), "lan"));
-        if (usual == null) {
+        GossipTiming defaults = PROFILES.get(Objects.requireNonNullElse(url.parameter("profile"), "lan"));
+        if (defaults == null) {
             throw new IllegalArgumentException("registry: the query parameter profile must be lan, wan or local");
         }
-        Duration probe = duration(url, "probe", usual.probe());
-        Duration probeTimeout = duration(url, "probeTimeout", usual.probeTimeout());
+        Duration probe = duration(url, "probe", defaults.probeInterval());
+        Duration probeTimeout = duration(url, "probeTimeout", defaults.probeTimeout());
         if (probeTimeout.compareTo(probe) >= 0) {
             throw new IllegalArgumentException(
                     "registry: the query parameter probeTimeout must be less than probe, which is " + probe.toMillis()
@@ -157,24 +158,24 @@ record GossipUrl(
         return new GossipTiming(
                 probe,
                 probeTimeout,
-                url.number("suspicion", usual.suspicion(), 100),
-                duration(url, "gossip", usual.gossip()),
-                url.number("gossipTo", usual.gossipTo(), 100),
-                duration(url, "exchange", usual.exchange()),
-                url.number("indirectProbes", usual.indirectProbes(), 100),
-                url.number("retransmissions", usual.retransmissions(), 100),
-                duration(url, "gossipToDead", usual.gossipToDead()),
+                url.number("suspicion", defaults.suspicionMultiplier(), 100),
+                duration(url, "gossip", defaults.gossipInterval()),
+                url.number("gossipTo", defaults.fanout(), 100),
+                duration(url, "exchange", defaults.exchangeInterval()),
+                url.number("indirectProbes", defaults.indirectProbes(), 100),
+                url.number("retransmissions", defaults.retransmissions(), 100),
+                duration(url, "gossipToDead", defaults.gossipToDead()),
                 true);
     }
 
-    private static Duration duration(RegistryUrl url, String name, Duration usual) {
-        return url.duration(name, usual, MIN_DURATION, MAX_DURATION);
+    private static Duration duration(RegistryUrl url, String name, Duration defaultValue) {
+        return url.duration(name, defaultValue, MIN_DURATION, MAX_DURATION);
     }
 
     /** Returns the seed addresses, which identify the cluster. */
     @Override
     public String toString() {
-        return seeds.equals(local("127.0.0.1"))
+        return seeds.equals(localSeeds("127.0.0.1"))
                 ? "gossip:"
                 : seeds.stream().map(GossipUrl::formatSeed).collect(Collectors.joining(",", "gossip://", ""));
     }

@@ -24,12 +24,12 @@ final class Keyring {
     /** The encryption format version. Version 0 belongs to memberlist's first protocol, which Serf does not use. */
     private static final byte VERSION = 1;
 
-    private static final int NONCE = 12;
-    private static final int TAG = 16;
+    private static final int NONCE_BYTES = 12;
+    private static final int TAG_BYTES = 16;
     /** The number of bytes that encryption adds for the version, the nonce and the authentication tag. */
-    static final int OVERHEAD = 1 + NONCE + TAG;
+    static final int OVERHEAD = 1 + NONCE_BYTES + TAG_BYTES;
 
-    private static final int REMEMBERED = 1 << 16;
+    private static final int NONCE_CACHE_SIZE = 1 << 16;
 
     private final List<String> keys;
     private final SecureRandom random = new SecureRandom();
@@ -42,12 +42,12 @@ final class Keyring {
      * @param keys the Base64-encoded keys, each 16, 24 or 32 bytes long
      */
     Keyring(List<String> keys) {
-        keys.forEach(Keyring::bytes);
+        keys.forEach(Keyring::decodeKey);
         this.keys = new CopyOnWriteArrayList<>(keys);
-        this.nonces = new long[keys.isEmpty() ? 0 : REMEMBERED];
+        this.nonces = new long[keys.isEmpty() ? 0 : NONCE_CACHE_SIZE];
     }
 
-    private static byte[] bytes(String key) {
+    private static byte[] decodeKey(String key) {
         byte[] bytes = Base64.getDecoder().decode(key);
         if (bytes.length != 16 && bytes.length != 24 && bytes.length != 32) {
             throw new IllegalArgumentException(
@@ -67,7 +67,7 @@ final class Keyring {
 
     /** Adds a key for decryption. */
     void install(String key) {
-        bytes(key);
+        decodeKey(key);
         if (!keys.contains(key)) {
             keys.add(key);
         }
@@ -92,17 +92,17 @@ final class Keyring {
     /**
      * Encrypts data with the primary key.
      *
-     * @param associated the additional authenticated data
+     * @param associatedData the additional authenticated data
      */
-    byte[] encrypt(byte[] data, byte[] associated) {
-        byte[] nonce = new byte[NONCE];
+    byte[] encrypt(byte[] data, byte[] associatedData) {
+        byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
-        byte[] encrypted = Arrays.copyOf(new byte[] {VERSION}, OVERHEAD + data.length);
-        System.arraycopy(nonce, 0, encrypted, 1, NONCE);
+        byte[] ciphertext = Arrays.copyOf(new byte[] {VERSION}, OVERHEAD + data.length);
+        System.arraycopy(nonce, 0, ciphertext, 1, NONCE_BYTES);
         try {
-            Cipher cipher = cipher(Cipher.ENCRYPT_MODE, keys.get(0), nonce, associated);
-            cipher.doFinal(data, 0, data.length, encrypted, 1 + NONCE);
-            return encrypted;
+            Cipher cipher = newCipher(Cipher.ENCRYPT_MODE, keys.get(0), nonce, associatedData);
+            cipher.doFinal(data, 0, data.length, ciphertext, 1 + NONCE_BYTES);
+            return ciphertext;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
@@ -113,15 +113,15 @@ final class Keyring {
      *
      * @throws IllegalArgumentException if no key can decrypt the data, or if the data is a replay
      */
-    byte[] decrypt(byte[] encrypted, byte[] associated) {
-        if (encrypted.length < OVERHEAD || encrypted[0] != VERSION) {
+    byte[] decrypt(byte[] ciphertext, byte[] associatedData) {
+        if (ciphertext.length < OVERHEAD || ciphertext[0] != VERSION) {
             throw new IllegalArgumentException("packet: not encrypted");
         }
-        byte[] nonce = Arrays.copyOfRange(encrypted, 1, 1 + NONCE);
+        byte[] nonce = Arrays.copyOfRange(ciphertext, 1, 1 + NONCE_BYTES);
         for (String key : keys) {
             try {
-                byte[] data = cipher(Cipher.DECRYPT_MODE, key, nonce, associated)
-                        .doFinal(encrypted, 1 + NONCE, encrypted.length - 1 - NONCE);
+                byte[] data = newCipher(Cipher.DECRYPT_MODE, key, nonce, associatedData)
+                        .doFinal(ciphertext, 1 + NONCE_BYTES, ciphertext.length - 1 - NONCE_BYTES);
                 requireNewNonce(ByteBuffer.wrap(nonce).getLong());
                 return data;
             } catch (GeneralSecurityException e) {
@@ -132,18 +132,18 @@ final class Keyring {
     }
 
     private void requireNewNonce(long nonce) {
-        int slot = (int) nonce & (REMEMBERED - 1);
+        int slot = (int) nonce & (NONCE_CACHE_SIZE - 1);
         if (nonces[slot] == nonce) {
             throw new IllegalArgumentException("packet: received before");
         }
         nonces[slot] = nonce;
     }
 
-    private static Cipher cipher(int mode, String key, byte[] nonce, byte[] associated)
+    private static Cipher newCipher(int mode, String key, byte[] nonce, byte[] associatedData)
             throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, new SecretKeySpec(bytes(key), "AES"), new GCMParameterSpec(8 * TAG, nonce));
-        cipher.updateAAD(associated);
+        cipher.init(mode, new SecretKeySpec(decodeKey(key), "AES"), new GCMParameterSpec(8 * TAG_BYTES, nonce));
+        cipher.updateAAD(associatedData);
         return cipher;
     }
 }

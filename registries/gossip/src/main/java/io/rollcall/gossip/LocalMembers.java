@@ -20,23 +20,23 @@ final class LocalMembers {
         return context.scope().get(LocalMembers.class, LocalMembers::new);
     }
 
-    void announce(LocalMember current, ServiceInstance instance) {
-        members.add(current);
-        applyChange(current, instance, member -> member.announce(instance));
+    void announce(LocalMember currentMember, ServiceInstance instance) {
+        members.add(currentMember);
+        applyChange(currentMember, instance, member -> member.announce(instance));
     }
 
-    void withdraw(LocalMember current, ServiceInstance instance) {
-        applyChange(current, instance, member -> member.withdraw(instance));
+    void withdraw(LocalMember currentMember, ServiceInstance instance) {
+        applyChange(currentMember, instance, member -> member.withdraw(instance));
     }
 
-    private void applyChange(LocalMember current, ServiceInstance instance, Consumer<LocalMember> change) {
-        change.accept(current);
-        for (LocalMember other : members) {
-            if (!other.equals(current)) {
-                other.call(() -> {
-                    ServiceInstance announced = other.instance(instance);
-                    if (announced != null && announced.generation() <= instance.generation()) {
-                        change.accept(other);
+    private void applyChange(LocalMember currentMember, ServiceInstance instance, Consumer<LocalMember> change) {
+        change.accept(currentMember);
+        for (LocalMember otherMember : members) {
+            if (!otherMember.equals(currentMember)) {
+                otherMember.call(() -> {
+                    ServiceInstance announcedInstance = otherMember.findInstance(instance);
+                    if (announcedInstance != null && announcedInstance.generation() <= instance.generation()) {
+                        change.accept(otherMember);
                     }
                     return true;
                 });

@@ -13,53 +13,53 @@ final class Lzw {
     private static final int MAX_WIDTH = 12;
     private static final int MAX_CODE = (1 << MAX_WIDTH) - 1;
     /** The index mask of the hash table, which has four slots per code. */
-    private static final int LAST_PLACE = (4 << MAX_WIDTH) - 1;
+    private static final int SLOT_MASK = (4 << MAX_WIDTH) - 1;
 
     private Lzw() {}
 
     static byte[] compress(byte[] data) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(data.length / 2);
-        int[] codes = new int[LAST_PLACE + 1]; // Each slot holds a key (prefix code, next byte) and its code.
+        int[] codes = new int[SLOT_MASK + 1]; // Each slot holds a key (prefix code, next byte) and its code.
         long bits = 0;
-        int pending = 0;
+        int pendingBits = 0;
         int width = 9;
-        int last = END;
+        int lastCode = END;
         int prefix = -1;
         for (int i = 0; i <= data.length; i++) {
-            int next = i < data.length ? data[i] & 0xff : END;
-            int key = next == END ? -1 : prefix << 8 | next;
-            int place = (key ^ key >> MAX_WIDTH) & LAST_PLACE;
-            while (codes[place] != 0 && codes[place] >>> MAX_WIDTH != key) {
-                place = (place + 1) & LAST_PLACE;
+            int nextByte = i < data.length ? data[i] & 0xff : END;
+            int key = nextByte == END ? -1 : prefix << 8 | nextByte;
+            int slot = (key ^ key >> MAX_WIDTH) & SLOT_MASK;
+            while (codes[slot] != 0 && codes[slot] >>> MAX_WIDTH != key) {
+                slot = (slot + 1) & SLOT_MASK;
             }
-            if (codes[place] != 0) {
-                prefix = codes[place] & MAX_CODE;
+            if (codes[slot] != 0) {
+                prefix = codes[slot] & MAX_CODE;
                 continue;
             }
             if (prefix >= 0) {
-                bits |= (long) prefix << pending;
-                pending += width;
-                last++;
-                width += last == 1 << width ? 1 : 0;
-                if (last == MAX_CODE) {
-                    bits |= (long) CLEAR << pending;
-                    pending += width;
+                bits |= (long) prefix << pendingBits;
+                pendingBits += width;
+                lastCode++;
+                width += lastCode == 1 << width ? 1 : 0;
+                if (lastCode == MAX_CODE) {
+                    bits |= (long) CLEAR << pendingBits;
+                    pendingBits += width;
                     Arrays.fill(codes, 0);
                     width = 9;
-                    last = END;
+                    lastCode = END;
                 } else {
-                    codes[place] = key << MAX_WIDTH | last;
+                    codes[slot] = key << MAX_WIDTH | lastCode;
                 }
             }
-            if (next == END) {
-                bits |= (long) END << pending;
-                pending += width + 7; // Pad the last byte.
+            if (nextByte == END) {
+                bits |= (long) END << pendingBits;
+                pendingBits += width + 7; // Pad the last byte.
             }
-            for (; pending >= 8; pending -= 8) {
+            for (; pendingBits >= 8; pendingBits -= 8) {
                 out.write((int) bits);
                 bits >>>= 8;
             }
-            prefix = next;
+            prefix = nextByte;
         }
         return out.toByteArray();
     }
@@ -71,52 +71,52 @@ final class Lzw {
      */
     static byte[] decompress(byte[] data, int maxLength) {
         // Each code refers to bytes that are already in the output, so the table stores only an offset and a length.
-        int[] begins = new int[1 << MAX_WIDTH];
+        int[] offsets = new int[1 << MAX_WIDTH];
         int[] lengths = new int[1 << MAX_WIDTH];
         byte[] out = new byte[Math.min(maxLength, 3 * data.length)];
         int size = 0;
         int bits = 0;
-        int available = 0;
+        int availableBits = 0;
         int width = 9;
-        int last = END;
-        int previous = 0;
+        int lastCode = END;
+        int previousLength = 0;
         for (int i = 0; ; ) {
-            for (; available < width; available += 8) {
+            for (; availableBits < width; availableBits += 8) {
                 if (i == data.length) {
                     throw new IllegalArgumentException("lzw: missing end code");
                 }
-                bits |= (data[i++] & 0xff) << available;
+                bits |= (data[i++] & 0xff) << availableBits;
             }
             int code = bits & ((1 << width) - 1);
             bits >>>= width;
-            available -= width;
+            availableBits -= width;
             if (code == END) {
                 return Arrays.copyOf(out, size);
             }
             if (code == CLEAR) {
                 width = 9;
-                last = END;
-                previous = 0;
+                lastCode = END;
+                previousLength = 0;
                 continue;
             }
-            if (previous > 0 && last < MAX_CODE) {
-                last++;
-                begins[last] = size - previous;
-                lengths[last] = previous + 1; // Include the first byte of the next sequence.
-                width += last + 1 == 1 << width && width < MAX_WIDTH ? 1 : 0;
+            if (previousLength > 0 && lastCode < MAX_CODE) {
+                lastCode++;
+                offsets[lastCode] = size - previousLength;
+                lengths[lastCode] = previousLength + 1; // Include the first byte of the next sequence.
+                width += lastCode + 1 == 1 << width && width < MAX_WIDTH ? 1 : 0;
             }
-            if (code > last) {
-                throw new IllegalArgumentException("lzw: code " + code + " after " + last);
+            if (code > lastCode) {
+                throw new IllegalArgumentException("lzw: code " + code + " after " + lastCode);
             }
-            previous = code < CLEAR ? 1 : lengths[code];
-            if (size + previous > maxLength) {
+            previousLength = code < CLEAR ? 1 : lengths[code];
+            if (size + previousLength > maxLength) {
                 throw new IllegalArgumentException("lzw: longer than " + maxLength + " bytes");
             }
-            if (size + previous > out.length) {
-                out = Arrays.copyOf(out, Math.min(maxLength, 2 * (size + previous)));
+            if (size + previousLength > out.length) {
+                out = Arrays.copyOf(out, Math.min(maxLength, 2 * (size + previousLength)));
             }
-            for (int from = begins[code], end = size + previous; size < end; size++) {
-                out[size] = code < CLEAR ? (byte) code : out[from++];
+            for (int source = offsets[code], end = size + previousLength; size < end; size++) {
+                out[size] = code < CLEAR ? (byte) code : out[source++];
             }
         }
     }

@@ -40,16 +40,16 @@ final class Membership {
     private final Randomness randomness;
     private final Broadcasts broadcasts;
     private final Awareness awareness;
-    private final Consumer<Member> changed;
-    private final Roster all;
+    private final Consumer<Member> onMemberChange;
+    private final Roster roster;
     /** The names of the members that died or left. */
-    private final Set<String> absent = new HashSet<>();
+    private final Set<String> departedNames = new HashSet<>();
 
     private boolean leaving;
-    private boolean isLearning;
-    private boolean hasSurplus;
+    private boolean isInitialMerge;
+    private boolean overflowLogged;
 
-    /** Creates the member list, starting with the members in {@code parts.known()}. */
+    /** Creates the member list, starting with the members in {@code parts.roster()}. */
     Membership(Gossip.Parts parts, Broadcasts broadcasts, Awareness awareness) {
         this.name = parts.self().node();
         this.timing = parts.timing();
@@ -57,13 +57,13 @@ final class Membership {
         this.randomness = parts.randomness();
         this.broadcasts = broadcasts;
         this.awareness = awareness;
-        this.changed = parts.changed();
-        this.all = parts.known();
-        all.put(Member.alive(parts.self(), wire.nanoTime()));
+        this.onMemberChange = parts.onMemberChange();
+        this.roster = parts.roster();
+        roster.put(Member.alive(parts.self(), wire.nanoTime()));
     }
 
     Member self() {
-        return Objects.requireNonNull(all.findByName(name));
+        return Objects.requireNonNull(roster.findByName(name));
     }
 
     /**
@@ -71,29 +71,30 @@ final class Membership {
      * determines how many members are expected to confirm a suspicion.
      */
     int size() {
-        return all.size() - absent.size();
+        return roster.size() - departedNames.size();
     }
 
     /** Returns all known members, including the members that died or left. */
     List<Member> all() {
-        return all;
+        return roster;
     }
 
     @Nullable
     Member get(String name) {
-        return all.findByName(name);
+        return roster.findByName(name);
     }
 
     /** Sets the metadata of this member and queues an alive message. */
-    void say(byte[] meta) {
-        say(self().incarnation() + 1, meta);
+    void setMetadata(byte[] meta) {
+        announceSelf(self().incarnation() + 1, meta);
     }
 
-    private void say(long incarnation, byte[] meta) {
+    private void announceSelf(long incarnation, byte[] meta) {
         Member self = self();
-        Alive said = self.said();
-        Alive update = new Alive(incarnation, said.node(), said.address(), meta, said.versions());
-        all.put(new Member(update, self.status(), self.since(), null));
+        Alive aliveMessage = self.aliveMessage();
+        Alive update =
+                new Alive(incarnation, aliveMessage.node(), aliveMessage.address(), meta, aliveMessage.versions());
+        roster.put(new Member(update, self.status(), self.statusChangeNanos(), null));
         broadcast(name, update);
     }
 
@@ -103,58 +104,61 @@ final class Membership {
      */
     void leave() {
         leaving = true;
-        accuse(new Accusation(Status.DEAD, self().incarnation(), name, name));
+        onAccusation(new Accusation(Status.DEAD, self().incarnation(), name, name));
     }
 
-    private void refute(long accused) {
+    private void refute(long accusedIncarnation) {
         if (!leaving) {
-            say(Math.max(accused, self().incarnation()) + 1, self().said().meta());
+            announceSelf(
+                    Math.max(accusedIncarnation, self().incarnation()) + 1,
+                    self().aliveMessage().meta());
             awareness.worsen(1);
         }
     }
 
     private void broadcast(String subject, PacketMessage update) {
-        if (!isLearning || subject.equals(name)) {
+        if (!isInitialMerge || subject.equals(name)) {
             broadcasts.add(subject, update.encode());
         }
     }
 
-    void alive(Alive update) {
-        Member member = all.findByName(update.node());
-        if (member != null && skips(update.incarnation(), member)) {
+    void onAlive(Alive update) {
+        Member member = roster.findByName(update.node());
+        if (member != null && isImplausibleJump(update.incarnation(), member)) {
             return;
         }
         if (update.node().equals(name)) {
             handleOwnAlive(update);
             return;
         }
-        if (member == null && all.size() >= MAX_MEMBERS) {
-            reportSurplus(update);
+        if (member == null && roster.size() >= MAX_MEMBERS) {
+            reportOverflow(update);
             return;
         }
         if (member != null) {
             boolean moved = !member.address().equals(update.address());
-            if (moved ? member.isHere() : update.incarnation() <= member.incarnation()) {
+            if (moved ? member.isLive() : update.incarnation() <= member.incarnation()) {
                 return; // The message is stale, or comes from another process with the same name.
             }
         }
-        long since = member == null || member.status() != Status.ALIVE ? wire.nanoTime() : member.since();
-        applyAndBroadcast(new Member(update, Status.ALIVE, since, null), update);
+        long statusChangeNanos =
+                member == null || member.status() != Status.ALIVE ? wire.nanoTime() : member.statusChangeNanos();
+        applyAndBroadcast(new Member(update, Status.ALIVE, statusChangeNanos, null), update);
     }
 
     private void handleOwnAlive(Alive update) {
         Member self = self();
-        boolean known = update.incarnation() < self.incarnation()
-                || (update.incarnation() == self.incarnation() && update.hasSameContent(self.said()));
-        if (!known) {
+        boolean isKnown = update.incarnation() < self.incarnation()
+                || (update.incarnation() == self.incarnation() && update.hasSameContent(self.aliveMessage()));
+        if (!isKnown) {
             reportNameConflict(update);
             refute(update.incarnation());
         }
     }
 
-    private void reportSurplus(Alive update) {
-        if (!hasSurplus) {
-            hasSurplus = true;
+    private void reportOverflow(Alive update) {
+        if (!overflowLogged) {
+            overflowLogged = true;
             LOG.warn(
                     "gossip: ignoring {} and any further new members, because this process already knows {} members"
                             + " (the maximum). They get no calls. Next: split the cluster, or use a registry.",
@@ -179,63 +183,65 @@ final class Membership {
      * member that is wrongly reported as dead must respond with a higher number. That would be impossible after a
      * message with the maximum number, so such messages are ignored.
      */
-    private static boolean skips(long incarnation, Member known) {
-        return incarnation - known.incarnation() > MAX_INCARNATION_JUMP;
+    private static boolean isImplausibleJump(long incarnation, Member member) {
+        return incarnation - member.incarnation() > MAX_INCARNATION_JUMP;
     }
 
-    void accuse(Accusation update) {
-        Member member = all.findByName(update.node());
+    void onAccusation(Accusation update) {
+        Member member = roster.findByName(update.node());
         if (member == null
-                || !member.isHere()
+                || !member.isLive()
                 || update.incarnation() < member.incarnation()
-                || skips(update.incarnation(), member)) {
+                || isImplausibleJump(update.incarnation(), member)) {
             return;
         }
-        if (member.name().equals(name) && !(leaving && update.from().equals(name))) {
+        if (member.name().equals(name) && !(leaving && update.accuser().equals(name))) {
             refute(update.incarnation());
         } else if (update.status() == Status.SUSPECT) {
             suspect(member, update);
         } else {
-            Status status = update.from().equals(update.node()) ? Status.LEFT : Status.DEAD;
+            Status status = update.accuser().equals(update.node()) ? Status.LEFT : Status.DEAD;
             applyAndBroadcast(
-                    new Member(member.said().in(update.incarnation()), status, wire.nanoTime(), null), update);
+                    new Member(
+                            member.aliveMessage().withIncarnation(update.incarnation()), status, wire.nanoTime(), null),
+                    update);
         }
     }
 
     private void suspect(Member member, Accusation update) {
         Suspicion suspicion = member.suspicion();
         if (suspicion == null) {
-            suspicion = new Suspicion(update.from(), timing, size());
-            Alive said = member.said().in(update.incarnation());
-            applyAndBroadcast(new Member(said, Status.SUSPECT, wire.nanoTime(), suspicion), update);
-        } else if (suspicion.confirm(update.from())) {
+            suspicion = new Suspicion(update.accuser(), timing, size());
+            Alive aliveMessage = member.aliveMessage().withIncarnation(update.incarnation());
+            applyAndBroadcast(new Member(aliveMessage, Status.SUSPECT, wire.nanoTime(), suspicion), update);
+        } else if (suspicion.confirm(update.accuser())) {
             broadcast(member.name(), update);
         } else {
             return;
         }
-        decideLater(member.name(), suspicion);
+        scheduleSuspicionTimeout(member.name(), suspicion);
     }
 
-    private void decideLater(String suspect, Suspicion suspicion) {
-        Member member = Objects.requireNonNull(all.findByName(suspect));
-        Duration passed = Duration.ofNanos(wire.nanoTime() - member.since());
-        wire.schedule(suspicion.length().minus(passed), () -> {
-            Member now = all.findByName(suspect);
-            if (now != null && now.suspicion() == suspicion) {
-                accuse(new Accusation(Status.DEAD, now.incarnation(), suspect, name));
+    private void scheduleSuspicionTimeout(String suspect, Suspicion suspicion) {
+        Member member = Objects.requireNonNull(roster.findByName(suspect));
+        Duration elapsedTime = Duration.ofNanos(wire.nanoTime() - member.statusChangeNanos());
+        wire.schedule(suspicion.timeout().minus(elapsedTime), () -> {
+            Member currentMember = roster.findByName(suspect);
+            if (currentMember != null && currentMember.suspicion() == suspicion) {
+                onAccusation(new Accusation(Status.DEAD, currentMember.incarnation(), suspect, name));
             }
         });
     }
 
     private void applyAndBroadcast(Member member, PacketMessage update) {
-        all.put(member);
-        if (member.isHere()) {
-            absent.remove(member.name());
+        roster.put(member);
+        if (member.isLive()) {
+            departedNames.remove(member.name());
         } else {
-            absent.add(member.name());
+            departedNames.add(member.name());
         }
         broadcast(member.name(), update);
-        changed.accept(member);
+        onMemberChange.accept(member);
     }
 
     /**
@@ -243,61 +249,62 @@ final class Membership {
      * that member as suspected. The report may be wrong, because the sender itself may have been cut off from the
      * network.
      */
-    void merge(List<MemberState> others) {
+    void merge(List<MemberState> remoteStates) {
         // A member that has just joined does not gossip the member list that it receives. The other members already
         // know each other.
-        isLearning = size() == 1;
+        isInitialMerge = size() == 1;
         try {
-            others.forEach(this::merge);
+            remoteStates.forEach(this::merge);
         } finally {
-            isLearning = false;
+            isInitialMerge = false;
         }
     }
 
-    private void merge(MemberState known) {
-        Alive member = known.member();
-        switch (known.status()) {
-            case ALIVE -> alive(member);
-            case LEFT -> accuse(new Accusation(Status.DEAD, member.incarnation(), member.node(), member.node()));
-            case SUSPECT, DEAD -> accuse(new Accusation(Status.SUSPECT, member.incarnation(), member.node(), name));
+    private void merge(MemberState state) {
+        Alive member = state.member();
+        switch (state.status()) {
+            case ALIVE -> onAlive(member);
+            case LEFT -> onAccusation(new Accusation(Status.DEAD, member.incarnation(), member.node(), member.node()));
+            case SUSPECT, DEAD ->
+                onAccusation(new Accusation(Status.SUSPECT, member.incarnation(), member.node(), name));
         }
     }
 
     /** Returns the state of all known members for a state exchange. */
     List<MemberState> state() {
-        return all.stream()
-                .map(member -> new MemberState(member.said(), member.status()))
+        return roster.stream()
+                .map(member -> new MemberState(member.aliveMessage(), member.status()))
                 .toList();
     }
 
     /** Evicts and returns the members that died or left more than {@code gossipToDead} ago. */
-    List<Member> forget() {
-        if (absent.isEmpty()) {
+    List<Member> evictDeparted() {
+        if (departedNames.isEmpty()) {
             return List.of(); // This is the common case on a hot path.
         }
-        long before = wire.nanoTime() - timing.gossipToDead().toNanos();
-        List<Member> gone = absent.stream()
-                .map(each -> Objects.requireNonNull(all.findByName(each)))
-                .filter(member -> member.since() - before < 0)
+        long cutoffNanos = wire.nanoTime() - timing.gossipToDead().toNanos();
+        List<Member> evictedMembers = departedNames.stream()
+                .map(memberName -> Objects.requireNonNull(roster.findByName(memberName)))
+                .filter(member -> member.statusChangeNanos() - cutoffNanos < 0)
                 .toList();
-        gone.forEach(member -> {
-            absent.remove(member.name());
-            all.remove(member.name());
+        evictedMembers.forEach(member -> {
+            departedNames.remove(member.name());
+            roster.remove(member.name());
         });
-        return gone;
+        return evictedMembers;
     }
 
     /** Returns up to {@code count} random members that match the predicate, excluding this member. */
-    List<Member> others(int count, Predicate<Member> fitting) {
-        List<Member> chosen = new ArrayList<>(count);
+    List<Member> pickRandomPeers(int count, Predicate<Member> filter) {
+        List<Member> peers = new ArrayList<>(count);
         // Pick members at random with a limited number of tries, as memberlist does. This is fast in a large cluster,
         // but may miss a matching member in a small cluster.
-        for (int tries = 3 * all.size(); tries > 0 && chosen.size() < count; tries--) {
-            Member member = all.get(randomness.nextInt(all.size()));
-            if (!member.name().equals(name) && !chosen.contains(member) && fitting.test(member)) {
-                chosen.add(member);
+        for (int tries = 3 * roster.size(); tries > 0 && peers.size() < count; tries--) {
+            Member member = roster.get(randomness.nextInt(roster.size()));
+            if (!member.name().equals(name) && !peers.contains(member) && filter.test(member)) {
+                peers.add(member);
             }
         }
-        return chosen;
+        return peers;
     }
 }

@@ -89,16 +89,16 @@ final class Messages {
     }
 
     /**
-     * A report by {@code from} that {@code node} is suspect or dead. A member that reports itself as dead has left
+     * A report by {@code accuser} that {@code node} is suspect or dead. A member that reports itself as dead has left
      * gracefully.
      *
      * @param status {@link Status#SUSPECT} or {@link Status#DEAD}
      */
-    record Accusation(Status status, long incarnation, String node, String from) implements PacketMessage {
+    record Accusation(Status status, long incarnation, String node, String accuser) implements PacketMessage {
         @Override
         public byte[] encode() {
             return Struct.message(status == Status.DEAD ? DEAD : SUSPECT)
-                    .with("From", from)
+                    .with("From", accuser)
                     .with("Incarnation", incarnation)
                     .with("Node", node)
                     .encode();
@@ -137,8 +137,8 @@ final class Messages {
         /**
          * Returns a copy of this message with another incarnation number, which is the version of the member's state.
          */
-        Alive in(long other) {
-            return other == incarnation ? this : new Alive(other, node, address, meta, versions);
+        Alive withIncarnation(long newIncarnation) {
+            return newIncarnation == incarnation ? this : new Alive(newIncarnation, node, address, meta, versions);
         }
 
         boolean hasSameContent(Alive other) {
@@ -176,48 +176,48 @@ final class Messages {
             in.get(content);
             return new User(content);
         }
-        Struct it = Struct.read(in);
+        Struct struct = Struct.read(in);
         return switch (type) {
-            case PING -> ping(it);
+            case PING -> decodePing(struct);
             case INDIRECT_PING ->
                 new IndirectPing(
-                        it.number("SeqNo"),
-                        it.address("Target", "Port"),
-                        it.text("Node"),
-                        it.flag("Nack"),
-                        source(it),
-                        it.text("SourceNode"));
-            case ACK -> new Ack(it.number("SeqNo"));
-            case NACK -> new Nack(it.number("SeqNo"));
+                        struct.number("SeqNo"),
+                        struct.address("Target", "Port"),
+                        struct.text("Node"),
+                        struct.flag("Nack"),
+                        source(struct),
+                        struct.text("SourceNode"));
+            case ACK -> new Ack(struct.number("SeqNo"));
+            case NACK -> new Nack(struct.number("SeqNo"));
             case SUSPECT, DEAD ->
                 new Accusation(
                         type == DEAD ? Status.DEAD : Status.SUSPECT,
-                        it.number("Incarnation"),
-                        it.text("Node"),
-                        it.text("From"));
-            case ALIVE -> alive(it, "Node");
+                        struct.number("Incarnation"),
+                        struct.text("Node"),
+                        struct.text("From"));
+            case ALIVE -> decodeAlive(struct, "Node");
             default -> throw new IllegalArgumentException("message: unknown type " + type);
         };
     }
 
-    static Ping ping(Struct it) {
-        return new Ping(it.number("SeqNo"), it.text("Node"), source(it), it.text("SourceNode"));
+    static Ping decodePing(Struct struct) {
+        return new Ping(struct.number("SeqNo"), struct.text("Node"), source(struct), struct.text("SourceNode"));
     }
 
-    static Alive alive(Struct it, String name) {
-        byte[] versions = it.bytes("Vsn", 6);
+    static Alive decodeAlive(Struct struct, String name) {
+        byte[] versions = struct.bytes("Vsn", 6);
         return new Alive(
-                it.number("Incarnation"),
-                it.text(name),
-                it.address("Addr", "Port"),
-                it.bytes("Meta", MAX_META),
+                struct.number("Incarnation"),
+                struct.text(name),
+                struct.address("Addr", "Port"),
+                struct.bytes("Meta", MAX_META),
                 Arrays.equals(versions, Alive.VERSIONS) ? Alive.VERSIONS : versions);
     }
 
-    private static InetSocketAddress source(Struct it) {
-        return it.bytes("SourceAddr", 16).length == 0
+    private static InetSocketAddress source(Struct struct) {
+        return struct.bytes("SourceAddr", 16).length == 0
                 ? new InetSocketAddress(0)
-                : it.address("SourceAddr", "SourcePort");
+                : struct.address("SourceAddr", "SourcePort");
     }
 
     private static byte[] ip(InetSocketAddress address) {

@@ -24,11 +24,11 @@ final class MsgPack {
     private static final int MAX_DEPTH = 8;
 
     private final ByteBuffer in;
-    private int valuesLeft;
+    private int remainingValues;
 
     private MsgPack(ByteBuffer in, int maxValues) {
         this.in = in;
-        this.valuesLeft = maxValues;
+        this.remainingValues = maxValues;
     }
 
     /**
@@ -38,30 +38,30 @@ final class MsgPack {
      * @throws IllegalArgumentException if the value is malformed or contains more than {@code maxValues} values
      */
     static @Nullable Object read(ByteBuffer in, int maxValues) {
-        return new MsgPack(in, maxValues).value(0);
+        return new MsgPack(in, maxValues).readValue(0);
     }
 
-    private @Nullable Object value(int depth) {
-        if (--valuesLeft < 0 || depth > MAX_DEPTH) {
+    private @Nullable Object readValue(int depth) {
+        if (--remainingValues < 0 || depth > MAX_DEPTH) {
             throw new IllegalArgumentException("msgpack: too many values, or too deep");
         }
         int type = in.get() & 0xff;
         if (type < 0x80 || type >= 0xe0) {
             return (long) (byte) type;
         } else if (type < 0x90) {
-            return map(type & 0x0f, depth);
+            return readMap(type & 0x0f, depth);
         } else if (type < 0xa0) {
-            return list(type & 0x0f, depth);
+            return readList(type & 0x0f, depth);
         } else if (type < 0xc0) {
-            return bytes(type & 0x1f);
+            return readBytes(type & 0x1f);
         }
         return switch (type) {
             case 0xc0 -> null;
             case 0xc2 -> false;
             case 0xc3 -> true;
-            case 0xc4, 0xd9 -> bytes(in.get() & 0xff);
-            case 0xc5, 0xda -> bytes(in.getShort() & 0xffff);
-            case 0xc6, 0xdb -> bytes(in.getInt());
+            case 0xc4, 0xd9 -> readBytes(in.get() & 0xff);
+            case 0xc5, 0xda -> readBytes(in.getShort() & 0xffff);
+            case 0xc6, 0xdb -> readBytes(in.getInt());
             case 0xca -> (long) in.getFloat();
             case 0xcb -> (long) in.getDouble();
             case 0xcc -> in.get() & 0xffL;
@@ -71,10 +71,10 @@ final class MsgPack {
             case 0xd0 -> (long) in.get();
             case 0xd1 -> (long) in.getShort();
             case 0xd2 -> (long) in.getInt();
-            case 0xdc -> list(in.getShort() & 0xffff, depth);
-            case 0xdd -> list(in.getInt(), depth);
-            case 0xde -> map(in.getShort() & 0xffff, depth);
-            case 0xdf -> map(in.getInt(), depth);
+            case 0xdc -> readList(in.getShort() & 0xffff, depth);
+            case 0xdd -> readList(in.getInt(), depth);
+            case 0xde -> readMap(in.getShort() & 0xffff, depth);
+            case 0xdf -> readMap(in.getInt(), depth);
             default -> throw new IllegalArgumentException("msgpack: unknown type " + type);
         };
     }
@@ -83,7 +83,7 @@ final class MsgPack {
      * Checks that the remaining input is long enough for {@code count} elements, assuming at least one byte per
      * element.
      */
-    private int available(int count) {
+    private int requireAvailable(int count) {
         if (count < 0) {
             throw new IllegalArgumentException("msgpack: longer than 2 GB");
         }
@@ -93,27 +93,27 @@ final class MsgPack {
         return count;
     }
 
-    private byte[] bytes(int length) {
-        byte[] bytes = new byte[available(length)];
+    private byte[] readBytes(int length) {
+        byte[] bytes = new byte[requireAvailable(length)];
         in.get(bytes);
         return bytes;
     }
 
-    private List<@Nullable Object> list(int size, int depth) {
+    private List<@Nullable Object> readList(int size, int depth) {
         List<@Nullable Object> list = new ArrayList<>();
-        for (int i = available(size); i > 0; i--) {
-            list.add(value(depth + 1));
+        for (int i = requireAvailable(size); i > 0; i--) {
+            list.add(readValue(depth + 1));
         }
         return list;
     }
 
-    private Map<String, @Nullable Object> map(int size, int depth) {
+    private Map<String, @Nullable Object> readMap(int size, int depth) {
         Map<String, @Nullable Object> map = new HashMap<>();
-        for (int i = available(size); i > 0; i--) {
-            if (!(value(depth + 1) instanceof byte[] key)) {
+        for (int i = requireAvailable(size); i > 0; i--) {
+            if (!(readValue(depth + 1) instanceof byte[] key)) {
                 throw new IllegalArgumentException("msgpack: a map key is not a string");
             }
-            map.put(new String(key, UTF_8), value(depth + 1));
+            map.put(new String(key, UTF_8), readValue(depth + 1));
         }
         return map;
     }
@@ -128,58 +128,58 @@ final class MsgPack {
     private static void write(@Nullable Object value, ByteArrayOutputStream out) {
         if (value == null) {
             out.write(0xc0);
-        } else if (value instanceof Boolean truth) {
-            out.write(truth ? 0xc3 : 0xc2);
+        } else if (value instanceof Boolean flag) {
+            out.write(flag ? 0xc3 : 0xc2);
         } else if (value instanceof Number number) {
-            number(number.longValue(), out);
+            writeNumber(number.longValue(), out);
         } else if (value instanceof String text) {
             write(text.getBytes(UTF_8), out);
         } else if (value instanceof byte[] bytes) {
-            head(bytes.length, 0xa0, 32, 0xda, out);
+            writeHeader(bytes.length, 0xa0, 32, 0xda, out);
             out.writeBytes(bytes);
         } else if (value instanceof Collection<?> list) {
-            head(list.size(), 0x90, 16, 0xdc, out);
-            list.forEach(each -> write(each, out));
+            writeHeader(list.size(), 0x90, 16, 0xdc, out);
+            list.forEach(element -> write(element, out));
         } else if (value instanceof Map<?, ?> map) {
-            head(map.size(), 0x80, 16, 0xde, out);
-            map.forEach((key, each) -> {
+            writeHeader(map.size(), 0x80, 16, 0xde, out);
+            map.forEach((key, element) -> {
                 write(key, out);
-                write(each, out);
+                write(element, out);
             });
         } else {
             throw new IllegalArgumentException("msgpack: " + value.getClass());
         }
     }
 
-    private static void number(long number, ByteArrayOutputStream out) {
+    private static void writeNumber(long number, ByteArrayOutputStream out) {
         if (number >= -32 && number < 128) {
             out.write((int) number);
         } else if (number >= 0 && number < 1L << 32) {
             out.write(0xce);
-            bigEndian(number, 4, out);
+            writeBigEndian(number, 4, out);
         } else {
             out.write(number < 0 ? 0xd3 : 0xcf);
-            bigEndian(number, 8, out);
+            writeBigEndian(number, 8, out);
         }
     }
 
     /**
      * Writes the type and length of a value.
      *
-     * @param small the type byte for lengths below {@code few}
-     * @param wide the type byte for a 16-bit length. The type byte for a 32-bit length is {@code wide + 1}
+     * @param fixType the type byte for lengths below {@code fixLimit}
+     * @param wideType the type byte for a 16-bit length. The type byte for a 32-bit length is {@code wideType + 1}
      */
-    private static void head(int length, int small, int few, int wide, ByteArrayOutputStream out) {
-        if (length < few) {
-            out.write(small | length);
+    private static void writeHeader(int length, int fixType, int fixLimit, int wideType, ByteArrayOutputStream out) {
+        if (length < fixLimit) {
+            out.write(fixType | length);
         } else {
             boolean isShort = length < 1 << 16;
-            out.write(isShort ? wide : wide + 1);
-            bigEndian(length, isShort ? 2 : 4, out);
+            out.write(isShort ? wideType : wideType + 1);
+            writeBigEndian(length, isShort ? 2 : 4, out);
         }
     }
 
-    private static void bigEndian(long number, int bytes, ByteArrayOutputStream out) {
+    private static void writeBigEndian(long number, int bytes, ByteArrayOutputStream out) {
         for (int shift = 8 * (bytes - 1); shift >= 0; shift -= 8) {
             out.write((int) (number >>> shift));
         }

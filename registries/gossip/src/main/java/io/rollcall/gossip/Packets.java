@@ -15,21 +15,26 @@ import java.util.zip.CRC32;
 record Packets(Keyring keys) {
     /** The maximum packet size that memberlist sends, in bytes. */
     static final int MAX_LENGTH = 1_400;
-    /** The header size of a compound message in bytes. Each bundled message adds {@link #MESSAGE_HEAD} bytes. */
-    static final int COMPOUND_HEAD = 2;
+    /**
+     * The header size of a compound message in bytes. Each bundled message adds {@link #MESSAGE_HEADER_BYTES} bytes.
+     */
+    static final int COMPOUND_HEADER_BYTES = 2;
 
-    static final int MESSAGE_HEAD = 2;
+    static final int MESSAGE_HEADER_BYTES = 2;
 
     private static final int COMPOUND = 7;
     static final int COMPRESSED = 9;
-    private static final int CHECKED = 12;
+    private static final int HAS_CRC = 12;
     private static final int MAX_MESSAGES = 255;
-    private static final int MAX_UNPACKED = 1 << 16;
+    private static final int MAX_DECOMPRESSED_BYTES = 1 << 16;
     private static final byte[] NO_DATA = new byte[0];
 
-    /** Returns the number of bytes that are available for messages, including a {@link #MESSAGE_HEAD} per message. */
-    int room() {
-        return MAX_LENGTH - COMPOUND_HEAD - (keys.isEmpty() ? 0 : Keyring.OVERHEAD);
+    /**
+     * Returns the number of bytes that are available for messages, including a {@link #MESSAGE_HEADER_BYTES} per
+     * message.
+     */
+    int capacity() {
+        return MAX_LENGTH - COMPOUND_HEADER_BYTES - (keys.isEmpty() ? 0 : Keyring.OVERHEAD);
     }
 
     /**
@@ -38,15 +43,15 @@ record Packets(Keyring keys) {
      * @param messages one or more encoded messages
      */
     byte[] write(List<byte[]> messages) {
-        byte[] packet = messages.size() == 1 ? messages.get(0) : compound(messages);
+        byte[] packet = messages.size() == 1 ? messages.get(0) : encodeCompound(messages);
         return keys.isEmpty() ? packet : keys.encrypt(packet, NO_DATA);
     }
 
-    private static byte[] compound(List<byte[]> messages) {
-        int length = messages.stream().mapToInt(each -> each.length).sum();
-        ByteBuffer out = ByteBuffer.allocate(COMPOUND_HEAD + MESSAGE_HEAD * messages.size() + length);
+    private static byte[] encodeCompound(List<byte[]> messages) {
+        int length = messages.stream().mapToInt(message -> message.length).sum();
+        ByteBuffer out = ByteBuffer.allocate(COMPOUND_HEADER_BYTES + MESSAGE_HEADER_BYTES * messages.size() + length);
         out.put((byte) COMPOUND).put((byte) messages.size());
-        messages.forEach(each -> out.putShort((short) each.length));
+        messages.forEach(message -> out.putShort((short) message.length));
         messages.forEach(out::put);
         return out.array();
     }
@@ -59,7 +64,7 @@ record Packets(Keyring keys) {
      */
     List<ByteBuffer> read(byte[] packet) {
         ByteBuffer in = ByteBuffer.wrap(keys.isEmpty() ? packet : keys.decrypt(packet, NO_DATA));
-        if (peek(in) == CHECKED) {
+        if (peek(in) == HAS_CRC) {
             in.get();
             int expected = in.getInt();
             CRC32 actual = new CRC32();
@@ -69,7 +74,7 @@ record Packets(Keyring keys) {
             }
         }
         if (peek(in) == COMPRESSED) {
-            in = ByteBuffer.wrap(decompress(in, MAX_UNPACKED));
+            in = ByteBuffer.wrap(decompress(in, MAX_DECOMPRESSED_BYTES));
         }
         if (peek(in) != COMPOUND) {
             return List.of(in);

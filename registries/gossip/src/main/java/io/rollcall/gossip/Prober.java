@@ -32,18 +32,18 @@ final class Prober {
     private final Predicate<InetSocketAddress> isSeed;
     private final Map<Long, Probe> probes = new HashMap<>();
     /** The actions that forward acks for indirect pings, by sequence number. */
-    private final Map<Long, Runnable> relayed = new HashMap<>();
+    private final Map<Long, Runnable> relays = new HashMap<>();
 
     private final Randomness randomness;
     /** The members that have not been probed in this round. Each round uses a new random order. */
     private final List<String> round = new ArrayList<>();
 
-    private long numbers;
+    private long nextSeqNo;
 
     private static final class Probe {
         final Member target;
         int missingNacks;
-        boolean answered;
+        boolean acknowledged;
 
         Probe(Member target) {
             this.target = target;
@@ -74,43 +74,43 @@ final class Prober {
      * Probing continues even if the evaluation throws an exception.
      */
     void run() {
-        long number = numbers++;
-        wire.schedule(timing.probe().multipliedBy(1 + awareness.score()), () -> {
+        long seqNo = nextSeqNo++;
+        wire.schedule(timing.probeInterval().multipliedBy(1 + awareness.score()), () -> {
             try {
-                decide(probes.remove(number));
+                evaluateProbe(probes.remove(seqNo));
             } finally {
                 run();
             }
         });
-        Member target = next();
+        Member target = nextTarget();
         if (target != null) {
             Probe probe = new Probe(target);
-            probes.put(number, probe);
-            probe(number, target);
-            wire.schedule(timing.probeTimeout(), () -> askOthers(number, probe));
+            probes.put(seqNo, probe);
+            sendProbe(seqNo, target);
+            wire.schedule(timing.probeTimeout(), () -> probeIndirectly(seqNo, probe));
         }
     }
 
-    private @Nullable Member next() {
+    private @Nullable Member nextTarget() {
         if (round.isEmpty()) {
             members.all().forEach(member -> round.add(member.name()));
             Collections.shuffle(round, new Random(randomness.nextLong()));
         }
         while (!round.isEmpty()) {
-            Member next = members.get(round.remove(round.size() - 1));
-            if (next != null && next.isHere() && !next.name().equals(self().name())) {
-                return next;
+            Member candidate = members.get(round.remove(round.size() - 1));
+            if (candidate != null && candidate.isLive() && !candidate.name().equals(self().name())) {
+                return candidate;
             }
         }
         return null;
     }
 
-    private void probe(long number, Member target) {
-        List<PacketMessage> messages = new ArrayList<>(List.of(ping(number, target.name())));
+    private void sendProbe(long seqNo, Member target) {
+        List<PacketMessage> messages = new ArrayList<>(List.of(newPing(seqNo, target.name())));
         if (isSeed.test(target.address())) {
             // The target is a seed, which may have restarted and lost its member list. Announce this member to the seed
             // again. Processes that later join through the seed then learn about this member.
-            messages.add(self().said());
+            messages.add(self().aliveMessage());
         }
         if (target.status() == Status.SUSPECT && timing.lifeguard()) {
             // Tell the target that it is suspected, so that it can immediately announce that it is alive. Lifeguard
@@ -124,30 +124,30 @@ final class Prober {
         return new Accusation(Status.SUSPECT, target.incarnation(), target.name(), self().name());
     }
 
-    private Ping ping(long number, String node) {
-        return new Ping(number, node, self().address(), self().name());
+    private Ping newPing(long seqNo, String node) {
+        return new Ping(seqNo, node, self().address(), self().name());
     }
 
     private Member self() {
         return members.self();
     }
 
-    private void askOthers(long number, Probe probe) {
-        if (probe.answered) {
+    private void probeIndirectly(long seqNo, Probe probe) {
+        if (probe.acknowledged) {
             return;
         }
         Member target = probe.target;
-        List<Member> helpers = members.others(
+        List<Member> helpers = members.pickRandomPeers(
                 timing.indirectProbes(),
                 member -> !member.name().equals(target.name()) && member.status() == Status.ALIVE);
         // If no other member can ping the target, count that as one missing response.
         probe.missingNacks = Math.max(1, helpers.size());
         IndirectPing request =
-                new IndirectPing(number, target.address(), target.name(), true, self().address(), self().name());
+                new IndirectPing(seqNo, target.address(), target.name(), true, self().address(), self().name());
         helpers.forEach(helper -> sender.accept(helper.address(), List.of(request)));
-        wire.request(target.address(), ping(number, target.name()), answer -> {
-            if (answer instanceof Ack) {
-                onAck(number);
+        wire.request(target.address(), newPing(seqNo, target.name()), response -> {
+            if (response instanceof Ack) {
+                onAck(seqNo);
             }
         });
     }
@@ -157,53 +157,53 @@ final class Prober {
      *
      * @param probe the probe, or null if there was no member to probe
      */
-    private void decide(@Nullable Probe probe) {
+    private void evaluateProbe(@Nullable Probe probe) {
         if (probe == null) {
             return;
         }
-        if (probe.answered) {
+        if (probe.acknowledged) {
             awareness.improve();
             return;
         }
         // Each member that was asked to ping the target should report either success (ack) or failure (nack). A missing
         // report suggests that this member's own network is the problem.
         awareness.worsen(probe.missingNacks);
-        members.accuse(suspicionOf(probe.target));
+        members.onAccusation(suspicionOf(probe.target));
     }
 
     /** Acknowledges a ping that is addressed to this member. */
-    void onPing(Ping ping, InetSocketAddress from) {
+    void onPing(Ping ping, InetSocketAddress remoteAddress) {
         if (ping.node().isEmpty() || ping.node().equals(self().name())) {
-            sender.accept(ping.source().getPort() == 0 ? from : ping.source(), List.of(new Ack(ping.seqNo())));
+            sender.accept(ping.source().getPort() == 0 ? remoteAddress : ping.source(), List.of(new Ack(ping.seqNo())));
         }
     }
 
     /** Pings a member on behalf of another member. */
-    void onIndirectPing(IndirectPing request, InetSocketAddress from) {
-        InetSocketAddress asker = request.source().getPort() == 0 ? from : request.source();
-        long number = numbers++;
-        relayed.put(number, () -> sender.accept(asker, List.of(new Ack(request.seqNo()))));
-        sender.accept(request.target(), List.of(ping(number, request.node())));
+    void onIndirectPing(IndirectPing request, InetSocketAddress remoteAddress) {
+        InetSocketAddress requester = request.source().getPort() == 0 ? remoteAddress : request.source();
+        long seqNo = nextSeqNo++;
+        relays.put(seqNo, () -> sender.accept(requester, List.of(new Ack(request.seqNo()))));
+        sender.accept(request.target(), List.of(newPing(seqNo, request.node())));
         wire.schedule(timing.probeTimeout(), () -> {
-            if (relayed.remove(number) != null && request.nack()) {
-                sender.accept(asker, List.of(new Nack(request.seqNo())));
+            if (relays.remove(seqNo) != null && request.nack()) {
+                sender.accept(requester, List.of(new Nack(request.seqNo())));
             }
         });
     }
 
-    void onAck(long number) {
-        Probe probe = probes.get(number);
+    void onAck(long seqNo) {
+        Probe probe = probes.get(seqNo);
         if (probe != null) {
-            probe.answered = true;
+            probe.acknowledged = true;
         }
-        Runnable relay = relayed.remove(number);
+        Runnable relay = relays.remove(seqNo);
         if (relay != null) {
             relay.run();
         }
     }
 
-    void onNack(long number) {
-        Probe probe = probes.get(number);
+    void onNack(long seqNo) {
+        Probe probe = probes.get(seqNo);
         if (probe != null) {
             probe.missingNacks--;
         }

@@ -17,9 +17,9 @@ final class Reconnector {
     static final Duration PERIOD = Duration.ofSeconds(30);
     private static final Duration RECONNECT_TIMEOUT = Duration.ofHours(24);
     /** The maximum number of dead members that are tracked. The oldest entries are evicted first. */
-    private static final int MAX_TRACKED = 10_000;
+    private static final int MAX_TRACKED_MEMBERS = 10_000;
 
-    private final Map<InetSocketAddress, Long> since = new RecentlyUsed<>(MAX_TRACKED);
+    private final Map<InetSocketAddress, Long> deathTimes = new RecentlyUsed<>(MAX_TRACKED_MEMBERS);
     private final Membership members;
     private final Wire wire;
     private final Randomness randomness;
@@ -35,7 +35,7 @@ final class Reconnector {
     /** Tracks an evicted member if it failed. Members that left gracefully are ignored. */
     void add(Member member) {
         if (member.status() == Status.DEAD) {
-            since.put(member.address(), member.since());
+            deathTimes.put(member.address(), member.statusChangeNanos());
         }
     }
 
@@ -43,12 +43,12 @@ final class Reconnector {
      * Tries to reconnect to one random dead member. Every live member calls this method, so most calls do nothing. The
      * probability of an attempt is {@code dead members / live members}.
      */
-    void tryOne() {
+    void tryReconnect() {
         long now = wire.nanoTime();
-        since.values().removeIf(death -> now - death > RECONNECT_TIMEOUT.toNanos());
-        members.all().stream().filter(member -> member.isHere()).forEach(member -> since.remove(member.address()));
-        if (!since.isEmpty() && randomness.nextDouble() * members.size() < since.size()) {
-            join.accept(List.copyOf(since.keySet()).get(randomness.nextInt(since.size())));
+        deathTimes.values().removeIf(deathNanos -> now - deathNanos > RECONNECT_TIMEOUT.toNanos());
+        members.all().stream().filter(member -> member.isLive()).forEach(member -> deathTimes.remove(member.address()));
+        if (!deathTimes.isEmpty() && randomness.nextDouble() * members.size() < deathTimes.size()) {
+            join.accept(List.copyOf(deathTimes.keySet()).get(randomness.nextInt(deathTimes.size())));
         }
     }
 }

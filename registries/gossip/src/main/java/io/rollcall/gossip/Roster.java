@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
  */
 class Roster extends AbstractList<Member> implements RandomAccess {
     private final List<Member> members = new ArrayList<>();
-    private final Map<String, Integer> places = new HashMap<>();
+    private final Map<String, Integer> indexByName = new HashMap<>();
 
     @Nullable
     Member findByName(String name) {
-        Integer place = places.get(name);
-        return place == null ? null : members.get(place);
+        Integer index = indexByName.get(name);
+        return index == null ? null : members.get(index);
     }
 
     @Override
-    public Member get(int place) {
-        return members.get(place);
+    public Member get(int index) {
+        return members.get(index);
     }
 
     @Override
@@ -35,21 +35,21 @@ class Roster extends AbstractList<Member> implements RandomAccess {
 
     /** Adds a member, or replaces the member with the same name. */
     void put(Member member) {
-        Integer place = places.putIfAbsent(member.name(), size());
-        if (place == null) {
+        Integer index = indexByName.putIfAbsent(member.name(), size());
+        if (index == null) {
             members.add(member);
         } else {
-            members.set(place, member);
+            members.set(index, member);
         }
     }
 
     /** Removes a member, which must be present. The last member moves to the freed index. */
     void remove(String name) {
-        int place = Objects.requireNonNull(places.remove(name));
-        Member last = members.remove(size() - 1);
-        if (place < size()) {
-            members.set(place, last);
-            places.put(last.name(), place);
+        int index = Objects.requireNonNull(indexByName.remove(name));
+        Member lastMember = members.remove(size() - 1);
+        if (index < size()) {
+            members.set(index, lastMember);
+            indexByName.put(lastMember.name(), index);
         }
     }
 }

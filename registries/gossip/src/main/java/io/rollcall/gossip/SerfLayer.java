@@ -38,19 +38,19 @@ final class SerfLayer {
     private static final int RESPONSE = 5;
     private static final int KEY_REQUEST = 7;
     private static final int KEY_RESPONSE = 8;
-    private static final int NOT_PASSED_ON = 2;
+    private static final int NO_BROADCAST_FLAG = 2;
 
     private static final int MAX_VALUES = 1_000_000;
-    private static final int REMEMBERED = 1_000;
+    private static final int MAX_SEEN_MESSAGES = 1_000;
     private static final long MAX_CLOCK_JUMP = 1L << 40;
 
     private final String name;
     private final Keyring keys;
     private final Broadcasts broadcasts;
     private final BiConsumer<InetSocketAddress, List<PacketMessage>> sender;
-    private final Runnable keysChanged;
+    private final Runnable onKeysChange;
     private final Map<String, Intent> intents = new RecentlyUsed<>(Membership.MAX_MEMBERS);
-    private final Set<UUID> passedOn = Collections.newSetFromMap(new RecentlyUsed<>(REMEMBERED));
+    private final Set<UUID> seenMessages = Collections.newSetFromMap(new RecentlyUsed<>(MAX_SEEN_MESSAGES));
     private long clock = 1;
     private boolean isLeaving;
 
@@ -65,12 +65,12 @@ final class SerfLayer {
             Keyring keys,
             Broadcasts broadcasts,
             BiConsumer<InetSocketAddress, List<PacketMessage>> sender,
-            Runnable keysChanged) {
+            Runnable onKeysChange) {
         this.name = name;
         this.keys = keys;
         this.broadcasts = broadcasts;
         this.sender = sender;
-        this.keysChanged = keysChanged;
+        this.onKeysChange = onKeysChange;
     }
 
     /** Announces to the cluster that this member is joining or leaving. */
@@ -78,14 +78,14 @@ final class SerfLayer {
         clock++;
         isLeaving = leaves;
         recordIntent(name, clock, leaves);
-        spread("intent of " + name, intent(leaves ? LEAVE : JOIN, name, clock));
+        broadcast("intent of " + name, encodeIntent(leaves ? LEAVE : JOIN, name, clock));
     }
 
-    static byte[] intent(int type, String member, long time) {
+    static byte[] encodeIntent(int type, String member, long time) {
         return Struct.message(type).with("LTime", time).with("Node", member).encode();
     }
 
-    private void spread(String subject, byte[] content) {
+    private void broadcast(String subject, byte[] content) {
         broadcasts.add(subject, new User(content).encode());
     }
 
@@ -94,8 +94,8 @@ final class SerfLayer {
      * Lamport time is ignored. If it were accepted, all later announcements of that member would look outdated.
      */
     private boolean recordIntent(String member, long time, boolean leaves) {
-        Intent before = intents.get(member);
-        if (time - clock > MAX_CLOCK_JUMP || (before != null && time <= before.time)) {
+        Intent previousIntent = intents.get(member);
+        if (time - clock > MAX_CLOCK_JUMP || (previousIntent != null && time <= previousIntent.time)) {
             return false;
         }
         clock = Math.max(clock, time);
@@ -111,18 +111,18 @@ final class SerfLayer {
                 Struct intent = Struct.read(in);
                 String member = intent.text("Node");
                 if (recordIntent(member, intent.time("LTime"), type == LEAVE)) {
-                    spread("intent of " + member, content);
+                    broadcast("intent of " + member, content);
                     refuteForcedLeave();
                 }
             }
-            case EVENT -> passOn(content);
+            case EVENT -> forwardIfNew(content);
             case QUERY -> {
                 Struct query = Struct.read(in);
-                boolean isNew = (query.number("Flags") & NOT_PASSED_ON) == 0
-                        ? passOn(content)
-                        : passedOn.add(UUID.nameUUIDFromBytes(content));
+                boolean isNew = (query.number("Flags") & NO_BROADCAST_FLAG) == 0
+                        ? forwardIfNew(content)
+                        : seenMessages.add(UUID.nameUUIDFromBytes(content));
                 if (isNew) {
-                    answer(query);
+                    respondToQuery(query);
                 }
             }
             default -> {} // Only Serf agents handle other types.
@@ -134,22 +134,22 @@ final class SerfLayer {
      * leaving.
      */
     private void refuteForcedLeave() {
-        Intent own = intents.get(name);
-        if (!isLeaving && own != null && own.leaves) {
+        Intent localIntent = intents.get(name);
+        if (!isLeaving && localIntent != null && localIntent.leaves) {
             announce(false);
         }
     }
 
-    private boolean passOn(byte[] content) {
+    private boolean forwardIfNew(byte[] content) {
         UUID id = UUID.nameUUIDFromBytes(content);
-        if (passedOn.add(id)) {
-            spread(id.toString(), content);
+        if (seenMessages.add(id)) {
+            broadcast(id.toString(), content);
             return true;
         }
         return false;
     }
 
-    private void answer(Struct query) {
+    private void respondToQuery(Struct query) {
         String operation = query.text("Name");
         if (!operation.startsWith("_serf_") || !operation.contains("-key")) {
             return;
@@ -157,15 +157,15 @@ final class SerfLayer {
         String message = "";
         try {
             byte[] payload = query.bytes("Payload", Packets.MAX_LENGTH);
-            change(operation, payload);
+            applyKeyOperation(operation, payload);
         } catch (RuntimeException e) {
             message = String.valueOf(e.getMessage());
         }
-        List<String> all = keys.keys();
+        List<String> installedKeys = keys.keys();
         byte[] result = Struct.message(KEY_RESPONSE)
-                .with("Keys", all)
+                .with("Keys", installedKeys)
                 .with("Message", message)
-                .with("PrimaryKey", all.isEmpty() ? "" : all.get(0))
+                .with("PrimaryKey", installedKeys.isEmpty() ? "" : installedKeys.get(0))
                 .with("Result", message.isEmpty())
                 .encode();
         byte[] response = Struct.message(RESPONSE)
@@ -177,7 +177,7 @@ final class SerfLayer {
         sender.accept(query.address("Addr", "Port"), List.of(new User(response)));
     }
 
-    private void change(String operation, byte[] payload) {
+    private void applyKeyOperation(String operation, byte[] payload) {
         if (keys.isEmpty()) {
             throw new IllegalStateException("this member has no keys, but either all members or none must have keys");
         }
@@ -196,7 +196,7 @@ final class SerfLayer {
             default -> throw new IllegalArgumentException(operation + ": unknown");
         }
         LOG.info("gossip: applied {} from a Serf query", operation.substring("_serf_".length()));
-        keysChanged.run();
+        onKeysChange.run();
     }
 
     /**
@@ -208,16 +208,16 @@ final class SerfLayer {
     byte[] state(Predicate<String> isKnown) {
         intents.keySet().removeIf(isKnown.negate());
         Map<String, Long> times = new HashMap<>();
-        List<String> leaving = new ArrayList<>();
+        List<String> leavingMembers = new ArrayList<>();
         intents.forEach((member, intent) -> {
             times.put(member, intent.time);
             if (intent.leaves) {
-                leaving.add(member);
+                leavingMembers.add(member);
             }
         });
         return Struct.message(STATE)
                 .with("LTime", clock)
-                .with("LeftMembers", leaving)
+                .with("LeftMembers", leavingMembers)
                 .with("StatusLTimes", times)
                 .encode();
     }
@@ -227,15 +227,15 @@ final class SerfLayer {
             return; // The sender has no Serf layer.
         }
         ByteBuffer in = ByteBuffer.wrap(state, 1, state.length - 1);
-        Struct all = Struct.read(in, MAX_VALUES);
-        Set<String> left = new HashSet<>();
-        if (all.fields().get("LeftMembers") instanceof List<?> names) {
-            names.forEach(each -> left.add(each instanceof byte[] text ? new String(text, UTF_8) : ""));
+        Struct struct = Struct.read(in, MAX_VALUES);
+        Set<String> leftMembers = new HashSet<>();
+        if (struct.fields().get("LeftMembers") instanceof List<?> names) {
+            names.forEach(element -> leftMembers.add(element instanceof byte[] text ? new String(text, UTF_8) : ""));
         }
-        if (all.fields().get("StatusLTimes") instanceof Map<?, ?> times) {
+        if (struct.fields().get("StatusLTimes") instanceof Map<?, ?> times) {
             times.forEach((member, time) -> {
                 if (time instanceof Long number) {
-                    recordIntent((String) member, number, left.contains(member));
+                    recordIntent((String) member, number, leftMembers.contains(member));
                 }
             });
         }

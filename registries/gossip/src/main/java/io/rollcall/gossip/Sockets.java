@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class Sockets implements Wire, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
     private static final Duration SECOND = Duration.ofSeconds(1);
-    private static final int RECEIVE_BUFFER = 1 << 20;
+    private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
     /** The maximum number of packets read per event loop iteration, so that a packet flood cannot starve the timers. */
     private static final int MAX_PACKETS_PER_ITERATION = 1_000;
     /**
@@ -48,8 +48,8 @@ final class Sockets implements Wire, AutoCloseable {
     private final BackendContext context;
     private final Selector selector;
     private final StreamExchanges exchanges;
-    private final DatagramChannel packets;
-    private final ServerSocketChannel connections;
+    private final DatagramChannel udpChannel;
+    private final ServerSocketChannel tcpChannel;
     private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
@@ -57,13 +57,15 @@ final class Sockets implements Wire, AutoCloseable {
         this.context = context;
         this.selector = Selector.open();
         this.exchanges = new StreamExchanges(selector, streams, context.clock(), MAX_STREAM_BYTES);
-        this.packets = DatagramChannel.open();
-        this.connections = ServerSocketChannel.open();
+        this.udpChannel = DatagramChannel.open();
+        this.tcpChannel = ServerSocketChannel.open();
         try {
-            connections.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(address);
-            packets.setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BUFFER).bind(connections.getLocalAddress());
-            packets.configureBlocking(false).register(selector, SelectionKey.OP_READ);
-            connections.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+            tcpChannel.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(address);
+            udpChannel
+                    .setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
+                    .bind(tcpChannel.getLocalAddress());
+            udpChannel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+            tcpChannel.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
         } catch (IOException e) {
             closeAll();
             throw e;
@@ -79,43 +81,43 @@ final class Sockets implements Wire, AutoCloseable {
      */
     static Sockets bind(InetAddress address, List<Integer> ports, Streams streams, BackendContext context)
             throws IOException {
-        BindException taken = new BindException("no port");
+        BindException failure = new BindException("no port");
         for (int port : ports) {
             try {
                 return new Sockets(new InetSocketAddress(address, port), streams, context);
             } catch (BindException e) {
-                taken = new BindException("port " + port + ": " + e.getMessage()
+                failure = new BindException("port " + port + ": " + e.getMessage()
                         + " (expected: a port that is free for both UDP and TCP)");
             }
         }
-        throw taken;
+        throw failure;
     }
 
     int port() {
-        return connections.socket().getLocalPort();
+        return tcpChannel.socket().getLocalPort();
     }
 
     /**
      * Starts the event loop.
      *
      * @param receiver the callback that receives each packet and its sender
-     * @param answering the function that returns the response to a TCP message, or null for no response
+     * @param handler the function that returns the response to a TCP message, or null for no response
      */
-    void start(BiConsumer<InetSocketAddress, byte[]> receiver, Function<Message, @Nullable Message> answering) {
-        repeat(() -> SECOND, exchanges::expire);
-        Thread thread = new Thread(() -> serve(receiver, answering), "rollcall-gossip " + port());
+    void start(BiConsumer<InetSocketAddress, byte[]> receiver, Function<Message, @Nullable Message> handler) {
+        repeat(() -> SECOND, exchanges::closeExpired);
+        Thread thread = new Thread(() -> serve(receiver, handler), "rollcall-gossip " + port());
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void serve(BiConsumer<InetSocketAddress, byte[]> receiver, Function<Message, @Nullable Message> answering) {
+    private void serve(BiConsumer<InetSocketAddress, byte[]> receiver, Function<Message, @Nullable Message> handler) {
         try {
             while (selector.isOpen()) {
                 selector.select(key -> runAndLogFailure(() -> {
                     if (key.attachment() instanceof Exchange exchange) {
                         exchange.proceed();
                     } else if (key.isValid() && key.isAcceptable()) {
-                        accept(answering);
+                        accept(handler);
                     } else {
                         receive(receiver);
                     }
@@ -145,12 +147,12 @@ final class Sockets implements Wire, AutoCloseable {
         try {
             for (int count = 0;
                     count < MAX_PACKETS_PER_ITERATION
-                            && packets.isOpen()
-                            && packets.receive(buffer.clear()) instanceof InetSocketAddress from;
+                            && udpChannel.isOpen()
+                            && udpChannel.receive(buffer.clear()) instanceof InetSocketAddress sender;
                     count++) {
                 byte[] packet = new byte[buffer.flip().remaining()];
                 buffer.get(packet);
-                receiver.accept(from, packet);
+                receiver.accept(sender, packet);
             }
         } catch (IOException e) {
             // The exception may only mean that an earlier outgoing packet was undeliverable.
@@ -158,15 +160,15 @@ final class Sockets implements Wire, AutoCloseable {
         }
     }
 
-    private void accept(Function<Message, @Nullable Message> answering) {
+    private void accept(Function<Message, @Nullable Message> handler) {
         try {
-            SocketChannel channel = connections.accept();
+            SocketChannel channel = tcpChannel.accept();
             if (channel != null) {
-                exchanges.answer(channel, answering);
+                exchanges.acceptConnection(channel, handler);
             }
         } catch (IOException e) {
             LOG.debug("gossip: failed to accept a connection", e);
-            SelectionKey key = connections.keyFor(selector);
+            SelectionKey key = tcpChannel.keyFor(selector);
             key.interestOps(0); // Back off, because the process may be out of file descriptors.
             schedule(SECOND, () -> key.interestOps(SelectionKey.OP_ACCEPT));
         }
@@ -189,21 +191,21 @@ final class Sockets implements Wire, AutoCloseable {
     }
 
     @Override
-    public void send(InetSocketAddress to, byte[] packet) {
+    public void send(InetSocketAddress recipient, byte[] packet) {
         try {
-            packets.send(ByteBuffer.wrap(packet), to);
+            udpChannel.send(ByteBuffer.wrap(packet), recipient);
         } catch (IOException | RuntimeException e) {
             // Sending to an IPv6 address throws a RuntimeException if this host has no IPv6 support.
-            LOG.debug("gossip: {} cannot be reached", to, e); // Treat this as packet loss.
+            LOG.debug("gossip: {} cannot be reached", recipient, e); // Treat this as packet loss.
         }
     }
 
     @Override
-    public void request(InetSocketAddress to, Message message, Consumer<@Nullable Message> answer) {
+    public void request(InetSocketAddress recipient, Message message, Consumer<@Nullable Message> callback) {
         try {
-            exchanges.ask(to, message, answer);
+            exchanges.sendRequest(recipient, message, callback);
         } catch (IOException e) {
-            execute(() -> answer.accept(null));
+            execute(() -> callback.accept(null));
         }
     }
 
@@ -222,8 +224,8 @@ final class Sockets implements Wire, AutoCloseable {
         for (SelectionKey key : selector.keys()) {
             key.channel().close();
         }
-        packets.close();
-        connections.close();
+        udpChannel.close();
+        tcpChannel.close();
         selector.close();
     }
 }

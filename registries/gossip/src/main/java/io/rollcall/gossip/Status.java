@@ -15,9 +15,9 @@ enum Status {
     LEFT;
 
     /** The statuses, indexed by their number in the protocol. */
-    static final List<Status> NUMBERED = List.of(values());
+    static final List<Status> BY_NUMBER = List.of(values());
 
-    boolean isHere() {
+    boolean isLive() {
         return this == ALIVE || this == SUSPECT;
     }
 }

@@ -63,7 +63,8 @@ final class StreamExchanges {
      * @param callback receives the response, or null if no response arrives
      * @throws IOException if the connection cannot be opened. The callback is not called in that case
      */
-    void ask(InetSocketAddress address, Message request, Consumer<@Nullable Message> callback) throws IOException {
+    void sendRequest(InetSocketAddress address, Message request, Consumer<@Nullable Message> callback)
+            throws IOException {
         SocketChannel channel = SocketChannel.open();
         try {
             Exchange exchange = new OutboundExchange(channel, streams.write(request), callback);
@@ -82,7 +83,7 @@ final class StreamExchanges {
      *
      * @param handler returns the response to the request, or null for no response
      */
-    void answer(SocketChannel channel, Function<Message, @Nullable Message> handler) throws IOException {
+    void acceptConnection(SocketChannel channel, Function<Message, @Nullable Message> handler) throws IOException {
         openExchanges.add(new InboundExchange(channel, handler));
         if (openExchanges.size() > MAX_STREAMS) {
             findOldestInbound().ifPresent(Exchange::close);
@@ -90,7 +91,7 @@ final class StreamExchanges {
     }
 
     /** Closes the exchanges that have timed out. */
-    void expire() {
+    void closeExpired() {
         long now = clock.nanoTime();
         for (Exchange exchange : List.copyOf(openExchanges)) {
             if (now - exchange.startNanos > TIMEOUT.toNanos()) {

@@ -29,24 +29,26 @@ record Streams(Keyring keys) {
     private static final int ENCRYPTED = 10;
     private static final int ERROR_RESPONSE = 13;
     /** The size of the encryption header, which holds the message type and the length. */
-    private static final int HEAD = 5;
+    private static final int HEADER_BYTES = 5;
 
     byte[] write(Message message) {
-        byte[] plain = encode(message);
-        byte[] packed = Struct.message(Packets.COMPRESSED)
+        byte[] rawBytes = encode(message);
+        byte[] compressedBytes = Struct.message(Packets.COMPRESSED)
                 .with("Algo", 0)
-                .with("Buf", Lzw.compress(plain))
+                .with("Buf", Lzw.compress(rawBytes))
                 .encode();
-        byte[] shorter = packed.length < plain.length ? packed : plain;
+        byte[] payload = compressedBytes.length < rawBytes.length ? compressedBytes : rawBytes;
         if (keys.isEmpty()) {
-            return shorter;
+            return payload;
         }
-        int length = Keyring.OVERHEAD + shorter.length;
-        byte[] head =
-                ByteBuffer.allocate(HEAD).put((byte) ENCRYPTED).putInt(length).array();
-        return ByteBuffer.allocate(HEAD + length)
-                .put(head)
-                .put(keys.encrypt(shorter, head))
+        int length = Keyring.OVERHEAD + payload.length;
+        byte[] header = ByteBuffer.allocate(HEADER_BYTES)
+                .put((byte) ENCRYPTED)
+                .putInt(length)
+                .array();
+        return ByteBuffer.allocate(HEADER_BYTES + length)
+                .put(header)
+                .put(keys.encrypt(payload, header))
                 .array();
     }
 
@@ -55,11 +57,11 @@ record Streams(Keyring keys) {
             return encode(state);
         } else if (message instanceof User user) {
             byte[] content = user.content();
-            byte[] head = Struct.message(Messages.USER)
+            byte[] header = Struct.message(Messages.USER)
                     .with("UserMsgLen", content.length)
                     .encode();
-            return ByteBuffer.allocate(head.length + content.length)
-                    .put(head)
+            return ByteBuffer.allocate(header.length + content.length)
+                    .put(header)
                     .put(content)
                     .array();
         }
@@ -73,10 +75,11 @@ record Streams(Keyring keys) {
                 .with("Nodes", state.members().size())
                 .with("UserStateLen", state.userState().length)
                 .encode());
-        for (MemberState known : state.members()) {
-            byte[] struct = known.member()
+        for (MemberState memberState : state.members()) {
+            byte[] struct = memberState
+                    .member()
                     .struct(0, "Name")
-                    .with("State", Status.NUMBERED.indexOf(known.status()))
+                    .with("State", Status.BY_NUMBER.indexOf(memberState.status()))
                     .encode();
             out.write(struct, 1, struct.length - 1); // Member entries have no type byte.
         }
@@ -90,36 +93,36 @@ record Streams(Keyring keys) {
      * @throws BufferUnderflowException if the message is incomplete
      * @throws IllegalArgumentException if the message is malformed or is not encrypted with one of the keys
      */
-    Message read(ByteBuffer received) {
-        ByteBuffer in = keys.isEmpty() ? received : decrypt(received);
+    Message read(ByteBuffer buffer) {
+        ByteBuffer in = keys.isEmpty() ? buffer : decrypt(buffer);
         if (Packets.peek(in) == Packets.COMPRESSED) {
             in = ByteBuffer.wrap(Packets.decompress(in, MAX_LENGTH));
         }
         return switch (Packets.peek(in)) {
-            case PUSH_PULL -> pushPull(in);
+            case PUSH_PULL -> readPushPull(in);
             case ERROR_RESPONSE ->
-                new ErrorResponse(Untrusted.line(new String(head(in).bytes("Error", 1 << 10), UTF_8)));
-            case Messages.USER -> new User(bytes(in, head(in).number("UserMsgLen")));
+                new ErrorResponse(Untrusted.line(new String(readHeader(in).bytes("Error", 1 << 10), UTF_8)));
+            case Messages.USER -> new User(readBytes(in, readHeader(in).number("UserMsgLen")));
             default -> Messages.decode(in);
         };
     }
 
-    private ByteBuffer decrypt(ByteBuffer received) {
-        byte[] head = new byte[HEAD];
-        if (Packets.peek(received) != ENCRYPTED) {
+    private ByteBuffer decrypt(ByteBuffer buffer) {
+        byte[] header = new byte[HEADER_BYTES];
+        if (Packets.peek(buffer) != ENCRYPTED) {
             throw new IllegalArgumentException("stream: not encrypted");
         }
-        received.get(head);
+        buffer.get(header);
         return ByteBuffer.wrap(
-                keys.decrypt(bytes(received, ByteBuffer.wrap(head).getInt(1)), head));
+                keys.decrypt(readBytes(buffer, ByteBuffer.wrap(header).getInt(1)), header));
     }
 
-    private static Struct head(ByteBuffer in) {
+    private static Struct readHeader(ByteBuffer in) {
         in.get();
         return Struct.read(in);
     }
 
-    private static byte[] bytes(ByteBuffer in, long length) {
+    private static byte[] readBytes(ByteBuffer in, long length) {
         if (length < 0 || length > MAX_LENGTH) {
             throw new IllegalArgumentException("stream: " + length + " bytes (expected: <= " + MAX_LENGTH + ")");
         }
@@ -131,20 +134,21 @@ record Streams(Keyring keys) {
         return bytes;
     }
 
-    private static PushPull pushPull(ByteBuffer in) {
-        Struct head = head(in);
+    private static PushPull readPushPull(ByteBuffer in) {
+        Struct header = readHeader(in);
         List<MemberState> members = new ArrayList<>();
-        for (long left = head.number("Nodes"); left > 0; left--) {
+        for (long remainingCount = header.number("Nodes"); remainingCount > 0; remainingCount--) {
             Struct member = Struct.read(in);
             long status = member.number("State");
-            if (status >= Status.NUMBERED.size()) {
+            if (status >= Status.BY_NUMBER.size()) {
                 throw new IllegalArgumentException("State: " + status);
             }
-            MemberState known = new MemberState(Messages.alive(member, "Name"), Status.NUMBERED.get((int) status));
+            MemberState memberState =
+                    new MemberState(Messages.decodeAlive(member, "Name"), Status.BY_NUMBER.get((int) status));
             if (members.size() < Membership.MAX_MEMBERS) {
-                members.add(known);
+                members.add(memberState);
             }
         }
-        return new PushPull(head.flag("Join"), members, bytes(in, head.number("UserStateLen")));
+        return new PushPull(header.flag("Join"), members, readBytes(in, header.number("UserStateLen")));
     }
 }

@@ -48,12 +48,12 @@ record Struct(Map<?, ?> fields) {
         }
     }
 
-    private <T> T field(String name, Class<T> type, T absent) {
+    private <T> T field(String name, Class<T> type, T defaultValue) {
         Object value = fields.get(name);
         if (value != null && !type.isInstance(value)) {
             throw new IllegalArgumentException(name + ": " + value.getClass());
         }
-        return value == null ? absent : type.cast(value);
+        return value == null ? defaultValue : type.cast(value);
     }
 
     byte[] bytes(String name, int maxLength) {

@@ -10,9 +10,9 @@ import java.util.Set;
  */
 final class Suspicion {
     private final Set<String> accusers = new HashSet<>();
-    private final int awaited;
-    private final Duration least;
-    private final Duration most;
+    private final int expectedConfirmations;
+    private final Duration minTimeout;
+    private final Duration maxTimeout;
 
     /**
      * Starts a suspicion.
@@ -21,23 +21,23 @@ final class Suspicion {
      */
     Suspicion(String accuser, GossipTiming timing, int members) {
         accusers.add(accuser);
-        int others = timing.suspicion() - 2;
-        this.awaited = members - 2 < others ? 0 : others;
-        this.least = timing.minSuspicion(members);
-        this.most = timing.maxSuspicion(members);
+        int confirmations = timing.suspicionMultiplier() - 2;
+        this.expectedConfirmations = members - 2 < confirmations ? 0 : confirmations;
+        this.minTimeout = timing.minSuspicion(members);
+        this.maxTimeout = timing.maxSuspicion(members);
     }
 
     /** Records a confirmation by another member. Returns true if the confirmation is new and should be gossiped. */
     boolean confirm(String accuser) {
-        return accusers.size() <= awaited && accusers.add(accuser);
+        return accusers.size() <= expectedConfirmations && accusers.add(accuser);
     }
 
     /** Returns the current timeout, measured from the start of the suspicion. */
-    Duration length() {
-        if (awaited == 0) {
-            return least;
+    Duration timeout() {
+        if (expectedConfirmations == 0) {
+            return minTimeout;
         }
-        double share = Math.log(accusers.size()) / Math.log(awaited + 1);
-        return most.minus(GossipTiming.times(most.minus(least), share));
+        double fraction = Math.log(accusers.size()) / Math.log(expectedConfirmations + 1);
+        return maxTimeout.minus(GossipTiming.multiply(maxTimeout.minus(minTimeout), fraction));
     }
 }

@@ -40,7 +40,7 @@ final class Tags {
      * The magic byte that precedes tags. If this byte is missing, the metadata is in the format of Serf's first
      * protocol version and contains only a role name.
      */
-    private static final int PREFIX = 255;
+    private static final int MAGIC_BYTE = 255;
     /** The maximum number of metadata entries in tags. Larger instances are fetched through {@link DetailsFetcher}. */
     private static final int MAX_METADATA = 32;
 
@@ -55,9 +55,10 @@ final class Tags {
         if (instances.isEmpty()) {
             return encode(Map.of());
         }
-        byte[] whole = instances.size() == 1 ? whole(instances.iterator().next(), host(member)) : null;
-        if (whole != null && whole.length <= Messages.MAX_META) {
-            return whole;
+        byte[] inlineTags =
+                instances.size() == 1 ? encodeInline(instances.iterator().next(), host(member)) : null;
+        if (inlineTags != null && inlineTags.length <= Messages.MAX_META) {
+            return inlineTags;
         }
         String revision = DetailsFetcher.revision(instances);
         String services = instances.stream()
@@ -65,11 +66,11 @@ final class Tags {
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(","));
-        byte[] names = encode(new TreeMap<>(Map.of(SERVICE, services, DETAILS, revision)));
-        return names.length <= Messages.MAX_META ? names : encode(Map.of(DETAILS, revision));
+        byte[] summaryTags = encode(new TreeMap<>(Map.of(SERVICE, services, DETAILS, revision)));
+        return summaryTags.length <= Messages.MAX_META ? summaryTags : encode(Map.of(DETAILS, revision));
     }
 
-    private static byte @Nullable [] whole(ServiceInstance instance, String host) {
+    private static byte @Nullable [] encodeInline(ServiceInstance instance, String host) {
         Map<String, String> tags = new TreeMap<>(instance.metadata());
         if (tags.size() > MAX_METADATA || tags.keySet().stream().anyMatch(FIELDS::contains)) {
             return null;
@@ -77,29 +78,32 @@ final class Tags {
         tags.put(SERVICE, instance.service());
         tags.put(PORT, Integer.toString(instance.port()));
         tags.put(ID, instance.id());
-        put(tags, HOST, instance.host(), host);
-        put(tags, SECURE, instance.secure(), false);
-        put(tags, STATUS, instance.status(), InstanceStatus.UP);
-        put(tags, GENERATION, instance.generation(), 0L);
-        put(tags, REGISTERED, instance.registeredAt(), 0L);
+        putUnlessDefault(tags, HOST, instance.host(), host);
+        putUnlessDefault(tags, SECURE, instance.secure(), false);
+        putUnlessDefault(tags, STATUS, instance.status(), InstanceStatus.UP);
+        putUnlessDefault(tags, GENERATION, instance.generation(), 0L);
+        putUnlessDefault(tags, REGISTERED, instance.registeredAt(), 0L);
         return encode(tags);
     }
 
-    private static void put(Map<String, String> tags, String name, Object value, Object absent) {
-        if (!value.equals(absent)) {
+    private static void putUnlessDefault(Map<String, String> tags, String name, Object value, Object defaultValue) {
+        if (!value.equals(defaultValue)) {
             tags.put(name, value.toString());
         }
     }
 
     private static byte[] encode(Map<String, String> tags) {
         byte[] map = MsgPack.write(tags);
-        return ByteBuffer.allocate(1 + map.length).put((byte) PREFIX).put(map).array();
+        return ByteBuffer.allocate(1 + map.length)
+                .put((byte) MAGIC_BYTE)
+                .put(map)
+                .array();
     }
 
     /** Decodes the tags of a member. Returns an empty map if the metadata does not contain tags. */
     static Map<String, String> read(byte[] meta) {
         Map<String, String> tags = new TreeMap<>();
-        if (meta.length > 0 && (meta[0] & 0xff) == PREFIX) {
+        if (meta.length > 0 && (meta[0] & 0xff) == MAGIC_BYTE) {
             Struct.read(ByteBuffer.wrap(meta, 1, meta.length - 1)).fields().forEach((key, value) -> {
                 if (value instanceof byte[] text) {
                     // Most tags are identical across the cluster, so interning them saves memory.
@@ -115,19 +119,19 @@ final class Tags {
      *
      * @throws IllegalArgumentException if the instance is invalid
      */
-    static ServiceInstance instance(Map<String, String> tags, Member member) {
-        ServiceInstance.Builder instance = ServiceInstance.named(tags.getOrDefault(SERVICE, ""))
+    static ServiceInstance toInstance(Map<String, String> tags, Member member) {
+        ServiceInstance.Builder builder = ServiceInstance.named(tags.getOrDefault(SERVICE, ""))
                 .id(Objects.requireNonNullElseGet(tags.get(ID), () -> ForeignInstance.id(member.name())))
                 .host(tags.getOrDefault(HOST, host(member.address())))
-                .port((int) number(tags, PORT))
+                .port((int) parseLong(tags, PORT))
                 .secure(Boolean.parseBoolean(tags.get(SECURE)))
                 .status(status(tags.getOrDefault(STATUS, "UP")))
-                .generation(number(tags, GENERATION))
-                .registeredAt(number(tags, REGISTERED));
+                .generation(parseLong(tags, GENERATION))
+                .registeredAt(parseLong(tags, REGISTERED));
         Map<String, String> metadata = new TreeMap<>(tags);
         metadata.keySet().removeAll(FIELDS);
-        ForeignInstance.addMetadata(metadata, instance);
-        return instance.build();
+        ForeignInstance.addMetadata(metadata, builder);
+        return builder.build();
     }
 
     private static String host(InetSocketAddress member) {
@@ -142,7 +146,7 @@ final class Tags {
         }
     }
 
-    private static long number(Map<String, String> tags, String name) {
+    private static long parseLong(Map<String, String> tags, String name) {
         String value = tags.getOrDefault(name, "0");
         if (!value.matches("[0-9]{1,18}")) {
             throw new IllegalArgumentException(name + ": not a number (expected: digits)");

@@ -26,8 +26,8 @@ interface Wire {
     }
 
     /** Sends a packet without a delivery guarantee. */
-    void send(InetSocketAddress to, byte[] packet);
+    void send(InetSocketAddress recipient, byte[] packet);
 
     /** Sends a message over a stream. The callback receives the response, or null after a failure or timeout. */
-    void request(InetSocketAddress to, Message message, Consumer<@Nullable Message> answer);
+    void request(InetSocketAddress recipient, Message message, Consumer<@Nullable Message> callback);
 }

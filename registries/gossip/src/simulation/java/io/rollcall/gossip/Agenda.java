@@ -6,16 +6,16 @@ import java.util.PriorityQueue;
 public final class Agenda {
     private final PriorityQueue<Entry> entries = new PriorityQueue<>();
     private long now;
-    private long numbers;
+    private long nextSequence;
 
     /** Creates an empty scheduler at time 0. */
     public Agenda() {}
 
-    private record Entry(long due, long number, Runnable task) implements Comparable<Entry> {
+    private record Entry(long dueNanos, long sequence, Runnable task) implements Comparable<Entry> {
         @Override
         public int compareTo(Entry other) {
-            int byTime = Long.compare(due, other.due);
-            return byTime == 0 ? Long.compare(number, other.number) : byTime;
+            int byTime = Long.compare(dueNanos, other.dueNanos);
+            return byTime == 0 ? Long.compare(sequence, other.sequence) : byTime;
         }
     }
 
@@ -25,21 +25,21 @@ public final class Agenda {
     }
 
     /**
-     * Schedules a task after {@code delay} nanoseconds. Tasks that are due at the same time run in the order in which
+     * Schedules a task after {@code delayNanos} nanoseconds. Tasks that are due at the same time run in the order in which
      * they were added.
      */
-    public void add(long delay, Runnable task) {
-        entries.add(new Entry(now + Math.max(0, delay), numbers++, task));
+    public void add(long delayNanos, Runnable task) {
+        entries.add(new Entry(now + Math.max(0, delayNanos), nextSequence++, task));
     }
 
-    /** Advances the time by {@code duration} nanoseconds, and runs each task when it becomes due. */
-    public void pass(long duration) {
-        long end = now + duration;
-        for (Entry next = entries.peek(); next != null && next.due <= end; next = entries.peek()) {
+    /** Advances the time by {@code durationNanos} nanoseconds, and runs each task when it becomes due. */
+    public void advance(long durationNanos) {
+        long endNanos = now + durationNanos;
+        for (Entry entry = entries.peek(); entry != null && entry.dueNanos <= endNanos; entry = entries.peek()) {
             entries.remove();
-            now = next.due;
-            next.task.run();
+            now = entry.dueNanos;
+            entry.task.run();
         }
-        now = end;
+        now = endNanos;
     }
 }

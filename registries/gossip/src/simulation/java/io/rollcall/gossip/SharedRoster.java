@@ -12,39 +12,39 @@ import org.jspecify.annotations.Nullable;
 final class SharedRoster extends Roster {
     private static final int NONE = -1;
 
-    private final Roster common;
-    private final Map<String, Integer> commonPlaces;
+    private final Roster baseRoster;
+    private final Map<String, Integer> baseIndexes;
     private final Map<Integer, Member> members = new HashMap<>();
-    private final Map<String, Integer> places = new HashMap<>();
+    private final Map<String, Integer> indexByName = new HashMap<>();
     private int size;
 
     /**
-     * Creates a roster on top of {@code common}.
+     * Creates a roster on top of {@code baseRoster}.
      *
-     * @param commonPlaces the index of each member in {@code common}
+     * @param baseIndexes the index of each member in {@code baseRoster}
      */
-    SharedRoster(Roster common, Map<String, Integer> commonPlaces) {
-        this.common = common;
-        this.commonPlaces = commonPlaces;
-        this.size = common.size();
+    SharedRoster(Roster baseRoster, Map<String, Integer> baseIndexes) {
+        this.baseRoster = baseRoster;
+        this.baseIndexes = baseIndexes;
+        this.size = baseRoster.size();
     }
 
-    private int place(String name) {
-        Integer own = places.get(name);
-        return own != null ? own : commonPlaces.getOrDefault(name, NONE);
+    private int findIndex(String name) {
+        Integer localIndex = indexByName.get(name);
+        return localIndex != null ? localIndex : baseIndexes.getOrDefault(name, NONE);
     }
 
     @Override
     @Nullable
     Member findByName(String name) {
-        int place = place(name);
-        return place == NONE ? null : get(place);
+        int index = findIndex(name);
+        return index == NONE ? null : get(index);
     }
 
     @Override
-    public Member get(int place) {
-        Member own = members.get(place);
-        return own != null ? own : Objects.requireNonNull(common.get(place));
+    public Member get(int index) {
+        Member localMember = members.get(index);
+        return localMember != null ? localMember : Objects.requireNonNull(baseRoster.get(index));
     }
 
     @Override
@@ -54,21 +54,21 @@ final class SharedRoster extends Roster {
 
     @Override
     void put(Member member) {
-        int place = place(member.name());
-        if (place == NONE) {
-            place = size++;
-            places.put(member.name(), place);
+        int index = findIndex(member.name());
+        if (index == NONE) {
+            index = size++;
+            indexByName.put(member.name(), index);
         }
-        members.put(place, member);
+        members.put(index, member);
     }
 
     @Override
     void remove(String name) {
-        int place = place(name);
-        Member last = get(--size);
-        members.put(place, last);
-        places.put(last.name(), place);
+        int index = findIndex(name);
+        Member lastMember = get(--size);
+        members.put(index, lastMember);
+        indexByName.put(lastMember.name(), index);
         members.remove(size);
-        places.put(name, NONE);
+        indexByName.put(name, NONE);
     }
 }

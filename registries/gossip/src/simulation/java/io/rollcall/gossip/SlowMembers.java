@@ -17,50 +17,50 @@ import java.util.Set;
  * of CPU time.
  *
  * @param falseAlarms the number of times that a healthy member declared another healthy member dead
- * @param noticed for each killed member, the seconds until another member knew that it was dead
+ * @param detectionTimes for each killed member, the seconds until another member knew that it was dead
  */
-public record SlowMembers(int falseAlarms, List<Double> noticed) {
+public record SlowMembers(int falseAlarms, List<Double> detectionTimes) {
     private static final int MEMBERS = 100;
-    private static final int KILLS_IN_A_FLEET = 5;
-    private static final Duration BETWEEN_KILLS = Duration.ofSeconds(30);
+    private static final int KILLS_PER_FLEET = 5;
+    private static final Duration KILL_INTERVAL = Duration.ofSeconds(30);
 
     /**
      * Runs the simulation.
      *
-     * @param slow the number of slow members
+     * @param slowCount the number of slow members
      */
-    public static SlowMembers in(int fleets, int slow, boolean lifeguard, long seed) {
+    public static SlowMembers simulate(int fleets, int slowCount, boolean lifeguard, long seed) {
         Random random = new Random(seed);
         int falseAlarms = 0;
-        List<Double> noticed = new ArrayList<>();
+        List<Double> detectionTimes = new ArrayList<>();
         for (int i = 0; i < fleets; i++) {
             VirtualNetwork network = new VirtualNetwork(
                     random.nextLong(), lifeguard ? GossipTiming.LAN : withoutLifeguard(GossipTiming.LAN));
-            List<Node> fleet = network.established(MEMBERS);
-            network.pass(Duration.ofSeconds(2));
-            fleet.subList(0, slow).forEach(node -> slowDown(node, random));
-            List<Node> well = fleet.subList(slow, MEMBERS);
+            List<Node> fleet = network.createCluster(MEMBERS);
+            network.advance(Duration.ofSeconds(2));
+            fleet.subList(0, slowCount).forEach(node -> slowDown(node, random));
+            List<Node> healthyNodes = fleet.subList(slowCount, MEMBERS);
             Map<String, Long> deaths = new HashMap<>();
-            for (Node killed : well.subList(0, KILLS_IN_A_FLEET)) {
-                network.pass(BETWEEN_KILLS);
-                killed.kill();
-                deaths.put(killed.name, network.now());
+            for (Node victim : healthyNodes.subList(0, KILLS_PER_FLEET)) {
+                network.advance(KILL_INTERVAL);
+                victim.kill();
+                deaths.put(victim.name, network.now());
             }
-            network.pass(BETWEEN_KILLS);
-            falseAlarms += falseAlarms(well, deaths, noticed);
+            network.advance(KILL_INTERVAL);
+            falseAlarms += falseAlarms(healthyNodes, deaths, detectionTimes);
         }
-        return new SlowMembers(falseAlarms, noticed);
+        return new SlowMembers(falseAlarms, detectionTimes);
     }
 
     /** Returns the timing of plain SWIM, as a baseline. */
     private static GossipTiming withoutLifeguard(GossipTiming timing) {
         return new GossipTiming(
-                timing.probe(),
+                timing.probeInterval(),
                 timing.probeTimeout(),
-                timing.suspicion(),
-                timing.gossip(),
-                timing.gossipTo(),
-                timing.exchange(),
+                timing.suspicionMultiplier(),
+                timing.gossipInterval(),
+                timing.fanout(),
+                timing.exchangeInterval(),
                 timing.indirectProbes(),
                 timing.retransmissions(),
                 timing.gossipToDead(),
@@ -68,17 +68,17 @@ public record SlowMembers(int falseAlarms, List<Double> noticed) {
     }
 
     private static void slowDown(Node node, Random random) {
-        Duration waiting = Duration.ofMillis(1_000 + random.nextInt(31_000));
-        node.slowDown(waiting);
-        node.schedule(waiting.plusSeconds(1), () -> slowDown(node, random));
+        Duration delay = Duration.ofMillis(1_000 + random.nextInt(31_000));
+        node.slowDown(delay);
+        node.schedule(delay.plusSeconds(1), () -> slowDown(node, random));
     }
 
-    private static int falseAlarms(List<Node> well, Map<String, Long> deaths, List<Double> noticed) {
+    private static int falseAlarms(List<Node> healthyNodes, Map<String, Long> deaths, List<Double> detectionTimes) {
         Set<String> names = new HashSet<>();
-        well.forEach(node -> names.add(node.name));
+        healthyNodes.forEach(node -> names.add(node.name));
         Set<String> alarms = new HashSet<>();
-        Map<String, Long> first = new HashMap<>();
-        for (Node observer : well) {
+        Map<String, Long> detectionNanos = new HashMap<>();
+        for (Node observer : healthyNodes) {
             for (Change change : observer.changes) {
                 if (change.status() != Status.DEAD || !names.contains(change.member())) {
                     continue;
@@ -87,11 +87,11 @@ public record SlowMembers(int falseAlarms, List<Double> noticed) {
                 if (change.time() < death) {
                     alarms.add(change.member() + " " + change.incarnation());
                 } else {
-                    first.merge(change.member(), change.time() - death, Math::min);
+                    detectionNanos.merge(change.member(), change.time() - death, Math::min);
                 }
             }
         }
-        first.values().forEach(nanos -> noticed.add(nanos / 1e9));
+        detectionNanos.values().forEach(nanos -> detectionTimes.add(nanos / 1e9));
         return alarms.size();
     }
 }

@@ -35,7 +35,7 @@ final class VirtualNetwork {
     private final Randomness randomness;
     private final GossipTiming timing;
     private final List<String> keys;
-    private double loss;
+    private double lossRate;
     private BiPredicate<Node, Node> isCut = (from, to) -> false;
     private long bytes;
 
@@ -65,25 +65,25 @@ final class VirtualNetwork {
         final Gossip gossip;
         final List<Change> changes = new ArrayList<>();
         private final Streams streams;
-        private @Nullable InetSocketAddress unsupported;
+        private @Nullable InetSocketAddress unsupportedAddress;
         private int failures;
         private boolean isKilled;
-        private long stillUntil = time.now();
-        private long slowUntil = time.now();
+        private long pauseEndNanos = time.now();
+        private long slowdownEndNanos = time.now();
 
-        private Node(String name, int number, Roster known) {
+        private Node(String name, int number, Roster roster) {
             this.name = name;
             this.number = number;
             this.address = address(number);
-            Keyring own = new Keyring(keys);
-            this.streams = new Streams(own);
+            Keyring keyring = new Keyring(keys);
+            this.streams = new Streams(keyring);
             this.gossip = new Gossip(new Gossip.Parts(
                     self(name, address),
-                    known,
+                    roster,
                     timing,
                     this,
                     randomness,
-                    own,
+                    keyring,
                     address(1)::equals,
                     member -> changes.add(new Change(member.name(), member.incarnation(), member.status(), time.now())),
                     () -> {}));
@@ -97,9 +97,9 @@ final class VirtualNetwork {
         /** Schedules a task. If the process is paused, the task runs late. */
         private void run(long delay, Runnable task) {
             time.add(delay, () -> {
-                long left = stillUntil - time.now();
-                if (left > 0) {
-                    run(left, task);
+                long remainingNanos = pauseEndNanos - time.now();
+                if (remainingNanos > 0) {
+                    run(remainingNanos, task);
                 } else if (!isKilled) {
                     try {
                         task.run();
@@ -116,70 +116,70 @@ final class VirtualNetwork {
         }
 
         /** Returns the remaining delay for the messages of this member, in nanoseconds. */
-        private long held() {
-            return Math.max(0, slowUntil - time.now());
+        private long messageDelayNanos() {
+            return Math.max(0, slowdownEndNanos - time.now());
         }
 
         @Override
-        public void send(InetSocketAddress to, byte[] packet) {
-            if (to.equals(unsupported)) {
+        public void send(InetSocketAddress recipient, byte[] packet) {
+            if (recipient.equals(unsupportedAddress)) {
                 throw new UnsupportedAddressTypeException();
             }
             bytes += packet.length;
-            Node receiver = nodes.get(to);
-            if (receiver != null && !isCut.test(this, receiver) && randomness.nextDouble() >= loss) {
-                receiver.run(held() + LATENCY.toNanos(), () -> receiver.receive(address, packet));
+            Node receiver = nodes.get(recipient);
+            if (receiver != null && !isCut.test(this, receiver) && randomness.nextDouble() >= lossRate) {
+                receiver.run(messageDelayNanos() + LATENCY.toNanos(), () -> receiver.receive(address, packet));
             }
         }
 
-        private void receive(InetSocketAddress from, byte[] packet) {
-            if (held() > 0) {
-                run(held(), () -> gossip.receive(from, packet));
+        private void receive(InetSocketAddress sender, byte[] packet) {
+            if (messageDelayNanos() > 0) {
+                run(messageDelayNanos(), () -> gossip.receive(sender, packet));
             } else {
-                gossip.receive(from, packet);
+                gossip.receive(sender, packet);
             }
         }
 
         @Override
-        public void request(InetSocketAddress to, Message message, Consumer<@Nullable Message> answer) {
-            Node receiver = nodes.get(to);
+        public void request(InetSocketAddress recipient, Message message, Consumer<@Nullable Message> callback) {
+            Node receiver = nodes.get(recipient);
             if (receiver == null
                     || receiver.isKilled
-                    || receiver.stillUntil > time.now()
-                    || held() + receiver.held() > 0
+                    || receiver.pauseEndNanos > time.now()
+                    || messageDelayNanos() + receiver.messageDelayNanos() > 0
                     || isCut.test(this, receiver)
                     || isCut.test(receiver, this)) {
-                schedule(STREAM_TIMEOUT, () -> answer.accept(null));
+                schedule(STREAM_TIMEOUT, () -> callback.accept(null));
                 return;
             }
-            Message request = receiver.transmitted(message);
+            Message request = receiver.encodeAndDecode(message);
             receiver.schedule(LATENCY, () -> {
-                Message reply = receiver.gossip.answer(request);
-                schedule(LATENCY, () -> answer.accept(reply == null ? null : transmitted(reply)));
+                Message reply = receiver.gossip.handleRequest(request);
+                schedule(LATENCY, () -> callback.accept(reply == null ? null : encodeAndDecode(reply)));
             });
         }
 
-        private Message transmitted(Message message) {
+        private Message encodeAndDecode(Message message) {
             return nodes.size() > MAX_ENCODED_MEMBERS ? message : streams.read(ByteBuffer.wrap(streams.write(message)));
         }
 
         /** Returns the names of the members that this member considers live, including itself. */
-        List<String> sees() {
+        List<String> liveMembers() {
             return gossip.members().all().stream()
-                    .filter(Member::isHere)
+                    .filter(Member::isLive)
                     .map(Member::name)
                     .sorted()
                     .toList();
         }
 
         /** Returns the latest known metadata of {@code member} in hexadecimal. */
-        String lastWordOf(String member) {
-            Member known = gossip.members().get(member);
-            return known == null ? "" : HexFormat.of().formatHex(known.said().meta());
+        String metadataOf(String member) {
+            Member state = gossip.members().get(member);
+            return state == null ? "" : HexFormat.of().formatHex(state.aliveMessage().meta());
         }
 
         /** Returns how many times this member observed another member change to {@code status}. */
-        long notices(Status status) {
+        long countChanges(Status status) {
             return changes.stream().filter(change -> change.status() == status).count();
         }
 
@@ -188,8 +188,8 @@ final class VirtualNetwork {
         }
 
         /** Makes every send to {@code other} throw, as sending to an IPv6 address does on a host without IPv6. */
-        void cannotSendTo(Node other) {
-            unsupported = other.address;
+        void failSendsTo(Node other) {
+            unsupportedAddress = other.address;
         }
 
         /** Returns the number of tasks that failed because a send threw an exception. */
@@ -198,13 +198,13 @@ final class VirtualNetwork {
         }
 
         /** Pauses the process for the given duration. */
-        void standStill(Duration duration) {
-            stillUntil = time.now() + duration.toNanos();
+        void pause(Duration duration) {
+            pauseEndNanos = time.now() + duration.toNanos();
         }
 
         /** Delays all messages to and from this member for the given duration. Its timers keep running. */
         void slowDown(Duration duration) {
-            slowUntil = time.now() + duration.toNanos();
+            slowdownEndNanos = time.now() + duration.toNanos();
         }
 
         @Override
@@ -254,9 +254,9 @@ final class VirtualNetwork {
 
     /** Kills a member, and starts a new process with its name and address. */
     Node restart(Node node) {
-        Node next = restartAlone(node);
-        join(next);
-        return next;
+        Node newNode = restartAlone(node);
+        join(newNode);
+        return newNode;
     }
 
     /** Kills a member, and starts a new process with the same name and address that does not join the cluster. */
@@ -266,36 +266,36 @@ final class VirtualNetwork {
     }
 
     /** Starts members sequentially, and waits until all members know each other. */
-    List<Node> fleet(int size) {
+    List<Node> startFleet(int size) {
         List<Node> fleet = new ArrayList<>();
         for (int i = 1; i <= size; i++) {
             fleet.add(start("m%03d".formatted(i)));
-            pass(Duration.ofMillis(20));
+            advance(Duration.ofMillis(20));
         }
-        pass(Duration.ofSeconds(30));
+        advance(Duration.ofSeconds(30));
         return fleet;
     }
 
     /** Creates a cluster whose members already know each other. */
-    List<Node> established(int size) {
-        Roster all = new Roster();
-        Map<String, Integer> places = new HashMap<>();
+    List<Node> createCluster(int size) {
+        Roster roster = new Roster();
+        Map<String, Integer> indexByName = new HashMap<>();
         for (int i = 1; i <= size; i++) {
-            places.put("m" + i, all.size());
-            all.put(Member.alive(self("m" + i, address(i)), time.now()));
+            indexByName.put("m" + i, roster.size());
+            roster.put(Member.alive(self("m" + i, address(i)), time.now()));
         }
         List<Node> fleet = new ArrayList<>();
         for (int i = 1; i <= size; i++) {
-            Node node = new Node("m" + i, i, new SharedRoster(all, places));
+            Node node = new Node("m" + i, i, new SharedRoster(roster, indexByName));
             nodes.put(node.address, node);
             fleet.add(node);
         }
-        fleet.forEach(node -> node.gossip.work());
+        fleet.forEach(node -> node.gossip.startPeriodicTasks());
         return fleet;
     }
 
-    void pass(Duration duration) {
-        time.pass(duration.toNanos());
+    void advance(Duration duration) {
+        time.advance(duration.toNanos());
     }
 
     /** Returns the virtual time in nanoseconds. */
@@ -304,24 +304,24 @@ final class VirtualNetwork {
     }
 
     /** Advances the time until {@code condition} holds, and returns the elapsed time. */
-    Duration until(Duration atMost, BooleanSupplier condition) {
-        long begin = now();
+    Duration advanceUntil(Duration timeout, BooleanSupplier condition) {
+        long startNanos = now();
         while (!condition.getAsBoolean()) {
-            if (now() - begin > atMost.toNanos()) {
-                throw new AssertionError("not within " + atMost);
+            if (now() - startNanos > timeout.toNanos()) {
+                throw new AssertionError("not within " + timeout);
             }
-            pass(Duration.ofMillis(100));
+            advance(Duration.ofMillis(100));
         }
-        return Duration.ofNanos(now() - begin);
+        return Duration.ofNanos(now() - startNanos);
     }
 
     /** Drops the given fraction of all packets. */
-    void lose(double share) {
-        loss = share;
+    void setLossRate(double fraction) {
+        lossRate = fraction;
     }
 
     /** Blocks all traffic between the pairs of members that match {@code isCut}. */
-    void cut(BiPredicate<Node, Node> isCut) {
+    void partition(BiPredicate<Node, Node> isCut) {
         this.isCut = isCut;
     }
 

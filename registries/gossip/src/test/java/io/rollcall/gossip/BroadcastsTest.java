@@ -13,8 +13,8 @@ class BroadcastsTest {
             broadcasts.add("m" + i, new byte[0]);
         }
 
-        assertThat(broadcasts.has("m0")).isFalse();
-        assertThat(broadcasts.has("m1")).isTrue();
-        assertThat(broadcasts.has("m" + Membership.MAX_MEMBERS)).isTrue();
+        assertThat(broadcasts.contains("m0")).isFalse();
+        assertThat(broadcasts.contains("m1")).isTrue();
+        assertThat(broadcasts.contains("m" + Membership.MAX_MEMBERS)).isTrue();
     }
 }

@@ -34,17 +34,18 @@ class CodecTest {
     private static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZg==";
     private static final String OTHER_KEY = "ZmVkY2JhOTg3NjU0MzIxMA==";
     private static final InetSocketAddress ADDRESS = new InetSocketAddress("10.0.0.1", 7946);
-    private static final InetSocketAddress SIX = new InetSocketAddress("2001:db8::7", 7947);
+    private static final InetSocketAddress IPV6_ADDRESS = new InetSocketAddress("2001:db8::7", 7947);
     private static final long SEED = Long.getLong("rollcall.fuzz.seed", 1);
 
     private static Alive alive(int number) {
-        return new Alive(number, "node-" + number, number % 2 == 0 ? ADDRESS : SIX, new byte[] {7}, Alive.VERSIONS);
+        return new Alive(
+                number, "node-" + number, number % 2 == 0 ? ADDRESS : IPV6_ADDRESS, new byte[] {7}, Alive.VERSIONS);
     }
 
     private static List<PacketMessage> messages() {
         return List.of(
                 new Ping(1, "b", ADDRESS, "a"),
-                new IndirectPing(1L << 31, SIX, "b", true, ADDRESS, "a"),
+                new IndirectPing(1L << 31, IPV6_ADDRESS, "b", true, ADDRESS, "a"),
                 new Ack(3),
                 new Nack(4),
                 new Accusation(Status.SUSPECT, 5, "b", "a"),
@@ -64,25 +65,25 @@ class CodecTest {
     void messagesOfAPacketArriveInTheirOrder(Keyring keys) {
         Packets packets = new Packets(keys);
 
-        List<PacketMessage> read = read(
+        List<PacketMessage> decodedMessages = read(
                 packets,
                 packets.write(messages().stream().map(PacketMessage::encode).toList()));
 
-        assertThat(read).isEqualTo(messages());
+        assertThat(decodedMessages).isEqualTo(messages());
     }
 
     @Test
     void checkedAndCompressedPacketIsRead() {
-        byte[] packed = Struct.message(9)
+        byte[] compressedBytes = Struct.message(9)
                 .with("Algo", 0)
                 .with("Buf", Lzw.compress(new Accusation(Status.SUSPECT, 5, "b", "a").encode()))
                 .encode();
         java.util.zip.CRC32 crc = new java.util.zip.CRC32();
-        crc.update(packed);
-        byte[] packet = ByteBuffer.allocate(5 + packed.length)
+        crc.update(compressedBytes);
+        byte[] packet = ByteBuffer.allocate(5 + compressedBytes.length)
                 .put((byte) 12)
                 .putInt((int) crc.getValue())
-                .put(packed)
+                .put(compressedBytes)
                 .array();
         Packets packets = new Packets(new Keyring(List.of()));
 
@@ -97,19 +98,21 @@ class CodecTest {
         Streams streams = new Streams(keys);
         List<MemberState> members = Stream.iterate(1, i -> i + 1)
                 .limit(200)
-                .map(i -> new MemberState(alive(i), Status.NUMBERED.get(i % 4)))
+                .map(i -> new MemberState(alive(i), Status.BY_NUMBER.get(i % 4)))
                 .toList();
-        byte[] sent = streams.write(new PushPull(true, members, "state".getBytes(UTF_8)));
+        byte[] bytes = streams.write(new PushPull(true, members, "state".getBytes(UTF_8)));
 
-        for (int length = 0; length < sent.length; length += 1 + length / 4) {
-            ByteBuffer beginning = ByteBuffer.wrap(sent, 0, length);
-            assertThatThrownBy(() -> streams.read(beginning)).isInstanceOf(BufferUnderflowException.class);
+        for (int length = 0; length < bytes.length; length += 1 + length / 4) {
+            ByteBuffer prefix = ByteBuffer.wrap(bytes, 0, length);
+            assertThatThrownBy(() -> streams.read(prefix)).isInstanceOf(BufferUnderflowException.class);
         }
-        PushPull read = (PushPull) streams.read(ByteBuffer.wrap(sent));
+        PushPull state = (PushPull) streams.read(ByteBuffer.wrap(bytes));
 
-        assertThat(read.join()).isTrue();
-        assertThat(read.userState()).asString(UTF_8).isEqualTo("state");
-        assertThat(read.members()).usingRecursiveFieldByFieldElementComparator().isEqualTo(members);
+        assertThat(state.join()).isTrue();
+        assertThat(state.userState()).asString(UTF_8).isEqualTo("state");
+        assertThat(state.members())
+                .usingRecursiveFieldByFieldElementComparator()
+                .isEqualTo(members);
     }
 
     @ParameterizedTest
@@ -127,29 +130,29 @@ class CodecTest {
     }
 
     @Test
-    void dataThatUnpacksToMoreThanIsAllowedIsRefused() {
-        byte[] packed = Lzw.compress(new byte[10_000_000]);
+    void limitsDecompressedSize() {
+        byte[] compressedBytes = Lzw.compress(new byte[10_000_000]);
 
-        assertThat(packed).hasSizeLessThan(20_000);
-        assertThatThrownBy(() -> Lzw.decompress(packed, 1 << 16)).hasMessageContaining("longer than 65536");
+        assertThat(compressedBytes).hasSizeLessThan(20_000);
+        assertThatThrownBy(() -> Lzw.decompress(compressedBytes, 1 << 16)).hasMessageContaining("longer than 65536");
     }
 
     @Test
     void rejectsPacketsWithoutKeyAndReplays() {
-        byte[] plain = new Ack(1).encode();
+        byte[] plaintext = new Ack(1).encode();
         Packets receiver = new Packets(new Keyring(List.of(OTHER_KEY, KEY)));
-        byte[] packet = new Packets(new Keyring(List.of(KEY))).write(List.of(plain));
+        byte[] packet = new Packets(new Keyring(List.of(KEY))).write(List.of(plaintext));
 
         assertThat(read(receiver, packet)).containsExactly(new Ack(1));
         assertThatThrownBy(() -> read(receiver, packet)).hasMessageContaining("received before");
-        assertThatThrownBy(() -> read(receiver, plain)).hasMessageContaining("not encrypted");
+        assertThatThrownBy(() -> read(receiver, plaintext)).hasMessageContaining("not encrypted");
         assertThatThrownBy(() -> new Packets(new Keyring(List.of(OTHER_KEY)))
-                        .read(new Packets(new Keyring(List.of(KEY))).write(List.of(plain))))
+                        .read(new Packets(new Keyring(List.of(KEY))).write(List.of(plaintext))))
                 .hasMessageContaining("none of the 1 keys");
     }
 
     @Test
-    void keysAreExchangedOneAfterTheOther() {
+    void rotatesKeys() {
         Keyring keys = new Keyring(List.of(KEY));
 
         keys.install(OTHER_KEY);
@@ -162,21 +165,21 @@ class CodecTest {
     }
 
     @Test
-    void refusalIsOneLine() {
-        byte[] refusal = Struct.message(13).with("Error", "not now\n\u2028WARN").encode();
+    void sanitizesErrorResponse() {
+        byte[] error = Struct.message(13).with("Error", "not now\n\u2028WARN").encode();
 
-        assertThat(new Streams(new Keyring(List.of())).read(ByteBuffer.wrap(refusal)))
+        assertThat(new Streams(new Keyring(List.of())).read(ByteBuffer.wrap(error)))
                 .isEqualTo(new ErrorResponse("not now WARN"));
     }
 
     /** Each input is a valid packet with a few bytes changed, removed or repeated. */
     @ParameterizedTest
     @ValueSource(ints = 100_000)
-    void damagedPacketsAreRefusedAndNothingElse(int count) {
+    void rejectsCorruptPacketsCleanly(int count) {
         Packets packets = new Packets(new Keyring(List.of()));
         Streams streams = new Streams(new Keyring(List.of()));
         Random random = new Random(SEED);
-        List<byte[]> whole = Stream.concat(
+        List<byte[]> validPackets = Stream.concat(
                         messages().stream().map(PacketMessage::encode),
                         Stream.of(
                                 packets.write(messages().stream()
@@ -191,16 +194,16 @@ class CodecTest {
                                         .with("Buf", Lzw.compress(alive(3).encode()))
                                         .encode()))
                 .toList();
-        int read = 0;
+        int readCount = 0;
         for (int i = 0; i < count; i++) {
-            byte[] packet = damaged(whole.get(random.nextInt(whole.size())), random);
+            byte[] packet = corrupt(validPackets.get(random.nextInt(validPackets.size())), random);
             try {
                 if (i % 8 == 0) {
                     streams.read(ByteBuffer.wrap(packet));
                 } else {
                     read(packets, packet);
                 }
-                read++;
+                readCount++;
             } catch (IllegalArgumentException | BufferUnderflowException e) {
                 // Most damaged packets are rejected.
             } catch (RuntimeException | Error e) {
@@ -208,22 +211,21 @@ class CodecTest {
                         "-Drollcall.fuzz.seed=" + SEED + ": " + HexFormat.of().formatHex(packet), e);
             }
         }
-        assertThat(read).isBetween(count / 100, count / 2);
+        assertThat(readCount).isBetween(count / 100, count / 2);
     }
 
     @Test
     @Tag("slow")
-    void soAreAMillion() {
-        damagedPacketsAreRefusedAndNothingElse(1_000_000);
+    void rejectsMillionCorruptPacketsCleanly() {
+        rejectsCorruptPacketsCleanly(1_000_000);
     }
 
-    private static byte[] damaged(byte[] packet, Random random) {
-        byte[] damaged =
-                Arrays.copyOf(packet, random.nextInt(4) == 0 ? random.nextInt(packet.length + 9) : packet.length);
-        for (int changes = 1 + random.nextInt(4); changes > 0 && damaged.length > 0; changes--) {
-            int at = random.nextInt(damaged.length);
-            damaged[at] = random.nextBoolean() ? (byte) random.nextInt() : damaged[random.nextInt(damaged.length)];
+    private static byte[] corrupt(byte[] packet, Random random) {
+        byte[] copy = Arrays.copyOf(packet, random.nextInt(4) == 0 ? random.nextInt(packet.length + 9) : packet.length);
+        for (int changes = 1 + random.nextInt(4); changes > 0 && copy.length > 0; changes--) {
+            int index = random.nextInt(copy.length);
+            copy[index] = random.nextBoolean() ? (byte) random.nextInt() : copy[random.nextInt(copy.length)];
         }
-        return damaged;
+        return copy;
     }
 }

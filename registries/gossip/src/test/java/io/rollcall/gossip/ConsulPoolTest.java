@@ -1,5 +1,6 @@
 package io.rollcall.gossip;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.Test;
 /** Tests joining the LAN gossip pool of Consul agents. */
 @Tag("process")
 class ConsulPoolTest {
-    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private static Path consul() {
         return Prerequisite.program(
@@ -43,18 +43,18 @@ class ConsulPoolTest {
                         .with("agent", "-dev", "-bind=127.0.0.1", "-http-port=" + http, "-serf-lan-port=" + serf)
                         .with("-server-port=" + ServerProcess.freePort(), "-serf-wan-port=-1", "-dns-port=-1")
                         .with("-grpc-port=-1", "-node=server");
-                RegistryBackend ours = new GossipRegistryProvider()
+                RegistryBackend backend = new GossipRegistryProvider()
                         .create(URI.create("gossip://127.0.0.1:" + serf + "?name=ours"), context)) {
             agent.launch();
             agent.awaitReady(() -> members(http).contains("server"));
 
-            ours.register(ServiceInstance.named("orders")
+            backend.register(ServiceInstance.named("orders")
                     .id("o-1")
                     .host("127.0.0.1")
                     .port(8080)
                     .build());
             await().atMost(AWAIT_TIMEOUT).until(() -> members(http).matches("(?s).*ours .* alive .*service=orders.*"));
-            ours.close();
+            backend.close();
 
             await().atMost(AWAIT_TIMEOUT).until(() -> members(http).matches("(?s).*ours .* left .*"));
         }

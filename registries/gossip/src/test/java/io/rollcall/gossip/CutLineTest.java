@@ -22,62 +22,64 @@ import org.junit.jupiter.api.Test;
 @Tag("process") // The short leases would expire on a busy machine.
 class CutLineTest {
     private static final Duration LEASE = Duration.ofMillis(1_500);
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
 
-    private final Deque<AutoCloseable> open = new ArrayDeque<>();
-    private final MockRegistry registry = opened(MockRegistry.builder()
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private final MockRegistry registry = closeAfterTest(MockRegistry.builder()
             .ttl(LEASE)
             .heartbeat(LEASE.dividedBy(3))
             .selfPreservation(Duration.ZERO)
             .start());
-    private final TcpProxy line = opened(TcpProxy.to(registry.uri()));
+    private final TcpProxy proxy = closeAfterTest(TcpProxy.to(registry.uri()));
     private final int port = ServerProcess.freePort();
 
-    private <T extends AutoCloseable> T opened(T closeable) {
-        open.push(closeable);
+    private <T extends AutoCloseable> T closeAfterTest(T closeable) {
+        resources.push(closeable);
         return closeable;
     }
 
     @AfterEach
     void closeAll() throws Exception {
-        while (!open.isEmpty()) {
-            open.pop().close();
+        while (!resources.isEmpty()) {
+            resources.pop().close();
         }
     }
 
-    private Rollcall process(String options) {
-        return opened(Rollcall.builder()
-                .registry(line.uri().toString())
+    private Rollcall startClient(String options) {
+        return closeAfterTest(Rollcall.builder()
+                .registry(proxy.uri().toString())
                 .fallbackRegistry("gossip://127.0.0.1:" + port + options)
                 .registryTimeout(Duration.ofMillis(500))
                 .drainDelay(Duration.ofMillis(100))
                 .build());
     }
 
-    private void till(String id) {
-        process("")
-                .register(opened(HttpInstance.start("till", id)).instance().build())
-                .awaitUp(LIMIT);
+    private void startTill(String id) {
+        startClient("")
+                .register(closeAfterTest(HttpInstance.start("till", id))
+                        .instance()
+                        .build())
+                .awaitUp(AWAIT_TIMEOUT);
     }
 
     private static void awaitServed(SteadyCaller calls, String... ids) {
-        Set<String> served = calls.servedFromNow();
-        await().atMost(LIMIT).until(() -> served.containsAll(List.of(ids)));
+        Set<String> servingIds = calls.servedFromNow();
+        await().atMost(AWAIT_TIMEOUT).until(() -> servingIds.containsAll(List.of(ids)));
     }
 
     @Test
     void newInstanceIsFoundWhileTheRegistryIsOutOfReach() {
-        Rollcall caller = process("?port=" + port);
-        till("old");
-        caller.service("till").awaitInstances(1, LIMIT);
-        SteadyCaller calls = opened(new SteadyCaller(caller, "till"));
+        Rollcall caller = startClient("?port=" + port);
+        startTill("old");
+        caller.service("till").awaitInstances(1, AWAIT_TIMEOUT);
+        SteadyCaller calls = closeAfterTest(new SteadyCaller(caller, "till"));
 
-        line.stall();
-        till("new");
+        proxy.stall();
+        startTill("new");
         awaitServed(calls, "old", "new");
-        await().atMost(LIMIT).until(() -> registry.instances("till").isEmpty());
-        line.heal();
-        await().atMost(LIMIT).until(() -> registry.instances("till").size() == 2);
+        await().atMost(AWAIT_TIMEOUT).until(() -> registry.instances("till").isEmpty());
+        proxy.heal();
+        await().atMost(AWAIT_TIMEOUT).until(() -> registry.instances("till").size() == 2);
         awaitServed(calls, "old", "new");
 
         assertThat(caller.service("till").instances()).hasSize(2);

@@ -21,13 +21,13 @@ class DetailsFetcherTest {
     private static final Message NO_INSTANCES = new User(DetailsFetcher.write(List.of()));
 
     private final Agenda time = new Agenda();
-    private final List<String> found = new ArrayList<>();
-    private final Map<String, Message> answers = new HashMap<>();
+    private final List<String> results = new ArrayList<>();
+    private final Map<String, Message> responses = new HashMap<>();
     private final DetailsFetcher details = new DetailsFetcher(
-            new Streams(), (member, announcements) -> found.add(member.name() + " " + announcements.size()));
+            new FakeWire(), (member, announcements) -> results.add(member.name() + " " + announcements.size()));
 
     /** A wire on which only some members respond over TCP. */
-    private final class Streams implements Wire {
+    private final class FakeWire implements Wire {
         @Override
         public long nanoTime() {
             return time.now();
@@ -39,12 +39,12 @@ class DetailsFetcherTest {
         }
 
         @Override
-        public void send(InetSocketAddress to, byte[] packet) {}
+        public void send(InetSocketAddress recipient, byte[] packet) {}
 
         @Override
-        public void request(InetSocketAddress to, Message message, Consumer<@Nullable Message> answer) {
-            Message known = answers.get(to.getHostString());
-            schedule(Duration.ofSeconds(known == null ? 10 : 0), () -> answer.accept(known));
+        public void request(InetSocketAddress recipient, Message message, Consumer<@Nullable Message> callback) {
+            Message response = responses.get(recipient.getHostString());
+            schedule(Duration.ofSeconds(response == null ? 10 : 0), () -> callback.accept(response));
         }
     }
 
@@ -61,63 +61,63 @@ class DetailsFetcherTest {
     /** The tags are the same before and after the two changes, so gossip may never report a change. */
     @Test
     void fetchesAgainIfMemberChangedDuringFetchAndThenChangedBack() {
-        ServiceInstance temporary =
+        ServiceInstance instance =
                 ServiceInstance.named("orders").host("10.0.0.1").port(80).build();
-        answers.put("10.0.0.1", new User(DetailsFetcher.write(List.of(temporary))));
+        responses.put("10.0.0.1", new User(DetailsFetcher.write(List.of(instance))));
         fetch(1);
 
-        answers.put("10.0.0.1", NO_INSTANCES);
-        time.pass(Duration.ofMinutes(1).toNanos());
+        responses.put("10.0.0.1", NO_INSTANCES);
+        time.advance(Duration.ofMinutes(1).toNanos());
 
-        assertThat(found).containsExactly("m1 1", "m1 0");
+        assertThat(results).containsExactly("m1 1", "m1 0");
     }
 
     @Test
     void waitsAtMostThreeSecondsForUnresponsiveMembers() {
         fetchFromAll(20);
-        List<Long> known = new ArrayList<>();
+        List<Long> completionTimes = new ArrayList<>();
 
-        details.whenKnown(() -> known.add(time.now()));
-        time.pass(Duration.ofMinutes(1).toNanos());
+        details.runAfterFetches(() -> completionTimes.add(time.now()));
+        time.advance(Duration.ofMinutes(1).toNanos());
 
-        assertThat(known).containsExactly(Duration.ofSeconds(3).toNanos());
+        assertThat(completionTimes).containsExactly(Duration.ofSeconds(3).toNanos());
     }
 
     @Test
     void unresponsiveMembersDoNotHideOtherMembers() {
         IntStream.rangeClosed(1, 200)
                 .filter(member -> member % 10 > 0)
-                .forEach(member -> answers.put("10.0.0." + member, NO_INSTANCES));
+                .forEach(member -> responses.put("10.0.0." + member, NO_INSTANCES));
 
         fetchFromAll(200);
-        time.pass(Duration.ofSeconds(3).toNanos());
+        time.advance(Duration.ofSeconds(3).toNanos());
 
-        assertThat(found).hasSize(180);
+        assertThat(results).hasSize(180);
     }
 
     @Test
     void fetchesUpdatesBeforeRetryingUnresponsiveMembers() {
         fetchFromAll(100);
-        time.pass(Duration.ofMinutes(1).toNanos());
-        answers.put("10.0.0.200", NO_INSTANCES);
+        time.advance(Duration.ofMinutes(1).toNanos());
+        responses.put("10.0.0.200", NO_INSTANCES);
 
         fetch(200);
-        time.pass(Duration.ofSeconds(11).toNanos());
+        time.advance(Duration.ofSeconds(11).toNanos());
 
-        assertThat(found).containsExactly("m200 0");
+        assertThat(results).containsExactly("m200 0");
     }
 
     @Test
-    void damagedAnswersKeepNoOtherMemberWaiting() {
-        int last = DetailsFetcher.MAX_CONCURRENT_FETCHES + 1;
-        for (int i = 1; i < last; i++) {
-            answers.put("10.0.0." + i, new User(new byte[] {'R', (byte) 0xdd}));
+    void malformedResponsesDoNotBlockOtherFetches() {
+        int lastMember = DetailsFetcher.MAX_CONCURRENT_FETCHES + 1;
+        for (int i = 1; i < lastMember; i++) {
+            responses.put("10.0.0." + i, new User(new byte[] {'R', (byte) 0xdd}));
         }
-        answers.put("10.0.0." + last, NO_INSTANCES);
+        responses.put("10.0.0." + lastMember, NO_INSTANCES);
 
-        fetchFromAll(last);
-        time.pass(Duration.ofMinutes(1).toNanos());
+        fetchFromAll(lastMember);
+        time.advance(Duration.ofMinutes(1).toNanos());
 
-        assertThat(found).containsExactly("m" + last + " 0");
+        assertThat(results).containsExactly("m" + lastMember + " 0");
     }
 }

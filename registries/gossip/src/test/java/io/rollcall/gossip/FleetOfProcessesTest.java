@@ -36,19 +36,19 @@ class FleetOfProcessesTest {
             new Request.Builder().url("http://orders/").build();
 
     private final List<ChildProcess> processes = new ArrayList<>();
-    private final AtomicInteger begun = new AtomicInteger();
-    private final AtomicInteger ended = new AtomicInteger();
+    private final AtomicInteger startedCalls = new AtomicInteger();
+    private final AtomicInteger completedCalls = new AtomicInteger();
     private final List<String> failures = new ArrayList<>();
 
     @AfterEach
-    void end() {
+    void stopProcesses() {
         processes.forEach(ChildProcess::kill);
         processes.forEach(ChildProcess::close);
     }
 
     private void start(String seed) {
         while (processes.size() < PROCESSES) {
-            List<ChildProcess> next = Stream.generate(() -> "o-" + processes.size())
+            List<ChildProcess> batch = Stream.generate(() -> "o-" + processes.size())
                     .limit(MAX_CONCURRENT_STARTS)
                     .map(id -> {
                         ChildProcess process = ChildProcess.start(ChildInstance.class, seed, "orders", id);
@@ -56,28 +56,28 @@ class FleetOfProcessesTest {
                         return process;
                     })
                     .toList();
-            next.forEach(ChildProcess::awaitReady);
+            batch.forEach(ChildProcess::awaitReady);
         }
     }
 
     private void call(Rollcall caller) {
-        begun.incrementAndGet();
+        startedCalls.incrementAndGet();
         caller.httpClient().newCall(REQUEST).enqueue(new Callback() {
             @Override
             public void onResponse(Call call, Response response) {
                 response.close();
-                end(response.isSuccessful() ? "" : response.toString());
+                recordResult(response.isSuccessful() ? "" : response.toString());
             }
 
             @Override
             public void onFailure(Call call, IOException e) {
-                end(e.toString());
+                recordResult(e.toString());
             }
         });
     }
 
-    private synchronized void end(String failure) {
-        ended.incrementAndGet();
+    private synchronized void recordResult(String failure) {
+        completedCalls.incrementAndGet();
         if (!failure.isEmpty()) {
             failures.add(failure);
         }
@@ -86,24 +86,25 @@ class FleetOfProcessesTest {
     @Test
     void noCallFailsWhileThreeAreKilled() {
         String seed = "gossip://127.0.0.1:" + ServerProcess.freePort();
-        ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor();
+        ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
         try (Rollcall caller = Rollcall.connect(seed + "?port=" + seed.replaceFirst(".*:", ""))) {
             DiscoveredService orders = caller.service("orders");
             start(seed);
             orders.awaitInstances(PROCESSES, AWAIT_TIMEOUT);
-            pace.scheduleAtFixedRate(() -> call(caller), 0, 1_000 / CALLS_PER_SECOND, TimeUnit.MILLISECONDS);
-            await().atMost(AWAIT_TIMEOUT).until(() -> ended.get() > 2 * CALLS_PER_SECOND);
+            scheduler.scheduleAtFixedRate(() -> call(caller), 0, 1_000 / CALLS_PER_SECOND, TimeUnit.MILLISECONDS);
+            await().atMost(AWAIT_TIMEOUT).until(() -> completedCalls.get() > 2 * CALLS_PER_SECOND);
 
             processes.subList(0, 3).forEach(ChildProcess::kill);
 
             await().atMost(AWAIT_TIMEOUT).until(() -> orders.instances().size() == PROCESSES - 3);
-            int before = ended.get();
-            await().atMost(AWAIT_TIMEOUT).until(() -> ended.get() > before + CALLS_PER_SECOND);
-            pace.shutdown();
-            await().atMost(AWAIT_TIMEOUT).until(() -> pace.isTerminated() && ended.get() == begun.get());
+            int initialCount = completedCalls.get();
+            await().atMost(AWAIT_TIMEOUT).until(() -> completedCalls.get() > initialCount + CALLS_PER_SECOND);
+            scheduler.shutdown();
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> scheduler.isTerminated() && completedCalls.get() == startedCalls.get());
         } finally {
-            pace.shutdownNow();
+            scheduler.shutdownNow();
         }
-        assertThat(failures).as("of %s calls", ended).isEmpty();
+        assertThat(failures).as("of %s calls", completedCalls).isEmpty();
     }
 }

@@ -24,17 +24,18 @@ class GossipTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private final VirtualNetwork network = new VirtualNetwork(1, GossipTiming.LAN);
 
-    private static boolean allSee(List<Node> observers, List<Node> seen) {
-        List<String> names = seen.stream().map(node -> node.name).sorted().toList();
-        return observers.stream().allMatch(node -> node.sees().equals(names));
+    private static boolean allSee(List<Node> observers, List<Node> expectedMembers) {
+        List<String> names =
+                expectedMembers.stream().map(node -> node.name).sorted().toList();
+        return observers.stream().allMatch(node -> node.liveMembers().equals(names));
     }
 
     @Test
     void allMembersKnowEachOtherAndStaySo() {
-        List<Node> fleet = network.fleet(50);
+        List<Node> fleet = network.startFleet(50);
         fleet.forEach(node -> node.changes.clear());
 
-        network.pass(Duration.ofMinutes(10));
+        network.advance(Duration.ofMinutes(10));
 
         assertThat(fleet).allMatch(node -> node.changes.isEmpty());
         assertThat(allSee(fleet, fleet)).isTrue();
@@ -42,37 +43,38 @@ class GossipTest {
 
     @Test
     void killedMemberIsNoticedByAll() {
-        List<Node> fleet = network.fleet(50);
+        List<Node> fleet = network.startFleet(50);
         List<Node> others = fleet.subList(1, 50);
 
         fleet.get(0).kill();
 
-        assertThat(network.until(MINUTE, () -> allSee(others, others))).isLessThan(Duration.ofSeconds(20));
+        assertThat(network.advanceUntil(MINUTE, () -> allSee(others, others))).isLessThan(Duration.ofSeconds(20));
         assertThat(others).allMatch(node -> node.changes.toString().contains("m001 DEAD"));
     }
 
     @Test
     @Tag("F81")
     void killedMemberIsNoticedAsSoonAfterAnotherHasLeft() {
-        List<Node> fleet = network.fleet(3);
+        List<Node> fleet = network.startFleet(3);
         fleet.get(2).gossip.leave(fleet.get(2)::kill);
-        List<Node> rest = fleet.subList(0, 2);
-        network.until(Duration.ofSeconds(3), () -> allSee(rest, rest));
+        List<Node> remainingNodes = fleet.subList(0, 2);
+        network.advanceUntil(Duration.ofSeconds(3), () -> allSee(remainingNodes, remainingNodes));
 
         fleet.get(1).kill();
 
-        assertThat(network.until(MINUTE, () -> allSee(rest.subList(0, 1), rest.subList(0, 1))))
+        assertThat(network.advanceUntil(
+                        MINUTE, () -> allSee(remainingNodes.subList(0, 1), remainingNodes.subList(0, 1))))
                 .isLessThan(Duration.ofSeconds(7));
     }
 
     @Test
     void leavingMemberIsRemovedWithoutSuspicion() {
-        List<Node> fleet = network.fleet(50);
+        List<Node> fleet = network.startFleet(50);
         fleet.forEach(node -> node.changes.clear());
         Node leaver = fleet.get(10);
 
         leaver.gossip.leave(leaver::kill);
-        network.pass(Duration.ofSeconds(3));
+        network.advance(Duration.ofSeconds(3));
 
         assertThat(fleet)
                 .filteredOn(node -> node != leaver)
@@ -83,11 +85,11 @@ class GossipTest {
     @ValueSource(doubles = {0.05, 0.15, 0.3})
     @Tag("extended")
     void packetLossRemovesNoMember(double loss) {
-        List<Node> fleet = network.fleet(50);
+        List<Node> fleet = network.startFleet(50);
         fleet.forEach(node -> node.changes.clear());
 
-        network.lose(loss);
-        network.pass(Duration.ofMinutes(10));
+        network.setLossRate(loss);
+        network.advance(Duration.ofMinutes(10));
 
         assertThat(fleet).flatMap(node -> node.changes).noneMatch(change -> change.status() == Status.DEAD);
     }
@@ -95,23 +97,23 @@ class GossipTest {
     @Test
     @Tag("F83")
     @Tag("extended")
-    void slowMembersHaveNoOthersRemoved() {
-        int withoutLifeguard = SlowMembers.in(1, 3, false, 1).falseAlarms();
+    void lifeguardReducesFalseAlarms() {
+        int withoutLifeguard = SlowMembers.simulate(1, 3, false, 1).falseAlarms();
 
         assertThat(withoutLifeguard).isGreaterThan(50);
-        assertThat(SlowMembers.in(1, 3, true, 1).falseAlarms()).isLessThan(withoutLifeguard / 20);
+        assertThat(SlowMembers.simulate(1, 3, true, 1).falseAlarms()).isLessThan(withoutLifeguard / 20);
     }
 
     @Test
-    void roundThatFailsIsFollowedByOthers() {
-        List<Node> fleet = network.fleet(3);
+    void keepsProbingAfterFailedRound() {
+        List<Node> fleet = network.startFleet(3);
         Node observer = fleet.get(0);
 
-        observer.cannotSendTo(fleet.get(1));
-        network.pass(MINUTE);
+        observer.failSendsTo(fleet.get(1));
+        network.advance(MINUTE);
         fleet.get(1).kill(); // Otherwise, it would spread the update.
         fleet.get(2).kill();
-        network.pass(MINUTE);
+        network.advance(MINUTE);
 
         assertThat(observer.failures()).isPositive();
         assertThat(observer.changes.toString()).contains("m003 DEAD");
@@ -119,12 +121,12 @@ class GossipTest {
 
     @Test
     void memberReachableByOnlyOnePeerStaysAlive() {
-        List<Node> fleet = network.fleet(20);
-        Node deaf = fleet.get(1);
-        Node silent = fleet.get(2);
+        List<Node> fleet = network.startFleet(20);
+        Node receiver = fleet.get(1);
+        Node sender = fleet.get(2);
 
-        network.cut((from, to) -> from == silent && to == deaf);
-        network.pass(Duration.ofMinutes(10));
+        network.partition((from, to) -> from == sender && to == receiver);
+        network.advance(Duration.ofMinutes(10));
 
         assertThat(fleet).flatMap(node -> node.changes).noneMatch(change -> change.status() == Status.DEAD);
     }
@@ -133,84 +135,84 @@ class GossipTest {
     @ValueSource(ints = {20, 600, 7200})
     @Tag("extended")
     void halvesOfASplitFleetMeetAgainWithoutSeeds(int seconds) {
-        List<Node> fleet = network.fleet(20);
+        List<Node> fleet = network.startFleet(20);
         List<Node> left = fleet.subList(0, 10);
         List<Node> right = fleet.subList(10, 20);
 
-        network.cut((from, to) -> left.contains(from) != left.contains(to));
-        network.pass(Duration.ofSeconds(seconds));
+        network.partition((from, to) -> left.contains(from) != left.contains(to));
+        network.advance(Duration.ofSeconds(seconds));
         if (seconds > MINUTE.toSeconds()) {
             assertThat(allSee(left, left) && allSee(right, right)).isTrue();
         }
-        network.cut((from, to) -> false);
+        network.partition((from, to) -> false);
 
-        network.until(MINUTE.multipliedBy(2), () -> allSee(fleet, fleet));
+        network.advanceUntil(MINUTE.multipliedBy(2), () -> allSee(fleet, fleet));
     }
 
     @Test
     void pausedMemberRecoversWithoutAffectingOthers() {
-        List<Node> fleet = network.fleet(20);
-        Node still = fleet.get(3);
+        List<Node> fleet = network.startFleet(20);
+        Node pausedNode = fleet.get(3);
         fleet.forEach(node -> node.changes.clear());
 
-        still.standStill(Duration.ofSeconds(40));
-        network.pass(Duration.ofSeconds(39));
-        assertThat(fleet.get(0).sees()).doesNotContain(still.name);
+        pausedNode.pause(Duration.ofSeconds(40));
+        network.advance(Duration.ofSeconds(39));
+        assertThat(fleet.get(0).liveMembers()).doesNotContain(pausedNode.name);
 
-        network.until(MINUTE, () -> allSee(fleet, fleet));
+        network.advanceUntil(MINUTE, () -> allSee(fleet, fleet));
         assertThat(fleet)
                 .flatMap(node -> node.changes)
                 .filteredOn(change -> change.status() == Status.DEAD)
-                .allMatch(change -> change.member().equals(still.name));
+                .allMatch(change -> change.member().equals(pausedNode.name));
     }
 
     @Test
     void acceptsRestartedProcessWithSameName() {
-        List<Node> fleet = network.fleet(20);
-        fleet.get(3).gossip.say(new byte[] {1});
-        fleet.get(3).gossip.say(new byte[] {2});
-        network.pass(MINUTE);
+        List<Node> fleet = network.startFleet(20);
+        fleet.get(3).gossip.setMetadata(new byte[] {1});
+        fleet.get(3).gossip.setMetadata(new byte[] {2});
+        network.advance(MINUTE);
 
-        Node next = network.restart(fleet.get(3));
-        next.gossip.say(new byte[] {3});
+        Node restartedNode = network.restart(fleet.get(3));
+        restartedNode.gossip.setMetadata(new byte[] {3});
 
         List<Node> others = List.of(fleet.get(0), fleet.get(1), fleet.get(19));
-        network.until(
+        network.advanceUntil(
                 Duration.ofSeconds(3),
                 () -> others.stream()
-                        .allMatch(node -> node.lastWordOf(next.name).equals("03")));
+                        .allMatch(node -> node.metadataOf(restartedNode.name).equals("03")));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 6, 20, 50})
     void newProcessFindsTheFleetByASeedThatWasKilledAndStartedAgain(int size) {
-        List<Node> fleet = new ArrayList<>(network.fleet(size));
+        List<Node> fleet = new ArrayList<>(network.startFleet(size));
 
         fleet.set(0, network.restartAlone(fleet.get(0)));
         Node newcomer = network.start("new");
         fleet.add(newcomer);
 
-        network.until(Duration.ofSeconds(15), () -> allSee(List.of(newcomer), fleet));
+        network.advanceUntil(Duration.ofSeconds(15), () -> allSee(List.of(newcomer), fleet));
     }
 
     @Test
     void ignoresImplausiblyHighIncarnation() {
-        List<Node> fleet = network.fleet(3);
-        Node accused = fleet.get(1);
+        List<Node> fleet = network.startFleet(3);
+        Node target = fleet.get(1);
         fleet.forEach(node -> node.changes.clear());
-        String before = accused.lastWordOf(accused.name);
-        Alive forged = new Alive(1 << 30, accused.name, accused.address, new byte[] {1}, Alive.VERSIONS);
+        String initialMetadata = target.metadataOf(target.name);
+        Alive forgedAlive = new Alive(1 << 30, target.name, target.address, new byte[] {1}, Alive.VERSIONS);
 
-        for (PacketMessage statement : List.of(
-                new Accusation(Status.SUSPECT, 1 << 30, accused.name, "m001"),
-                new Accusation(Status.DEAD, 1 << 30, accused.name, accused.name),
-                forged)) {
-            fleet.forEach(node -> node.gossip.receive(accused.address, statement.encode()));
+        for (PacketMessage message : List.of(
+                new Accusation(Status.SUSPECT, 1 << 30, target.name, "m001"),
+                new Accusation(Status.DEAD, 1 << 30, target.name, target.name),
+                forgedAlive)) {
+            fleet.forEach(node -> node.gossip.receive(target.address, message.encode()));
         }
-        network.pass(MINUTE);
+        network.advance(MINUTE);
 
         assertThat(fleet).allMatch(node -> node.changes.isEmpty());
-        assertThat(fleet).allMatch(node -> node.lastWordOf(accused.name).equals(before));
+        assertThat(fleet).allMatch(node -> node.metadataOf(target.name).equals(initialMetadata));
     }
 
     @Test
@@ -223,37 +225,39 @@ class GossipTest {
         Streams streams = new Streams(new Keyring(List.of()));
 
         Message state = streams.read(ByteBuffer.wrap(streams.write(new PushPull(true, fleet, new byte[0]))));
-        node.gossip.answer(state);
+        node.gossip.handleRequest(state);
         node.gossip.receive(node.address, fleet.get(fleet.size() - 1).member().encode());
 
         assertThat(state)
                 .isInstanceOfSatisfying(
-                        PushPull.class, read -> assertThat(read.members()).hasSize(Membership.MAX_MEMBERS));
-        assertThat(node.sees()).hasSize(Membership.MAX_MEMBERS);
+                        PushPull.class,
+                        pushPull -> assertThat(pushPull.members()).hasSize(Membership.MAX_MEMBERS));
+        assertThat(node.liveMembers()).hasSize(Membership.MAX_MEMBERS);
     }
 
     @Test
     void damagedMessageDoesNotAffectRestOfPacket() {
         Node node = network.start("m001");
-        byte[] damaged = {99};
-        byte[] news = new Alive(1, "other", node.address, new byte[0], Alive.VERSIONS).encode();
+        byte[] corruptMessage = {99};
+        byte[] validMessage = new Alive(1, "other", node.address, new byte[0], Alive.VERSIONS).encode();
 
-        node.gossip.receive(node.address, new Packets(new Keyring(List.of())).write(List.of(damaged, news)));
+        node.gossip.receive(
+                node.address, new Packets(new Keyring(List.of())).write(List.of(corruptMessage, validMessage)));
 
-        assertThat(node.sees()).containsExactly("m001", "other");
+        assertThat(node.liveMembers()).containsExactly("m001", "other");
     }
 
     @Test
     void metadataChangeReachesAllMembers() {
-        List<Node> fleet = network.fleet(50);
+        List<Node> fleet = network.startFleet(50);
 
-        fleet.get(7).gossip.say(new byte[] {1});
-        fleet.get(7).gossip.say(new byte[] {2});
+        fleet.get(7).gossip.setMetadata(new byte[] {1});
+        fleet.get(7).gossip.setMetadata(new byte[] {2});
 
-        assertThat(network.until(
+        assertThat(network.advanceUntil(
                         MINUTE,
                         () -> fleet.stream()
-                                .allMatch(node -> node.lastWordOf("m008").equals("02"))))
+                                .allMatch(node -> node.metadataOf("m008").equals("02"))))
                 .isLessThan(Duration.ofSeconds(3));
     }
 }

@@ -79,7 +79,7 @@ class GossipUrlTest {
                 "gossip:///?ttl=1s",
                 "gossips://127.0.0.1"
             })
-    void otherUrlsAreRefused(String text) {
+    void rejectsInvalidUrl(String text) {
         assertThatThrownBy(() -> url(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("registry: ")
@@ -91,16 +91,16 @@ class GossipUrlTest {
         GossipTiming timing = url("gossip:///?profile=local&probe=2s&probeTimeout=900ms&suspicion=5&gossipTo=4")
                 .timing();
 
-        assertThat(timing.probe()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(timing.probeInterval()).isEqualTo(Duration.ofSeconds(2));
         assertThat(timing.probeTimeout()).isEqualTo(Duration.ofMillis(900));
-        assertThat(timing.suspicion()).isEqualTo(5);
-        assertThat(timing.gossipTo()).isEqualTo(4);
-        assertThat(timing.gossip()).isEqualTo(GossipTiming.LOCAL.gossip());
+        assertThat(timing.suspicionMultiplier()).isEqualTo(5);
+        assertThat(timing.fanout()).isEqualTo(4);
+        assertThat(timing.gossipInterval()).isEqualTo(GossipTiming.LOCAL.gossipInterval());
         assertThat(url("gossip:///?profile=wan").timing()).isEqualTo(GossipTiming.WAN);
     }
 
     @Test
-    void credentialsAreRefused() {
+    void rejectsCredentials() {
         BackendContext context = BackendContext.of(TimeSource.system(), Duration.ofSeconds(1))
                 .withCredentials(Credentials.basic("user", "s3cret"));
 

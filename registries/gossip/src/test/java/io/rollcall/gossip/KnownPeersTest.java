@@ -22,7 +22,7 @@ class KnownPeersTest {
                                 Duration.ZERO,
                                 BackendContext.of(TimeSource.system(), Duration.ofSeconds(1))
                                         .threads())
-                        .find())
+                        .resolveAddresses())
                 .containsExactly(new InetSocketAddress("127.0.0.1", 7946), new InetSocketAddress("::1", 7946));
     }
 }

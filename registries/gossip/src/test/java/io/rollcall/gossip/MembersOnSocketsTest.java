@@ -1,5 +1,6 @@
 package io.rollcall.gossip;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,25 +31,24 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests Rollcall members on real sockets, without Serf agents. */
 @Tag("extended")
 class MembersOnSocketsTest {
-    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final ServiceInstance ORDERS = ServiceInstance.named("orders")
             .id("o-1")
             .host("127.0.0.1")
             .port(8080)
             .build();
 
-    private final List<RegistryBackend> open = new ArrayList<>();
+    private final List<RegistryBackend> members = new ArrayList<>();
     private final int port = ServerProcess.freePort();
 
     @AfterEach
     void close() {
-        open.forEach(RegistryBackend::close);
+        members.forEach(RegistryBackend::close);
     }
 
     private RegistryBackend member(String url) {
         RegistryBackend backend = new GossipRegistryProvider()
                 .create(URI.create(url), BackendContext.of(TimeSource.system(), Duration.ofSeconds(60)));
-        open.add(backend);
+        members.add(backend);
         return backend;
     }
 
@@ -56,31 +56,31 @@ class MembersOnSocketsTest {
         return member.fetch("orders", null).orElseThrow().instances();
     }
 
-    private RegistryBackend first(String options) {
+    private RegistryBackend startSeed(String options) {
         return member("gossip://127.0.0.1:" + port + "?port=" + port + options);
     }
 
     @Test
     void requestsFailUntilAnotherMemberResponds() {
-        RegistryBackend lost = member("gossip://127.0.0.1:" + port);
+        RegistryBackend isolatedMember = member("gossip://127.0.0.1:" + port);
 
-        assertThatThrownBy(() -> lost.register(ORDERS))
+        assertThatThrownBy(() -> isolatedMember.register(ORDERS))
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.kind()).isEqualTo(Kind.UNAVAILABLE))
                 .hasMessageContaining("no other member responds");
-        RegistryBackend first = first("");
-        first.services();
+        RegistryBackend seed = startSeed("");
+        seed.services();
 
-        await().atMost(AWAIT_TIMEOUT).ignoreExceptions().until(() -> lost.register(ORDERS) != null);
-        await().atMost(AWAIT_TIMEOUT).until(() -> orders(first).equals(List.of(ORDERS)));
+        await().atMost(AWAIT_TIMEOUT).ignoreExceptions().until(() -> isolatedMember.register(ORDERS) != null);
+        await().atMost(AWAIT_TIMEOUT).until(() -> orders(seed).equals(List.of(ORDERS)));
     }
 
     @Test
     void portThatIsInUseIsNamed() throws IOException {
-        try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            assertThatThrownBy(() -> first("").services())
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            assertThatThrownBy(() -> startSeed("").services())
                     .isInstanceOf(RegistryException.class)
-                    .hasMessageContaining("port " + other.getLocalPort() + ": ")
+                    .hasMessageContaining("port " + socket.getLocalPort() + ": ")
                     .hasMessageContaining(
                             "(expected: a port that is free for both UDP and TCP). Next: Stop the process");
         }
@@ -101,57 +101,57 @@ class MembersOnSocketsTest {
     @Test
     void memberWithoutTheKeyLearnsAndChangesNothing(@TempDir Path folder) throws IOException {
         Path key = Files.writeString(folder.resolve("key"), "MDEyMzQ1Njc4OWFiY2RlZg==");
-        Path other = Files.writeString(folder.resolve("other"), "ZmVkY2JhOTg3NjU0MzIxMA==");
-        RegistryBackend first = first("&keyFile=" + UrlPaths.encoded(key));
-        first.register(ORDERS);
+        Path otherKey = Files.writeString(folder.resolve("other"), "ZmVkY2JhOTg3NjU0MzIxMA==");
+        RegistryBackend seed = startSeed("&keyFile=" + UrlPaths.encoded(key));
+        seed.register(ORDERS);
 
-        for (String options : List.of("", "?keyFile=" + UrlPaths.encoded(other))) {
+        for (String options : List.of("", "?keyFile=" + UrlPaths.encoded(otherKey))) {
             RegistryBackend outsider = member("gossip://127.0.0.1:" + port + options);
             assertThatThrownBy(() -> outsider.fetch("orders", null)).hasMessageContaining("no other member responds");
         }
 
-        assertThat(orders(first)).containsExactly(ORDERS);
+        assertThat(orders(seed)).containsExactly(ORDERS);
     }
 
     @Test
     void membersMeetOverIpv6(@TempDir Path folder) {
         String url = "gossip://[::1]:" + port;
         Path peers = folder.resolve("peers");
-        RegistryBackend first = member(url + "?port=" + port);
-        first.services();
+        RegistryBackend seed = member(url + "?port=" + port);
+        seed.services();
 
         member(url + "?peers=" + UrlPaths.encoded(peers))
                 .register(ORDERS.toBuilder().host("::1").build());
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> !orders(first).isEmpty());
-        assertThat(orders(first).get(0).authority()).isEqualTo("[::1]:8080");
+        await().atMost(AWAIT_TIMEOUT).until(() -> !orders(seed).isEmpty());
+        assertThat(orders(seed).get(0).authority()).isEqualTo("[::1]:8080");
         await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(peers).hasContent("0:0:0:0:0:0:0:1 " + port));
     }
 
     @Test
     void joinsThroughSavedPeersIfSeedIsDown(@TempDir Path folder) throws IOException {
         Path peers = Files.writeString(folder.resolve("peers"), "127.0.0.1 " + port + "\n");
-        first("").register(ORDERS);
+        startSeed("").register(ORDERS);
 
-        RegistryBackend back =
+        RegistryBackend restartedMember =
                 member("gossip://127.0.0.1:" + ServerProcess.freePort() + "?peers=" + UrlPaths.encoded(peers));
 
-        assertThat(orders(back)).containsExactly(ORDERS);
+        assertThat(orders(restartedMember)).containsExactly(ORDERS);
     }
 
     @Test
-    void instancesThatAreTooLargeAreRefused() {
-        RegistryBackend first = first("");
-        ServiceInstance.Builder large = ORDERS.toBuilder();
+    void rejectsOversizedInstances() {
+        RegistryBackend seed = startSeed("");
+        ServiceInstance.Builder builder = ORDERS.toBuilder();
         for (int i = 0; i < 64; i++) {
-            large.metadata("note-" + i, "x".repeat(1_024));
+            builder.metadata("note-" + i, "x".repeat(1_024));
         }
 
-        first.register(ORDERS);
-        assertThatThrownBy(() -> first.register(large.build()))
+        seed.register(ORDERS);
+        assertThatThrownBy(() -> seed.register(builder.build()))
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.kind()).isEqualTo(Kind.INVALID))
                 .hasMessageContaining("expected: at most 65536");
-        assertThat(orders(first)).containsExactly(ORDERS);
+        assertThat(orders(seed)).containsExactly(ORDERS);
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.gossip;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
@@ -10,20 +11,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A Serf agent process on free loopback ports, which test members use as their seed. This class is not thread-safe. */
 final class SerfAgent implements RegistryServer {
-    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final String name;
     private final int port = ServerProcess.freePort();
     private final String rpc = "-rpc-addr=127.0.0.1:" + ServerProcess.freePort();
     private final ServerProcess process = new ServerProcess(SerfAgent::program);
 
-    private final List<SerfAgent> others = new ArrayList<>();
+    private final List<SerfAgent> extraAgents = new ArrayList<>();
 
     private SerfAgent(String name) {
         this.name = name;
@@ -115,13 +114,13 @@ final class SerfAgent implements RegistryServer {
 
     @Override
     public void addIllegalEntry(String service) {
-        others.add(start("illegal", "-tag=service=" + service, "-tag=port=none", "-join=127.0.0.1:" + port));
+        extraAgents.add(start("illegal", "-tag=service=" + service, "-tag=port=none", "-join=127.0.0.1:" + port));
         awaitMember("illegal");
     }
 
     @Override
     public void close() {
-        others.forEach(SerfAgent::close);
+        extraAgents.forEach(SerfAgent::close);
         process.close();
     }
 }

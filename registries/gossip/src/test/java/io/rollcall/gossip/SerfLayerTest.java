@@ -13,9 +13,9 @@ class SerfLayerTest {
     private static final int LEAVE = 0;
 
     private final SerfLayer layer =
-            new SerfLayer("a", new Keyring(List.of()), new Broadcasts(), (to, messages) -> {}, () -> {});
+            new SerfLayer("a", new Keyring(List.of()), new Broadcasts(), (recipient, messages) -> {}, () -> {});
 
-    private List<String> leaving() {
+    private List<String> leavingMembers() {
         byte[] state = layer.state(Set.of("a", "b")::contains);
         Object names = Struct.read(ByteBuffer.wrap(state, 1, state.length - 1))
                 .fields()
@@ -29,7 +29,7 @@ class SerfLayerTest {
         layer.receive(Struct.message(LEAVE).with("LTime", 100).with("Node", "a").encode());
         layer.receive(Struct.message(LEAVE).with("LTime", 100).with("Node", "b").encode());
 
-        assertThat(leaving()).containsExactly("b");
+        assertThat(leavingMembers()).containsExactly("b");
     }
 
     @Test
@@ -37,7 +37,7 @@ class SerfLayerTest {
         layer.receive(
                 Struct.message(LEAVE).with("LTime", 1L << 41).with("Node", "b").encode());
 
-        assertThat(leaving()).isEmpty();
+        assertThat(leavingMembers()).isEmpty();
     }
 
     /** While a member is leaving, a state exchange returns its own leave intent to it. */
@@ -47,6 +47,6 @@ class SerfLayerTest {
 
         layer.merge(layer.state(Set.of("a")::contains));
 
-        assertThat(leaving()).containsExactly("a");
+        assertThat(leavingMembers()).containsExactly("a");
     }
 }

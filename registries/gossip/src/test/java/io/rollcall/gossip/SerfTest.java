@@ -1,5 +1,6 @@
 package io.rollcall.gossip;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that Rollcall members and real Serf agents discover each other's services. */
 @Tag("process")
 class SerfTest {
-    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(10));
     private static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
     private static final String NEXT_KEY = "ZmVkY2JhOTg3NjU0MzIxMGZlZGNiYTk4NzY1NDMyMTA=";
@@ -34,25 +34,25 @@ class SerfTest {
             .version("1.4.0")
             .build();
 
-    private final List<AutoCloseable> open = new ArrayList<>();
+    private final List<AutoCloseable> resources = new ArrayList<>();
 
     @AfterEach
     void close() throws Exception {
-        for (int i = open.size() - 1; i >= 0; i--) {
-            open.get(i).close();
+        for (int i = resources.size() - 1; i >= 0; i--) {
+            resources.get(i).close();
         }
     }
 
-    private SerfAgent agent(String name, String... options) {
+    private SerfAgent startAgent(String name, String... options) {
         SerfAgent agent = SerfAgent.start(name, options);
-        open.add(agent);
+        resources.add(agent);
         return agent;
     }
 
-    private RegistryBackend joining(SerfAgent agent, String options) {
+    private RegistryBackend join(SerfAgent agent, String options) {
         RegistryBackend backend = new GossipRegistryProvider()
                 .create(URI.create("gossip://127.0.0.1:" + agent.port() + options), CONTEXT);
-        open.add(backend);
+        resources.add(backend);
         return backend;
     }
 
@@ -62,27 +62,27 @@ class SerfTest {
 
     @Test
     void agentsListOurInstancesUntilTheyLeave() {
-        SerfAgent seed = agent("seed");
-        SerfAgent other = agent("other", "-join=127.0.0.1:" + seed.port());
-        RegistryBackend ours = joining(seed, "");
+        SerfAgent seed = startAgent("seed");
+        SerfAgent otherAgent = startAgent("other", "-join=127.0.0.1:" + seed.port());
+        RegistryBackend backend = join(seed, "");
 
-        ours.register(ORDERS);
-        String line = other.awaitMember("alive", "service=orders", "port=8080", "version=1.4.0");
-        ours.renew(ORDERS.toBuilder().status(InstanceStatus.DRAINING).build());
-        other.awaitMember("alive", "status=DRAINING");
-        ours.close();
+        backend.register(ORDERS);
+        String line = otherAgent.awaitMember("alive", "service=orders", "port=8080", "version=1.4.0");
+        backend.renew(ORDERS.toBuilder().status(InstanceStatus.DRAINING).build());
+        otherAgent.awaitMember("alive", "status=DRAINING");
+        backend.close();
 
-        other.awaitMember(line.split(" ", 2)[0], "left");
+        otherAgent.awaitMember(line.split(" ", 2)[0], "left");
         seed.awaitMember(line.split(" ", 2)[0], "left");
     }
 
     @Test
     void servicesInTagsOfAgentsAreFound() {
-        SerfAgent seed = agent("seed");
-        RegistryBackend ours = joining(seed, "");
-        assertThat(instances(ours, "web")).isEmpty();
+        SerfAgent seed = startAgent("seed");
+        RegistryBackend backend = join(seed, "");
+        assertThat(instances(backend, "web")).isEmpty();
 
-        SerfAgent web = agent(
+        SerfAgent web = startAgent(
                 "web-1",
                 "-tag",
                 "service=web",
@@ -91,23 +91,23 @@ class SerfTest {
                 "-tag",
                 "zone=eu-1a",
                 "-join=127.0.0.1:" + seed.port());
-        await().atMost(AWAIT_TIMEOUT).until(() -> !instances(ours, "web").isEmpty());
-        ServiceInstance found = instances(ours, "web").get(0);
-        assertThat(found.id()).isEqualTo("web-1");
-        assertThat(found.authority()).isEqualTo("127.0.0.1:80");
-        assertThat(found.zone()).isEqualTo("eu-1a");
+        await().atMost(AWAIT_TIMEOUT).until(() -> !instances(backend, "web").isEmpty());
+        ServiceInstance instance = instances(backend, "web").get(0);
+        assertThat(instance.id()).isEqualTo("web-1");
+        assertThat(instance.authority()).isEqualTo("127.0.0.1:80");
+        assertThat(instance.zone()).isEqualTo("eu-1a");
 
         web.kill();
-        await().atMost(AWAIT_TIMEOUT).until(() -> instances(ours, "web").isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> instances(backend, "web").isEmpty());
     }
 
     @Test
     void keysAreChangedWhileTheFleetRuns(@TempDir Path folder) throws IOException {
         Path ring = Files.writeString(folder.resolve("ring"), "[\"" + KEY + "\"]");
         Path keyFile = Files.writeString(folder.resolve("key"), KEY + "\n");
-        SerfAgent seed = agent("seed", "-keyring-file=" + ring);
-        RegistryBackend ours = joining(seed, "?keyFile=" + UrlPaths.encoded(keyFile));
-        ours.register(ORDERS);
+        SerfAgent seed = startAgent("seed", "-keyring-file=" + ring);
+        RegistryBackend backend = join(seed, "?keyFile=" + UrlPaths.encoded(keyFile));
+        backend.register(ORDERS);
         seed.awaitMember("alive", "service=orders");
 
         seed.command("keys", "-install=" + NEXT_KEY);
@@ -117,25 +117,26 @@ class SerfTest {
         assertThat(seed.command("keys", "-list")).contains(NEXT_KEY + "  [2/2]");
         await().atMost(AWAIT_TIMEOUT).until(() -> Files.readString(keyFile).contains(NEXT_KEY));
         assertThat(keyFile).content().doesNotContain(KEY);
-        ours.register(ORDERS.toBuilder().version("1.5.0").build());
+        backend.register(ORDERS.toBuilder().version("1.5.0").build());
         seed.awaitMember("alive", "version=1.5.0");
     }
 
     @Test
     void largeInstancesAreFetchedFromTheirProcess() {
-        SerfAgent seed = agent("seed");
-        RegistryBackend one = joining(seed, "");
-        RegistryBackend other = joining(seed, "");
-        ServiceInstance large =
+        SerfAgent seed = startAgent("seed");
+        RegistryBackend provider = join(seed, "");
+        RegistryBackend caller = join(seed, "");
+        ServiceInstance largeInstance =
                 ORDERS.toBuilder().metadata("note", "x".repeat(1_000)).build();
-        ServiceInstance second = ORDERS.toBuilder().id("o-2").port(8081).build();
+        ServiceInstance secondInstance = ORDERS.toBuilder().id("o-2").port(8081).build();
 
-        one.register(large);
-        one.register(second);
+        provider.register(largeInstance);
+        provider.register(secondInstance);
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> instances(other, "orders").equals(List.of(large, second)));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> instances(caller, "orders").equals(List.of(largeInstance, secondInstance)));
         seed.awaitMember("alive", "service=orders");
-        one.deregister(large);
-        await().atMost(AWAIT_TIMEOUT).until(() -> instances(other, "orders").equals(List.of(second)));
+        provider.deregister(largeInstance);
+        await().atMost(AWAIT_TIMEOUT).until(() -> instances(caller, "orders").equals(List.of(secondInstance)));
     }
 }

@@ -24,13 +24,13 @@ import org.junit.jupiter.api.Timeout;
 /** Tests unauthenticated inbound streams on real sockets. */
 @Timeout(60)
 class StreamExchangesTest {
-    private static final int ROOM = 80 << 10;
+    private static final int MAX_BYTES = 80 << 10;
 
     private final Streams streams = new Streams(new Keyring(List.of()));
     private final Selector selector = Selector.open();
     private final ServerSocketChannel server =
             ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    private final StreamExchanges exchanges = new StreamExchanges(selector, streams, TimeSource.system(), ROOM);
+    private final StreamExchanges exchanges = new StreamExchanges(selector, streams, TimeSource.system(), MAX_BYTES);
     private final List<SocketChannel> clients = new ArrayList<>();
 
     StreamExchangesTest() throws IOException {}
@@ -47,21 +47,21 @@ class StreamExchangesTest {
     private SocketChannel send(byte[] message, int length) throws IOException {
         SocketChannel client = SocketChannel.open(server.getLocalAddress());
         clients.add(client);
-        exchanges.answer(server.accept(), request -> new Ack(7));
+        exchanges.acceptConnection(server.accept(), request -> new Ack(7));
         client.write(ByteBuffer.wrap(message, 0, length));
         client.configureBlocking(false);
         return client;
     }
 
     /** Serves all streams until the client can read. Returns the first byte, or -1 at the end of the stream. */
-    private int answer(SocketChannel client) throws IOException {
-        ByteBuffer first = ByteBuffer.allocate(1);
-        int count = client.read(first);
+    private int awaitFirstByte(SocketChannel client) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(1);
+        int count = client.read(buffer);
         while (count == 0) {
             selector.select(key -> ((Exchange) key.attachment()).proceed(), 10);
-            count = client.read(first);
+            count = client.read(buffer);
         }
-        return count < 0 ? count : first.get(0);
+        return count < 0 ? count : buffer.get(0);
     }
 
     @Test
@@ -69,26 +69,26 @@ class StreamExchangesTest {
         byte[] content = new byte[30_000];
         new Random(1).nextBytes(content);
         byte[] message = streams.write(new User(content));
-        int part = 20_000;
+        int prefixLength = 20_000;
 
-        SocketChannel oldest = send(message, part);
-        send(message, part);
-        SocketChannel newest = send(message, part);
+        SocketChannel oldestClient = send(message, prefixLength);
+        send(message, prefixLength);
+        SocketChannel newestClient = send(message, prefixLength);
 
-        assertThat(answer(oldest)).isEqualTo(-1);
-        newest.write(ByteBuffer.wrap(message, part, message.length - part));
-        assertThat(answer(newest)).isEqualTo(Messages.ACK);
+        assertThat(awaitFirstByte(oldestClient)).isEqualTo(-1);
+        newestClient.write(ByteBuffer.wrap(message, prefixLength, message.length - prefixLength));
+        assertThat(awaitFirstByte(newestClient)).isEqualTo(Messages.ACK);
     }
 
     @Test
     void newConnectionTakesThePlaceOfTheOldest() throws IOException {
         byte[] ping = new Nack(1).encode();
-        SocketChannel oldest = send(ping, 1);
+        SocketChannel oldestClient = send(ping, 1);
         for (int i = 0; i < 128; i++) {
             send(ping, 1);
         }
 
-        assertThat(answer(oldest)).isEqualTo(-1);
-        assertThat(answer(send(ping, ping.length))).isEqualTo(Messages.ACK);
+        assertThat(awaitFirstByte(oldestClient)).isEqualTo(-1);
+        assertThat(awaitFirstByte(send(ping, ping.length))).isEqualTo(Messages.ACK);
     }
 }

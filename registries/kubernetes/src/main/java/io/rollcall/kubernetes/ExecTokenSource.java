@@ -32,7 +32,7 @@ final class ExecTokenSource implements Supplier<String> {
     private final Entry user;
     private final TimeSource time;
     private String token = "";
-    private long renewedAtMillis;
+    private long renewalTimeMillis;
 
     ExecTokenSource(Entry user, TimeSource time) {
         this.user = user;
@@ -41,10 +41,11 @@ final class ExecTokenSource implements Supplier<String> {
 
     @Override
     public synchronized String get() {
-        if (token.isEmpty() || time.currentTimeMillis() >= renewedAtMillis) {
-            JsonNode status = issue().path("status");
+        if (token.isEmpty() || time.currentTimeMillis() >= renewalTimeMillis) {
+            JsonNode status = runCommand().path("status");
             token = status.path("token").asString("");
-            renewedAtMillis = expiry(status.path("expirationTimestamp").asString("")) - RENEWAL_MARGIN.toMillis();
+            renewalTimeMillis =
+                    parseExpiry(status.path("expirationTimestamp").asString("")) - RENEWAL_MARGIN.toMillis();
         }
         return token;
     }
@@ -54,7 +55,7 @@ final class ExecTokenSource implements Supplier<String> {
         token = "";
     }
 
-    private static long expiry(String timestamp) {
+    private static long parseExpiry(String timestamp) {
         try {
             return timestamp.isEmpty()
                     ? Long.MAX_VALUE
@@ -64,7 +65,7 @@ final class ExecTokenSource implements Supplier<String> {
         }
     }
 
-    private JsonNode issue() {
+    private JsonNode runCommand() {
         JsonNode exec = user.content().path("exec");
         String name = exec.path("command").asString("");
         List<String> command = new ArrayList<>();
@@ -72,16 +73,16 @@ final class ExecTokenSource implements Supplier<String> {
         // PATH.
         command.add(name.contains("/") ? user.folder().resolve(Path.of(name)).toString() : name);
         exec.path("args").forEach(argument -> command.add(argument.asString("")));
-        ProcessBuilder process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         exec.path("env")
-                .forEach(variable -> process.environment()
+                .forEach(variable -> builder.environment()
                         .put(
                                 variable.path("name").asString(""),
                                 variable.path("value").asString("")));
-        process.environment()
-                .put("KUBERNETES_EXEC_INFO", info(exec.path("apiVersion").asString("")));
+        builder.environment()
+                .put("KUBERNETES_EXEC_INFO", execInfo(exec.path("apiVersion").asString("")));
         try {
-            return Json.object(output(process.start()));
+            return Json.object(readOutput(builder.start()));
         } catch (IOException e) {
             throw new CredentialsException(
                     "token: the command " + name
@@ -91,11 +92,11 @@ final class ExecTokenSource implements Supplier<String> {
         }
     }
 
-    private static String info(String version) {
+    private static String execInfo(String version) {
         return "{\"apiVersion\":\"" + version + "\",\"kind\":\"ExecCredential\",\"spec\":{\"interactive\":false}}";
     }
 
-    private static byte[] output(Process process) throws IOException {
+    private static byte[] readOutput(Process process) throws IOException {
         try (InputStream out = process.getInputStream()) {
             process.getOutputStream().close();
             if (!process.waitFor(COMMAND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) || process.exitValue() != 0) {

@@ -31,21 +31,21 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
      * @throws IllegalArgumentException if the context does not exist or uses an unsupported feature
      */
     static KubeconfigAccess of(Kubeconfig files, @Nullable String context) {
-        Entry chosen = files.context(context);
-        String user = chosen.text("user");
+        Entry contextEntry = files.context(context);
+        String user = contextEntry.text("user");
         KubeconfigAccess access = new KubeconfigAccess(
-                files.entry("cluster", String.valueOf(chosen.text("cluster"))),
-                user == null ? Kubeconfig.nothing() : files.entry("user", user),
-                chosen.text("namespace"));
+                files.entry("cluster", String.valueOf(contextEntry.text("cluster"))),
+                user == null ? Kubeconfig.emptyEntry() : files.entry("user", user),
+                contextEntry.text("namespace"));
         rejectUnsupported(access.cluster, UNSUPPORTED_IN_CLUSTER);
         rejectUnsupported(access.user, UNSUPPORTED_IN_USER);
         return access;
     }
 
-    private static void rejectUnsupported(Entry entry, List<String> unsupported) {
-        for (String field : unsupported) {
+    private static void rejectUnsupported(Entry entry, List<String> unsupportedFields) {
+        for (String field : unsupportedFields) {
             if (!entry.content().path(field).isMissingNode() && !"false".equals(entry.text(field))) {
-                throw Kubeconfig.unusable("kubeconfig", field + " is not supported", Kubeconfig.PROXY);
+                throw Kubeconfig.invalidConfig("kubeconfig", field + " is not supported", Kubeconfig.PROXY_ADVICE);
             }
         }
     }
@@ -53,7 +53,7 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
     HttpUrl server() {
         HttpUrl server = HttpUrl.parse(String.valueOf(cluster.text("server")));
         if (server == null) {
-            throw Kubeconfig.unusable("kubeconfig", "the cluster has no valid server URL", "correct the file");
+            throw Kubeconfig.invalidConfig("kubeconfig", "the cluster has no valid server URL", "correct the file");
         }
         return server;
     }
@@ -62,10 +62,10 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
      * Returns {@code context} with the kubeconfig's credentials and TLS settings. Explicit settings in {@code context}
      * take precedence.
      */
-    BackendContext identify(BackendContext context) {
-        BackendContext identified =
+    BackendContext applyTo(BackendContext context) {
+        BackendContext result =
                 context.credentials() == Credentials.none() ? context.withCredentials(credentials(context)) : context;
-        return context.tls() == null && server().isHttps() ? identified.withTls(tls()) : identified;
+        return context.tls() == null && server().isHttps() ? result.withTls(tls()) : result;
     }
 
     private Credentials credentials(BackendContext context) {
@@ -80,8 +80,8 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
         if (!user.content().path("exec").isObject()) {
             return Credentials.none();
         }
-        ExecTokenSource issued = new ExecTokenSource(user, context.clock());
-        return Credentials.token(issued, issued::discardToken);
+        ExecTokenSource tokenSource = new ExecTokenSource(user, context.clock());
+        return Credentials.token(tokenSource, tokenSource::discardToken);
     }
 
     private Tls tls() {
@@ -110,7 +110,7 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
         try {
             return data == null ? null : new String(Base64.getMimeDecoder().decode(data), StandardCharsets.ISO_8859_1);
         } catch (IllegalArgumentException e) {
-            throw Kubeconfig.unusable("kubeconfig", field + " is not valid Base64", "correct the file");
+            throw Kubeconfig.invalidConfig("kubeconfig", field + " is not valid Base64", "correct the file");
         }
     }
 }

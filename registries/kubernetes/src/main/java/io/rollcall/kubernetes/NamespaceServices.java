@@ -21,9 +21,9 @@ record NamespaceServices(String label, String namespace, Set<String> services) {
     /**
      * The prefix of the Service labels that become instance metadata. Kubernetes copies Service labels to the slices.
      */
-    static final String OWN = "rollcall.io/";
+    static final String LABEL_PREFIX = "rollcall.io/";
     /** The label that adds the pods of a Kubernetes Service, such as a canary, to another service. */
-    static final String PART_OF = OWN + "service";
+    static final String PART_OF = LABEL_PREFIX + "service";
 
     /** The selection of all services in the default namespace. */
     static final NamespaceServices ALL = new NamespaceServices(LABEL, "", Set.of());
@@ -47,8 +47,8 @@ record NamespaceServices(String label, String namespace, Set<String> services) {
     }
 
     private static String namespaceOf(String service) {
-        String last = service.substring(service.indexOf('.') + 1);
-        return !last.equals(service) && isName(last) ? last : "";
+        String suffix = service.substring(service.indexOf('.') + 1);
+        return !suffix.equals(service) && isName(suffix) ? suffix : "";
     }
 
     private static boolean isName(String text) {
@@ -69,7 +69,7 @@ record NamespaceServices(String label, String namespace, Set<String> services) {
      * namespace. Invalid names are omitted, because one invalid name would make the API server reject the whole
      * selector.
      */
-    String labels() {
+    String labelSelector() {
         String names = services.stream()
                 .map(service ->
                         service.substring(0, service.length() - qualifyName("").length()))

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param folder the directory that contains {@code token}, {@code ca.crt} and {@code namespace}
  */
 record ServiceAccount(Map<String, String> environment, Path folder) {
-    private static final String HOST = "KUBERNETES_SERVICE_HOST";
+    private static final String HOST_VARIABLE = "KUBERNETES_SERVICE_HOST";
 
     /** Returns the service account of this pod. */
     static ServiceAccount ofThisPod() {
@@ -28,11 +28,11 @@ record ServiceAccount(Map<String, String> environment, Path folder) {
 
     /** Returns whether this process runs in a cluster. */
     boolean isMounted() {
-        return environment.containsKey(HOST);
+        return environment.containsKey(HOST_VARIABLE);
     }
 
     HttpUrl server() {
-        String host = environment.getOrDefault(HOST, "");
+        String host = environment.getOrDefault(HOST_VARIABLE, "");
         String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
         return HttpUrl.get("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
     }
@@ -53,15 +53,15 @@ record ServiceAccount(Map<String, String> environment, Path folder) {
      *
      * @throws IllegalArgumentException if the service account files are not mounted
      */
-    BackendContext identify(BackendContext context) {
-        BackendContext identified = context;
+    BackendContext applyTo(BackendContext context) {
+        BackendContext result = context;
         if (context.credentials() == Credentials.none()) {
-            identified = identified.withCredentials(Credentials.tokenFile(file("token"), context.clock()));
+            result = result.withCredentials(Credentials.tokenFile(file("token"), context.clock()));
         }
         if (context.tls() == null) {
-            identified = identified.withTls(Tls.builder().trust(file("ca.crt")).build());
+            result = result.withTls(Tls.builder().trust(file("ca.crt")).build());
         }
-        return identified;
+        return result;
     }
 
     private Path file(String name) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("slow")
 @Tag("cluster")
 @Isolated("takes away the API server, and a node")
-@ExtendWith(WholeCluster.class)
+@ExtendWith(RealCluster.class)
 class ClusterCallsTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(5);
     private static final Path TABLE = Path.of("target/cluster.md");
@@ -36,66 +36,69 @@ class ClusterCallsTest {
             kubectl wait --for=delete --timeout=5m $before
             """;
 
-    private final Tally ours = new Tally();
-    private final Tally others = new Tally();
+    private final Tally rollcallTally = new Tally();
+    private final Tally serviceTally = new Tally();
 
     @BeforeAll
     static void beginTable() throws IOException {
         Files.writeString(TABLE, "| failed calls | Rollcall | a Service |\n|---|---|---|\n");
     }
 
-    /** Counts the failures while {@code script} runs, and writes them as the table row {@code what}. */
-    private void count(String what, String app, String container, String script) throws IOException {
+    /** Counts the failures while {@code script} runs, and writes them as the table row {@code label}. */
+    private void countFailures(String label, String app, String container, String script) throws IOException {
         String address = start(app, container);
         callWhile(script, app, address);
-        end(what, app);
+        finishScenario(label, app);
     }
 
     private static String start(String app, String container) {
-        WholeCluster.deploy(app, 3, "app: " + app, container);
-        return WholeCluster.expose(app);
+        RealCluster.deploy(app, 3, "app: " + app, container);
+        return RealCluster.expose(app);
     }
 
     /** Calls the pods with both clients before and while {@code script} runs, and 600 times afterwards. */
     private void callWhile(String script, String app, String address) throws IOException {
         try (Rollcall rollcall = Rollcall.connect("kubernetes:")) {
             rollcall.service(app).awaitInstances(3, AWAIT_TIMEOUT);
-            try (ConstantCaller first = new ConstantCaller(rollcall.httpClient(), "http://" + app + "/", ours);
-                    ConstantCaller second = new ConstantCaller(new OkHttpClient(), "http://" + address + "/", others)) {
+            try (ConstantCaller first =
+                            new ConstantCaller(rollcall.httpClient(), "http://" + app + "/", rollcallTally);
+                    ConstantCaller second =
+                            new ConstantCaller(new OkHttpClient(), "http://" + address + "/", serviceTally)) {
                 awaitCalls(100);
-                WholeCluster.run("app=" + app + "\n" + script);
+                RealCluster.run("app=" + app + "\n" + script);
                 awaitCalls(600);
             }
         }
     }
 
-    private void end(String what, String app) throws IOException {
-        WholeCluster.run("kubectl delete --wait=false deployment,service " + app);
-        Files.writeString(TABLE, "| " + what + " | " + ours + " | " + others + " |\n", StandardOpenOption.APPEND);
+    private void finishScenario(String label, String app) throws IOException {
+        RealCluster.run("kubectl delete --wait=false deployment,service " + app);
+        Files.writeString(
+                TABLE, "| " + label + " | " + rollcallTally + " | " + serviceTally + " |\n", StandardOpenOption.APPEND);
     }
 
-    private void awaitCalls(int more) {
-        int goal = Math.max(ours.calls(), others.calls()) + more;
-        await().atMost(AWAIT_TIMEOUT).until(() -> Math.min(ours.calls(), others.calls()) >= goal);
+    private void awaitCalls(int count) {
+        int goal = Math.max(rollcallTally.calls(), serviceTally.calls()) + count;
+        await().atMost(AWAIT_TIMEOUT).until(() -> Math.min(rollcallTally.calls(), serviceTally.calls()) >= goal);
     }
 
     @Test
     void noneFailsWhilePodsAreReplaced() throws IOException {
-        count("3 pods are replaced, `preStop` 5 s", "replaced", PRE_STOP, REPLACE);
+        countFailures("3 pods are replaced, `preStop` 5 s", "replaced", PRE_STOP, REPLACE);
 
-        assertThat(ours.failed()).isZero();
+        assertThat(rollcallTally.failures()).isZero();
     }
 
     @Test
     void fewCallsFailIfReplacedPodsStopImmediately() throws IOException {
-        count("the same without `preStop`", "abrupt", "", REPLACE);
+        countFailures("the same without `preStop`", "abrupt", "", REPLACE);
 
-        assertThat(ours.failed()).isLessThan(10);
+        assertThat(rollcallTally.failures()).isLessThan(10);
     }
 
     @Test
     void noneFailsWithoutTheApiServerOrWhenTheNumberOfPodsChanges() throws IOException {
-        count("no API server for 20 s, then 3 → 5 → 3 pods", "scaled", PRE_STOP, """
+        countFailures("no API server for 20 s, then 3 → 5 → 3 pods", "scaled", PRE_STOP, """
                 kill -KILL $(cat api.pid)
                 until kubectl get --raw=/readyz; do sleep 1; done
                 kubectl scale --replicas=5 deployment/$app
@@ -104,28 +107,28 @@ class ClusterCallsTest {
                 until [ $(kubectl get pods -l app=$app -o name | wc -l) = 3 ]; do sleep 1; done
                 """);
 
-        assertThat(ours.failed()).isZero();
+        assertThat(rollcallTally.failures()).isZero();
     }
 
     /** Breaks each pod in turn, because a client of the Service stays connected to a single pod. */
     @Test
     void fewFailWhenAPodRespondsWithErrorsOnly() throws IOException {
         String address = start("broken", PRE_STOP);
-        String pods = WholeCluster.run("kubectl get pods -l app=broken -o jsonpath={.items[*].metadata.name}");
+        String pods = RealCluster.run("kubectl get pods -l app=broken -o jsonpath={.items[*].metadata.name}");
         for (String pod : pods.split(" ")) {
-            String answer = "kubectl get --raw /api/v1/namespaces/shop/pods/" + pod + ":8080/proxy/answer/";
-            callWhile(answer + "500", "broken", address);
-            WholeCluster.run(answer + "200");
+            String setStatusCommand = "kubectl get --raw /api/v1/namespaces/shop/pods/" + pod + ":8080/proxy/answer/";
+            callWhile(setStatusCommand + "500", "broken", address);
+            RealCluster.run(setStatusCommand + "200");
         }
-        end("one of 3 pods answers 500, its probe 200", "broken");
+        finishScenario("one of 3 pods answers 500, its probe 200", "broken");
 
-        assertThat(ours.failed()).isLessThan(100);
+        assertThat(rollcallTally.failures()).isLessThan(100);
     }
 
     @Test
     void fewFailWhenANodeIsLost() throws IOException {
         try {
-            count("one of 2 nodes is lost", "lost", PRE_STOP, """
+            countFailures("one of 2 nodes is lost", "lost", PRE_STOP, """
                     kill -STOP $(cat kubelet2.pid)
                     for link in $(ip route | sed -n 's/^10\\.88\\.2\\..* dev \\(veth[^ ]*\\).*/\\1/p'); do
                       ip link set $link down
@@ -133,12 +136,12 @@ class ClusterCallsTest {
                     kubectl wait --for=condition=Ready=Unknown --timeout=5m node/n2
                     """);
         } finally {
-            WholeCluster.run("""
+            RealCluster.run("""
                     kill -CONT $(cat kubelet2.pid)
                     kubectl wait --for=condition=Ready --timeout=5m node/n2
                     """);
         }
 
-        assertThat(ours.failed()).isLessThan(100);
+        assertThat(rollcallTally.failures()).isLessThan(100);
     }
 }

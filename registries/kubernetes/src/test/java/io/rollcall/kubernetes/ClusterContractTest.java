@@ -9,20 +9,20 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Runs the tests of {@link KubernetesContractTest} against a real API server. */
 @Tag("slow")
 @Tag("cluster")
-@ExtendWith(WholeCluster.class)
+@ExtendWith(RealCluster.class)
 class ClusterContractTest extends SlicesContract {
     /** A namespace that exists in every cluster and has no Services. */
     private static final String NAMESPACE = "kube-public";
 
     @Override
     protected RegistryBackend connect(BackendContext context) {
-        WholeCluster.run("kubectl delete endpointslices --all -n " + NAMESPACE);
+        RealCluster.run("kubectl delete endpointslices --all -n " + NAMESPACE);
         return new KubernetesRegistryProvider().create(URI.create("kubernetes:?namespace=" + NAMESPACE), context);
     }
 
     @Override
     void put(Slice slice) {
-        WholeCluster.run("kubectl delete endpointslices --all -n " + NAMESPACE);
-        WholeCluster.apply(slice.in(NAMESPACE).json().toString());
+        RealCluster.run("kubectl delete endpointslices --all -n " + NAMESPACE);
+        RealCluster.apply(slice.in(NAMESPACE).json().toString());
     }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Verifies the statements in docs/registries/kubernetes.md in a real cluster. */
 @Tag("slow")
 @Tag("cluster")
-@ExtendWith(WholeCluster.class)
+@ExtendWith(RealCluster.class)
 class ClusterTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
     private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
@@ -39,7 +39,7 @@ class ClusterTest {
     }
 
     /** Returns the first manifest in docs/registries/kubernetes.md that contains {@code text}. */
-    private static String documented(String text) throws IOException {
+    private static String documentedManifest(String text) throws IOException {
         return YAML.matcher(Files.readString(Path.of("../../docs/registries/kubernetes.md")))
                 .results()
                 .map(block -> block.group(1))
@@ -49,7 +49,7 @@ class ClusterTest {
     }
 
     /** Calls {@code service} 50 times and returns the pods that responded. */
-    private static Set<String> responding(Rollcall caller, String service, String... headers) throws IOException {
+    private static Set<String> respondingPods(Rollcall caller, String service, String... headers) throws IOException {
         Request request = new Request.Builder()
                 .url("http://" + service + "/")
                 .headers(Headers.of(headers))
@@ -65,26 +65,26 @@ class ClusterTest {
 
     @Test
     void documentedRoleAllowsThrottledPodToCall() throws IOException {
-        WholeCluster.apply(documented("kind: Role"));
-        WholeCluster.deploy("orders", 1, "app: orders", "");
-        WholeCluster.expose("orders");
-        WholeCluster.deploy("caller", 1, "app: caller", "resources: {limits: {cpu: 150m}}");
-        String caller = WholeCluster.run("kubectl get pods -l app=caller -o jsonpath={.items[0].status.podIP}");
+        RealCluster.apply(documentedManifest("kind: Role"));
+        RealCluster.deploy("orders", 1, "app: orders", "");
+        RealCluster.expose("orders");
+        RealCluster.deploy("caller", 1, "app: caller", "resources: {limits: {cpu: 150m}}");
+        String caller = RealCluster.run("kubectl get pods -l app=caller -o jsonpath={.items[0].status.podIP}");
 
-        OkHttpClient patient =
+        OkHttpClient client =
                 new OkHttpClient.Builder().readTimeout(AWAIT_TIMEOUT).build();
         Request request = new Request.Builder()
                 .url("http://" + caller + ":8080/first-call")
                 .build();
-        try (Response response = patient.newCall(request).execute()) {
+        try (Response response = client.newCall(request).execute()) {
             assertThat(response.body().string()).startsWith("orders-");
         }
     }
 
     @Test
     void podsAreInTheZonesOfTheirNodesAndCallsStayThere() throws IOException {
-        WholeCluster.deploy("catalog", 2, "app: catalog", "");
-        WholeCluster.expose("catalog");
+        RealCluster.deploy("catalog", 2, "app: catalog", "");
+        RealCluster.expose("catalog");
         try (Rollcall caller = connect()
                 .defaultPolicy(policy -> policy.locality(Locality.auto("eu-1b")))
                 .build()) {
@@ -93,15 +93,15 @@ class ClusterTest {
                             .collect(Collectors.toMap(i -> String.valueOf(i.zone()), ServiceInstance::id));
 
             assertThat(podByZone).containsOnlyKeys("eu-1a", "eu-1b");
-            assertThat(responding(caller, "catalog")).containsExactly(podByZone.get("eu-1b"));
+            assertThat(respondingPods(caller, "catalog")).containsExactly(podByZone.get("eu-1b"));
         }
     }
 
     @Test
-    void aPodWithTwoAddressesIsOneInstance() throws IOException {
-        WholeCluster.deploy("both", 1, "app: both", "");
-        WholeCluster.expose("both", "--overrides='{\"spec\": {\"ipFamilyPolicy\": \"RequireDualStack\"}}'");
-        WholeCluster.expose("both", "--name=six", "--overrides='{\"spec\": {\"ipFamilies\": [\"IPv6\"]}}'");
+    void listsDualStackPodOnce() throws IOException {
+        RealCluster.deploy("both", 1, "app: both", "");
+        RealCluster.expose("both", "--overrides='{\"spec\": {\"ipFamilyPolicy\": \"RequireDualStack\"}}'");
+        RealCluster.expose("both", "--name=six", "--overrides='{\"spec\": {\"ipFamilies\": [\"IPv6\"]}}'");
         try (Rollcall caller = connect().build()) {
             assertThat(caller.service("both").awaitInstances(1, AWAIT_TIMEOUT).instances())
                     .singleElement()
@@ -111,16 +111,16 @@ class ClusterTest {
                     .singleElement()
                     .extracting(ServiceInstance::host, STRING)
                     .startsWith("fd00:88:");
-            assertThat(responding(caller, "six")).isEqualTo(responding(caller, "both"));
+            assertThat(respondingPods(caller, "six")).isEqualTo(respondingPods(caller, "both"));
         }
     }
 
     @Test
-    void aLabelledServiceIsALane() throws IOException {
-        WholeCluster.deploy("user-service", 2, "app: user-service", "");
-        WholeCluster.expose("user-service");
-        WholeCluster.deploy("user-service-pr-417", 1, "app: user-service, lane: pr-417", "");
-        WholeCluster.apply(documented("rollcall.io/lane"));
+    void routesLaneToLabeledService() throws IOException {
+        RealCluster.deploy("user-service", 2, "app: user-service", "");
+        RealCluster.expose("user-service");
+        RealCluster.deploy("user-service-pr-417", 1, "app: user-service, lane: pr-417", "");
+        RealCluster.apply(documentedManifest("rollcall.io/lane"));
         try (Rollcall caller =
                 connect().defaultPolicy(policy -> policy.laneHeader("x-lane")).build()) {
             await().atMost(AWAIT_TIMEOUT)
@@ -130,10 +130,10 @@ class ClusterTest {
                             .toList()
                             .equals(List.of("null", "null", "pr-417")));
 
-            assertThat(responding(caller, "user-service", "x-lane", "pr-417"))
+            assertThat(respondingPods(caller, "user-service", "x-lane", "pr-417"))
                     .singleElement(STRING)
                     .startsWith("user-service-pr-417-");
-            assertThat(responding(caller, "user-service")).noneMatch(pod -> pod.startsWith("user-service-pr-417-"));
+            assertThat(respondingPods(caller, "user-service")).noneMatch(pod -> pod.startsWith("user-service-pr-417-"));
         }
     }
 }

@@ -22,19 +22,19 @@ final class ConstantCaller implements AutoCloseable {
     /** Counts completed calls. This class is thread-safe. */
     static final class Tally {
         private final AtomicInteger calls = new AtomicInteger();
-        private final AtomicInteger failed = new AtomicInteger();
+        private final AtomicInteger failures = new AtomicInteger();
 
         int calls() {
             return calls.get();
         }
 
-        int failed() {
-            return failed.get();
+        int failures() {
+            return failures.get();
         }
 
         @Override
         public String toString() {
-            return String.format(Locale.ROOT, "%,d of %,d", failed(), calls());
+            return String.format(Locale.ROOT, "%,d of %,d", failures(), calls());
         }
     }
 
@@ -50,9 +50,9 @@ final class ConstantCaller implements AutoCloseable {
     private void call(Request request) {
         try (Response response = http.newCall(request).execute()) {
             response.body().bytes();
-            tally.failed.addAndGet(response.isSuccessful() ? 0 : 1);
+            tally.failures.addAndGet(response.isSuccessful() ? 0 : 1);
         } catch (IOException e) {
-            tally.failed.incrementAndGet();
+            tally.failures.incrementAndGet();
         }
         tally.calls.incrementAndGet();
     }

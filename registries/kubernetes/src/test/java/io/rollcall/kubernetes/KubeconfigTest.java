@@ -38,7 +38,7 @@ class KubeconfigTest {
     @TempDir
     private Path home;
 
-    private PlayedApiServer server = PlayedApiServer.start();
+    private FakeApiServer server = FakeApiServer.start();
 
     @BeforeEach
     void trust() throws IOException {
@@ -53,14 +53,16 @@ class KubeconfigTest {
 
     private void serve(boolean wantsCertificate) throws IOException {
         server.close();
-        HandshakeCertificates own = new HandshakeCertificates.Builder()
+        HandshakeCertificates certificates = new HandshakeCertificates.Builder()
                 .heldCertificate(new HeldCertificate.Builder()
                         .addSubjectAlternativeName("127.0.0.1")
                         .signedBy(AUTHORITY)
                         .build())
                 .addTrustedCertificate(AUTHORITY.certificate())
                 .build();
-        server = wantsCertificate ? PlayedApiServer.mutual(own.sslContext()) : PlayedApiServer.secure(own.sslContext());
+        server = wantsCertificate
+                ? FakeApiServer.mutual(certificates.sslContext())
+                : FakeApiServer.secure(certificates.sslContext());
         server.put(Slice.ready("orders", "a", "10.0.0.1"));
     }
 
@@ -87,12 +89,12 @@ class KubeconfigTest {
     }
 
     private KubernetesRegistry connect(String url) {
-        ServiceAccount none = new ServiceAccount(Map.of("HOME", home.toString()), home);
+        ServiceAccount account = new ServiceAccount(Map.of("HOME", home.toString()), home);
         return new KubernetesRegistry(
-                Cluster.of(KubernetesUrl.of(URI.create(url)), none, CONTEXT), Duration.ofSeconds(1));
+                Cluster.of(KubernetesUrl.of(URI.create(url)), account, CONTEXT), Duration.ofSeconds(1));
     }
 
-    private void findsOrders() {
+    private void assertFindsOrders() {
         try (KubernetesRegistry backend = connect("kubernetes:///")) {
             assertThat(backend.fetch("orders", null))
                     .hasValueSatisfying(view -> assertThat(view.instances()).hasSize(1));
@@ -104,29 +106,29 @@ class KubeconfigTest {
     }
 
     @Test
-    void aCertificateWithinTheFileIsUsed() throws IOException {
+    void usesEmbeddedCertificate() throws IOException {
         serve(true);
         configure(
                 "certificate-authority-data: " + base64(AUTHORITY.certificatePem()),
                 "client-certificate-data: " + base64(USER.certificatePem()) + ", client-key-data: "
                         + base64(USER.privateKeyPkcs1Pem()));
 
-        findsOrders();
+        assertFindsOrders();
     }
 
     @Test
-    void aTokenIsUsedAndPathsAreRelativeToTheFile() throws IOException {
+    void usesTokenAndResolvesRelativePaths() throws IOException {
         serve(false);
         server.authenticate("secret");
         configure("certificate-authority: ca.crt", "token: secret");
 
-        findsOrders();
+        assertFindsOrders();
     }
 
     @Test
     @Tag("process")
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command is a shell script.")
-    void aCommandIssuesATokenUntilThatExpires() throws IOException {
+    void cachesExecTokenUntilExpiry() throws IOException {
         serve(false);
         server.authenticate("issued");
         Path command = Files.writeString(home.resolve(".kube/login"), """
@@ -140,7 +142,7 @@ class KubeconfigTest {
                 "certificate-authority: ca.crt",
                 "exec: {command: ./login, args: [issued], env: [{name: LOG, value: \"" + log + "\"}]}");
 
-        findsOrders();
+        assertFindsOrders();
         try (KubernetesRegistry backend = connect("kubernetes:///?context=here")) {
             assertThat(backend.services()).containsExactly("orders");
             assertThat(backend.services()).containsExactly("orders");
@@ -151,15 +153,15 @@ class KubeconfigTest {
     @Test
     @Tag("process")
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command is a shell script.")
-    void aCommandRunsAgainWhenItsTokenIsRefused() throws IOException {
+    void rerunsExecCommandIfTokenIsRejected() throws IOException {
         serve(false);
-        Path answer = home.resolve("answer");
-        configure("certificate-authority: ca.crt", "exec: {command: cat, args: [\"" + answer + "\"]}");
+        Path outputFile = home.resolve("answer");
+        configure("certificate-authority: ca.crt", "exec: {command: cat, args: [\"" + outputFile + "\"]}");
 
         try (KubernetesRegistry backend = connect("kubernetes:///")) {
             for (String token : List.of("first", "second")) {
                 server.authenticate(token);
-                Files.writeString(answer, "{\"status\": {\"token\": \"" + token + "\"}}");
+                Files.writeString(outputFile, "{\"status\": {\"token\": \"" + token + "\"}}");
 
                 assertThat(backend.services()).containsExactly("orders");
             }
@@ -169,7 +171,7 @@ class KubeconfigTest {
     @Test
     @Tag("process")
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command is a shell script.")
-    void aTokenThatACommandPrintsAloneIsNotShown() throws IOException {
+    void hidesMalformedExecOutput() throws IOException {
         serve(false);
         configure("certificate-authority: ca.crt", "exec: {command: echo, args: [s3cret]}");
 
@@ -204,7 +206,7 @@ class KubeconfigTest {
     }
 
     @Test
-    void anUnknownContextIsNamedWithTheOthers() throws IOException {
+    void listsContextsIfContextIsUnknown() throws IOException {
         configure("certificate-authority: ca.crt", "token: secret");
 
         assertThatThrownBy(() -> connect("kubernetes:///?context=production"))
@@ -213,7 +215,7 @@ class KubeconfigTest {
     }
 
     @Test
-    void aBrokenFileShowsNoSecret() throws IOException {
+    void revealsNoSecretIfFileIsMalformed() throws IOException {
         Files.writeString(home.resolve(".kube/config"), "users: [token: secret, }");
 
         assertThatThrownBy(() -> connect("kubernetes:///"))

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class KubernetesContractTest extends SlicesContract {
     @RegisterExtension
-    static final PlayedApiServer SERVER = PlayedApiServer.start();
+    static final FakeApiServer SERVER = FakeApiServer.start();
 
     @Override
     protected RegistryBackend connect(BackendContext context) {

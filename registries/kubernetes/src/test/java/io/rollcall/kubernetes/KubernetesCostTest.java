@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("extended")
 class KubernetesCostTest extends RegistryCostContract {
     @RegisterExtension
-    static final PlayedApiServer SERVER = PlayedApiServer.start();
+    static final FakeApiServer SERVER = FakeApiServer.start();
 
     @Override
     protected RegistryBackendProvider provider() {

@@ -1,5 +1,6 @@
 package io.rollcall.kubernetes;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,10 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests an API server that is overloaded, has lost etcd, or fails to push a change. */
 class KubernetesRecoveryTest {
-    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     @AutoClose
-    private final PlayedApiServer server = PlayedApiServer.start();
+    private final FakeApiServer server = FakeApiServer.start();
 
     @AutoClose
     private final KubernetesRegistry backend = connect(AWAIT_TIMEOUT);
@@ -61,7 +61,7 @@ class KubernetesRecoveryTest {
 
     @Test
     void listsAgainIfFetchFindsMissedChange() {
-        server.streamsAre(PlayedApiServer.Habit.SILENT);
+        server.setStreamMode(FakeApiServer.StreamMode.WITHOUT_EVENTS);
         backend.watch(Set.of("orders"), listener);
         ServiceView watchedView = awaitHosts("10.0.0.1");
         awaitStreams(2);
@@ -69,7 +69,7 @@ class KubernetesRecoveryTest {
 
         backend.fetch("orders", watchedView);
         awaitStreams(4);
-        server.streamsAre(PlayedApiServer.Habit.USUAL);
+        server.setStreamMode(FakeApiServer.StreamMode.NORMAL);
         server.put(Slice.ready("orders", "b", "10.0.0.2"));
 
         awaitHosts("10.0.0.2");
@@ -94,12 +94,12 @@ class KubernetesRecoveryTest {
 
     @Test
     void resumesStreamFromItsVersionAfter429() {
-        server.refuse("watch", 429);
+        server.reject("watch", 429);
         backend.watch(Set.of("orders"), listener);
         listener.awaitKeepAlives(4); // Each stream has received a list and a rejection.
 
         server.put(Slice.ready("orders", "a", "10.0.0.2"));
-        server.refuse("watch", 0);
+        server.reject("watch", 0);
 
         awaitHosts("10.0.0.2");
         assertThat(server.requests("list")).hasSize(2);
@@ -108,7 +108,7 @@ class KubernetesRecoveryTest {
 
     @Test
     void endsWatchIfFirstListGets429() {
-        server.refuse("list", 429);
+        server.reject("list", 429);
         backend.watch(Set.of("orders"), listener);
 
         assertThat(listener.awaitEnd())
@@ -122,7 +122,7 @@ class KubernetesRecoveryTest {
     @Test
     @Tag("slow")
     void endsWatchIfStreamsKeepGetting429() {
-        server.refuse("watch", 429);
+        server.reject("watch", 429);
         backend.watch(Set.of("orders"), listener);
 
         assertThat(listener.awaitEnd()).hasMessageContaining("status 429");
@@ -153,16 +153,16 @@ class KubernetesRecoveryTest {
     void skipsTimeoutOfFurtherFirstFetchesUntilEtcdReturns() {
         ServiceView consistentView = backend.fetch("orders", null).orElseThrow();
         server.setEtcdReachable(false);
-        try (KubernetesRegistry impatientBackend = connect(Duration.ofSeconds(1))) {
-            impatientBackend.fetch("orders", null);
+        try (KubernetesRegistry shortTimeoutBackend = connect(Duration.ofSeconds(1))) {
+            shortTimeoutBackend.fetch("orders", null);
             int requestCount = server.requests("list").size();
 
-            impatientBackend.fetch("users", null);
+            shortTimeoutBackend.fetch("users", null);
             assertThat(server.requests("list")).hasSize(requestCount + 2);
 
             server.setEtcdReachable(true);
-            impatientBackend.fetch("orders", consistentView);
-            ServiceView firstView = impatientBackend.fetch("payments", null).orElseThrow();
+            shortTimeoutBackend.fetch("orders", consistentView);
+            ServiceView firstView = shortTimeoutBackend.fetch("payments", null).orElseThrow();
             assertThat(firstView.revision()).isPositive();
         }
     }
@@ -171,12 +171,12 @@ class KubernetesRecoveryTest {
     void readsServerCacheOnlyIfFirstFetchTimesOut() {
         ServiceView consistentView = backend.fetch("orders", null).orElseThrow();
         server.setEtcdReachable(false);
-        try (KubernetesRegistry impatientBackend = connect(Duration.ofSeconds(1))) {
-            ServiceView cachedView = impatientBackend.fetch("orders", null).orElseThrow();
+        try (KubernetesRegistry shortTimeoutBackend = connect(Duration.ofSeconds(1))) {
+            ServiceView cachedView = shortTimeoutBackend.fetch("orders", null).orElseThrow();
 
             assertThat(cachedView.instances()).isEqualTo(consistentView.instances());
             assertThat(consistentView.supersedes(cachedView)).isTrue();
-            assertThatThrownBy(() -> impatientBackend.fetch("orders", cachedView))
+            assertThatThrownBy(() -> shortTimeoutBackend.fetch("orders", cachedView))
                     .isInstanceOf(RegistryException.class);
         }
     }

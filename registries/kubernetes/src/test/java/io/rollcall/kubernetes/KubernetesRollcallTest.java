@@ -21,9 +21,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests Rollcall's public API when the API server is down, rejects requests or compacts its history. */
 class KubernetesRollcallTest {
     @RegisterExtension
-    static final PlayedApiServer SERVER = PlayedApiServer.start();
+    static final FakeApiServer SERVER = FakeApiServer.start();
 
-    private static RollcallBuilder through(TcpProxy network) {
+    private static RollcallBuilder clientBuilder(TcpProxy network) {
         return Rollcall.builder()
                 .registry("kubernetes://127.0.0.1:" + network.address().getPort() + "?namespace=shop")
                 .retainLostInstances(Duration.ofMinutes(10)); // Longer than the calls take, even on a busy machine.
@@ -36,8 +36,8 @@ class KubernetesRollcallTest {
     /** Publishes one slice per instance, because all instances share a host and a slice has a single set of ports. */
     private static void publish(List<HttpInstance> instances, String conditions) {
         for (HttpInstance instance : instances) {
-            ServiceInstance own = instance.instance().build();
-            SERVER.put(Slice.of("orders", own.id()).port("http", own.port()).pod(own.id(), "127.0.0.1", conditions));
+            ServiceInstance pod = instance.instance().build();
+            SERVER.put(Slice.of("orders", pod.id()).port("http", pod.port()).pod(pod.id(), "127.0.0.1", conditions));
         }
     }
 
@@ -55,12 +55,12 @@ class KubernetesRollcallTest {
     @Test
     @Tag("F12")
     @Tag("F26")
-    void noCallFails() throws Exception {
+    void noCallFailsIfApiServerLosesData() throws Exception {
         try (TcpProxy network = network();
-                Fleet fleet = new Fleet(3, () -> through(network))) {
+                Fleet fleet = new Fleet(3, () -> clientBuilder(network))) {
             List<HttpInstance> instances = fleet.serve();
             publish(instances, "ready");
-            fleet.keepCalling();
+            fleet.startCalls();
 
             network.refuse();
             network.cut();
@@ -71,38 +71,38 @@ class KubernetesRollcallTest {
             publish(instances, "ready");
             fleet.awaitCalls(150);
 
-            assertThat(fleet.failed()).isZero();
-            assertThat(fleet.fewestKnown()).isEqualTo(3);
+            assertThat(fleet.failedCalls()).isZero();
+            assertThat(fleet.minKnownInstances()).isEqualTo(3);
         }
     }
 
     @Test
-    void podsThatEndGetNoMoreCalls() throws Exception {
+    void stopsCallingTerminatingPod() throws Exception {
         try (TcpProxy network = network();
-                Fleet fleet = new Fleet(3, () -> through(network))) {
+                Fleet fleet = new Fleet(3, () -> clientBuilder(network))) {
             List<HttpInstance> instances = fleet.serve();
             publish(instances, "ready");
-            fleet.keepCalling();
+            fleet.startCalls();
             fleet.awaitCalls(25);
 
-            HttpInstance ending = instances.get(0);
-            publish(List.of(ending), "serving terminating");
+            HttpInstance terminatingPod = instances.get(0);
+            publish(List.of(terminatingPod), "serving terminating");
 
             await().atMost(Duration.ofSeconds(60)).until(() -> {
-                int before = ending.requests().size();
+                int initialRequests = terminatingPod.requests().size();
                 fleet.awaitCalls(50);
-                return ending.requests().size() == before;
+                return terminatingPod.requests().size() == initialRequests;
             });
-            assertThat(fleet.failed()).isZero();
+            assertThat(fleet.failedCalls()).isZero();
         }
     }
 
     @Test
-    void withoutTheRightToWatchServicesArePolled() throws Exception {
-        SERVER.refuse("watch", 403);
+    void pollsWithoutWatchPermission() throws Exception {
+        SERVER.reject("watch", 403);
         SERVER.put(Slice.ready("orders", "a", "10.0.0.1"));
         try (TcpProxy network = network();
-                Rollcall rollcall = through(network).build()) {
+                Rollcall rollcall = clientBuilder(network).build()) {
             rollcall.service("orders").awaitInstances(1, Duration.ofSeconds(60));
 
             SERVER.put(Slice.ready("orders", "b", "10.0.0.2"));

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class KubernetesUrlTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
-    private static final ServiceAccount NONE = new ServiceAccount(Map.of(), Path.of("nowhere"));
+    private static final ServiceAccount NO_ACCOUNT = new ServiceAccount(Map.of(), Path.of("nowhere"));
 
     private static Cluster cluster(String url, ServiceAccount account) {
         return Cluster.of(KubernetesUrl.of(URI.create(url)), account, CONTEXT);
@@ -31,16 +31,16 @@ class KubernetesUrlTest {
         "kubernetess://host/k8s/clusters/c-1?namespace=shop, https://host:6443/k8s/clusters/c-1/, shop",
     })
     void namesTheServerAndTheNamespace(String url, String server, String namespace) {
-        Cluster cluster = cluster(url, NONE);
+        Cluster cluster = cluster(url, NO_ACCOUNT);
 
-        assertThat(cluster.slices(NamespaceServices.ALL))
+        assertThat(cluster.slicesUrl(NamespaceServices.ALL))
                 .hasToString(server + "apis/discovery.k8s.io/v1/namespaces/" + namespace
                         + "/endpointslices?labelSelector=kubernetes.io%2Fservice-name");
         assertThat(cluster.name()).endsWith("?namespace=" + namespace);
     }
 
     @Test
-    void withoutAHostItIsTheClusterOfThisPod(@TempDir Path folder) throws Exception {
+    void usesServiceAccountIfUrlHasNoHost(@TempDir Path folder) throws Exception {
         Files.writeString(folder.resolve("namespace"), "shop\n");
         ServiceAccount pod = new ServiceAccount(
                 Map.of("KUBERNETES_SERVICE_HOST", "fd00::1", "KUBERNETES_SERVICE_PORT", "443"), folder);
@@ -55,10 +55,10 @@ class KubernetesUrlTest {
     }
 
     @Test
-    void outsideOfAClusterAndWithoutAKubeconfigTheNextStepIsAProxy(@TempDir Path home) {
-        ServiceAccount none = new ServiceAccount(Map.of("HOME", home.toString()), home);
+    void suggestsProxyWithoutClusterOrKubeconfig(@TempDir Path home) {
+        ServiceAccount account = new ServiceAccount(Map.of("HOME", home.toString()), home);
 
-        assertThatThrownBy(() -> cluster("kubernetes:///", none))
+        assertThatThrownBy(() -> cluster("kubernetes:///", account))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("kubectl proxy");
     }
@@ -72,7 +72,7 @@ class KubernetesUrlTest {
                 "kubernetes://host?port=http&port=grpc",
             })
     void rejectsInvalidUrl(String url) {
-        assertThatThrownBy(() -> cluster(url, NONE).url().port())
+        assertThatThrownBy(() -> cluster(url, NO_ACCOUNT).url().port())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("registry: ");
     }

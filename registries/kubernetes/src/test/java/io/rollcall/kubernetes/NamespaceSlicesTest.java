@@ -16,18 +16,18 @@ import tools.jackson.databind.JsonNode;
 
 /** Tests two streams that report the same slices in any order. */
 class NamespaceSlicesTest {
-    private static final Set<String> BOTH = Set.of("orders", "orders-pr-417");
-    private static final JsonNode WHOLE = slice().json();
-    private static final JsonNode PART =
+    private static final Set<String> SERVICES = Set.of("orders", "orders-pr-417");
+    private static final JsonNode STANDALONE_SLICE = slice().json();
+    private static final JsonNode PART_SLICE =
             slice().label("rollcall.io/service", "orders").json();
 
     private final ClockRevisions revisions = new ClockRevisions(new VirtualScheduler());
-    private final NamespaceSlices followed = new NamespaceSlices(
-            BOTH,
+    private final NamespaceSlices slices = new NamespaceSlices(
+            SERVICES,
             new SliceReader(
                     new InvalidEntries("cluster", (service, count) -> {}),
                     null,
-                    new NamespaceServices(NamespaceServices.LABEL, "", BOTH)),
+                    new NamespaceServices(NamespaceServices.LABEL, "", SERVICES)),
             revisions);
     private final Map<String, Integer> instances = new HashMap<>();
 
@@ -35,24 +35,25 @@ class NamespaceSlicesTest {
         return Slice.ready("orders-pr-417", "a", "10.0.0.5");
     }
 
-    private void publish(List<ServiceView> changed) {
-        changed.forEach(view -> instances.put(view.service(), view.instances().size()));
+    private void publish(List<ServiceView> changedViews) {
+        changedViews.forEach(
+                view -> instances.put(view.service(), view.instances().size()));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aPartThatBecomesAServiceOfItsOwnKeepsItsInstances(boolean partsFirst) {
-        publish(followed.replaceSlices(false, List.of(PART), revisions.next()));
-        publish(followed.replaceSlices(true, List.of(PART), revisions.next()));
+    void keepsInstancesIfPartBecomesSeparateService(boolean partsFirst) {
+        publish(slices.replaceSlices(false, List.of(PART_SLICE), revisions.next()));
+        publish(slices.replaceSlices(true, List.of(PART_SLICE), revisions.next()));
         assertThat(instances).containsEntry("orders", 1).containsEntry("orders-pr-417", 0);
 
         // The slice disappears from the stream of parts.
         if (partsFirst) {
-            publish(followed.removeSlice(PART));
-            publish(followed.updateSlice(WHOLE));
+            publish(slices.removeSlice(PART_SLICE));
+            publish(slices.updateSlice(STANDALONE_SLICE));
         } else {
-            publish(followed.updateSlice(WHOLE));
-            publish(followed.removeSlice(PART));
+            publish(slices.updateSlice(STANDALONE_SLICE));
+            publish(slices.removeSlice(PART_SLICE));
         }
 
         assertThat(instances).containsEntry("orders", 0).containsEntry("orders-pr-417", 1);

@@ -1,6 +1,6 @@
 package io.rollcall.kubernetes;
 
-import static io.rollcall.testing.HttpInstance.answer;
+import static io.rollcall.testing.HttpInstance.sendResponse;
 
 import com.sun.net.httpserver.HttpServer;
 import io.rollcall.Rollcall;
@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import okhttp3.Request;
 import okhttp3.Response;
 
-/** The server that runs in the pods of a {@link WholeCluster}. It responds with the name of its pod. */
+/** The server that runs in the pods of a {@link RealCluster}. It responds with the name of its pod. */
 final class PodProcess {
     private PodProcess() {}
 
@@ -19,13 +19,13 @@ final class PodProcess {
         AtomicInteger status = new AtomicInteger(200);
         HttpServer server = HttpServer.create(new InetSocketAddress(8080), 0);
         server.setExecutor(Executors.newCachedThreadPool());
-        server.createContext("/", exchange -> answer(exchange, status.get(), System.getenv("HOSTNAME")));
-        server.createContext("/ready", exchange -> answer(exchange, 200, ""));
+        server.createContext("/", exchange -> sendResponse(exchange, status.get(), System.getenv("HOSTNAME")));
+        server.createContext("/ready", exchange -> sendResponse(exchange, 200, ""));
         server.createContext("/answer/", exchange -> {
             status.set(Integer.parseInt(exchange.getRequestURI().getPath().substring("/answer/".length())));
-            answer(exchange, 200, "");
+            sendResponse(exchange, 200, "");
         });
-        server.createContext("/first-call", exchange -> answer(exchange, 200, callOrders()));
+        server.createContext("/first-call", exchange -> sendResponse(exchange, 200, callOrders()));
         server.start();
     }
 

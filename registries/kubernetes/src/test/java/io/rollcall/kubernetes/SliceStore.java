@@ -13,7 +13,7 @@ final class SliceStore {
     private final Map<String, ObjectNode> slices = new TreeMap<>();
     private final List<Change> history = new ArrayList<>();
     private long version = 1_000;
-    private long forgotten;
+    private long compactedVersion;
 
     /** A change of one slice. A null value means that the slice does not exist. */
     record Change(
@@ -24,70 +24,70 @@ final class SliceStore {
         /** Returns the event type for a watch with {@code selector}, or null if that watch does not see this change. */
         @Nullable
         String type(Predicate<ObjectNode> selector) {
-            boolean was = before != null && selector.test(before);
-            boolean is = after != null && selector.test(after);
-            return is ? was ? "MODIFIED" : "ADDED" : was ? "DELETED" : null;
+            boolean matchedBefore = before != null && selector.test(before);
+            boolean matchesNow = after != null && selector.test(after);
+            return matchesNow ? matchedBefore ? "MODIFIED" : "ADDED" : matchedBefore ? "DELETED" : null;
         }
     }
 
     /** A consistent snapshot of the slices. */
-    record Listed(long version, List<ObjectNode> slices) {}
+    record Snapshot(long version, List<ObjectNode> slices) {}
 
     synchronized void put(ObjectNode slice) {
         ObjectNode metadata = (ObjectNode) slice.path("metadata");
         metadata.put("resourceVersion", Long.toString(++version));
-        changed(slices.put(metadata.path("name").asString(), slice), slice);
+        recordChange(slices.put(metadata.path("name").asString(), slice), slice);
     }
 
     synchronized void delete(String name) {
-        ObjectNode before = slices.remove(name);
-        if (before != null) {
+        ObjectNode removedSlice = slices.remove(name);
+        if (removedSlice != null) {
             version++;
-            changed(before, null);
+            recordChange(removedSlice, null);
         }
     }
 
-    private void changed(@Nullable ObjectNode before, @Nullable ObjectNode after) {
+    private void recordChange(@Nullable ObjectNode before, @Nullable ObjectNode after) {
         history.add(new Change(version, before, after));
         notifyAll();
     }
 
     /** Simulates a change of another resource, which advances the cluster-wide version. */
-    synchronized void changeElsewhere() {
+    synchronized void advanceVersion() {
         version++;
     }
 
     /** Discards the change history, as an API server does after a few minutes. */
-    synchronized void forget() {
+    synchronized void compact() {
         history.clear();
-        forgotten = version;
+        compactedVersion = version;
     }
 
-    synchronized boolean knowsWhatFollowed(long since) {
-        return since >= forgotten;
+    synchronized boolean hasHistorySince(long startVersion) {
+        return startVersion >= compactedVersion;
     }
 
     synchronized void clear() {
         List.copyOf(slices.keySet()).forEach(this::delete);
     }
 
-    synchronized Listed list(Predicate<ObjectNode> selector) {
-        return new Listed(version, slices.values().stream().filter(selector).toList());
+    synchronized Snapshot list(Predicate<ObjectNode> selector) {
+        return new Snapshot(version, slices.values().stream().filter(selector).toList());
     }
 
     synchronized long version() {
         return version;
     }
 
-    /** Waits up to {@code millis} for changes after the version {@code since}. */
-    synchronized List<Change> awaitAfter(long since, long millis) throws InterruptedException {
-        if (history.isEmpty() || history.get(history.size() - 1).version <= since) {
+    /** Waits up to {@code millis} for changes after the version {@code startVersion}. */
+    synchronized List<Change> awaitAfter(long startVersion, long millis) throws InterruptedException {
+        if (history.isEmpty() || history.get(history.size() - 1).version <= startVersion) {
             wait(Math.max(1, millis));
         }
-        return after(since);
+        return after(startVersion);
     }
 
-    synchronized List<Change> after(long since) {
-        return history.stream().filter(change -> change.version > since).toList();
+    synchronized List<Change> after(long startVersion) {
+        return history.stream().filter(change -> change.version > startVersion).toList();
     }
 }

@@ -20,9 +20,9 @@ enum Api {
         }
 
         @Override
-        Request.Builder heartbeat(HttpUrl.Builder instance) {
-            HttpUrl to = instance.addQueryParameter("heartBeat", "true").build();
-            return new Request.Builder().url(to).post(NOTHING);
+        Request.Builder heartbeat(HttpUrl.Builder instanceUrl) {
+            HttpUrl url = instanceUrl.addQueryParameter("heartBeat", "true").build();
+            return new Request.Builder().url(url).post(EMPTY_BODY);
         }
 
         @Override
@@ -40,17 +40,17 @@ enum Api {
             return data(list).path("pageItems");
         }
 
-        private static JsonNode data(JsonNode answer) {
-            return answer.path("code").asInt(-1) == 0 ? answer.path("data") : MissingNode.getInstance();
+        private static JsonNode data(JsonNode response) {
+            return response.path("code").asInt(-1) == 0 ? response.path("data") : MissingNode.getInstance();
         }
     },
 
     /** The API of Nacos 1 and 2. Nacos 3 also supports this API, unless an operator has disabled it. */
     V1("v1/ns/instance", "v1/auth/users/login", 20_404) {
         @Override
-        Request.Builder heartbeat(HttpUrl.Builder instance) {
-            HttpUrl to = instance.addPathSegment("beat").build();
-            return new Request.Builder().url(to).put(NOTHING);
+        Request.Builder heartbeat(HttpUrl.Builder instanceUrl) {
+            HttpUrl url = instanceUrl.addPathSegment("beat").build();
+            return new Request.Builder().url(url).put(EMPTY_BODY);
         }
 
         @Override
@@ -69,16 +69,16 @@ enum Api {
         }
     };
 
-    private static final RequestBody NOTHING = RequestBody.create(new byte[0]);
+    private static final RequestBody EMPTY_BODY = RequestBody.create(new byte[0]);
 
-    private final String instance;
-    private final String login;
-    private final int unknown;
+    private final String instancePath;
+    private final String loginPath;
+    private final int notFoundCode;
 
-    Api(String instance, String login, int unknown) {
-        this.instance = instance;
-        this.login = login;
-        this.unknown = unknown;
+    Api(String instancePath, String loginPath, int notFoundCode) {
+        this.instancePath = instancePath;
+        this.loginPath = loginPath;
+        this.notFoundCode = notFoundCode;
     }
 
     /** Returns the API version to try if the server does not support this version. */
@@ -87,17 +87,17 @@ enum Api {
     }
 
     /** Returns the URL for registering and deregistering instances of a service. */
-    HttpUrl.Builder instance(NacosUrl url, String service) {
-        return url.service(instance, service);
+    HttpUrl.Builder instanceUrl(NacosUrl url, String service) {
+        return url.service(instancePath, service);
     }
 
     /** Returns the URL that lists the instances of a service in all clusters. */
     HttpUrl.Builder list(NacosUrl url, String service) {
-        return url.service(instance + "/list", service);
+        return url.service(instancePath + "/list", service);
     }
 
     /** Returns a heartbeat request for the instance with the given URL. */
-    abstract Request.Builder heartbeat(HttpUrl.Builder instance);
+    abstract Request.Builder heartbeat(HttpUrl.Builder instanceUrl);
 
     /** Returns the URL of the paginated list of the services in a group. */
     abstract HttpUrl.Builder services(NacosUrl url);
@@ -108,8 +108,8 @@ enum Api {
     abstract JsonNode services(JsonNode list);
 
     /** Returns the login URL. */
-    HttpUrl login(NacosUrl url) {
-        return url.path(login).build();
+    HttpUrl loginUrl(NacosUrl url) {
+        return url.path(loginPath).build();
     }
 
     /**
@@ -118,7 +118,7 @@ enum Api {
     abstract JsonNode instances(JsonNode list);
 
     /** Returns the response code that means that a heartbeat was sent for an unregistered instance. */
-    int unknown() {
-        return unknown;
+    int notFoundCode() {
+        return notFoundCode;
     }
 }

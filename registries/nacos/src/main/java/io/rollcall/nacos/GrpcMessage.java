@@ -31,41 +31,41 @@ record GrpcMessage(String type, byte[] json) {
     private static final int VALUE = 2;
 
     /** The protobuf wire type for length-delimited fields, which is the only type that this class writes. */
-    private static final int BYTES = 2;
+    private static final int LENGTH_DELIMITED = 2;
 
     /** Writes this message as one gRPC frame. */
     void writeTo(BufferedSink sink, Map<String, String> headers) throws IOException {
         Buffer metadata = new Buffer();
-        write(metadata, TYPE, new Buffer().writeUtf8(type));
+        writeField(metadata, TYPE, new Buffer().writeUtf8(type));
         for (Map.Entry<String, String> header : headers.entrySet()) {
             Buffer entry = new Buffer();
-            write(entry, KEY, new Buffer().writeUtf8(header.getKey()));
-            write(entry, VALUE, new Buffer().writeUtf8(header.getValue()));
-            write(metadata, HEADERS, entry);
+            writeField(entry, KEY, new Buffer().writeUtf8(header.getKey()));
+            writeField(entry, VALUE, new Buffer().writeUtf8(header.getValue()));
+            writeField(metadata, HEADERS, entry);
         }
         Buffer body = new Buffer();
-        write(body, VALUE, new Buffer().write(json));
+        writeField(body, VALUE, new Buffer().write(json));
         Buffer message = new Buffer();
-        write(message, METADATA, metadata);
-        write(message, BODY, body);
+        writeField(message, METADATA, metadata);
+        writeField(message, BODY, body);
         sink.writeByte(0); // The compression flag.
         sink.writeInt((int) message.size());
         sink.write(message, message.size());
     }
 
-    private static void write(Buffer to, int field, Buffer content) {
-        writeNumber(to, field << 3 | BYTES);
-        writeNumber(to, (int) content.size());
-        to.write(content, content.size());
+    private static void writeField(Buffer sink, int field, Buffer content) {
+        writeVarint(sink, field << 3 | LENGTH_DELIMITED);
+        writeVarint(sink, (int) content.size());
+        sink.write(content, content.size());
     }
 
-    private static void writeNumber(Buffer to, int number) {
-        int rest = number;
-        while (rest > 0x7f) {
-            to.writeByte(rest & 0x7f | 0x80);
-            rest >>>= 7;
+    private static void writeVarint(Buffer sink, int number) {
+        int remainingBits = number;
+        while (remainingBits > 0x7f) {
+            sink.writeByte(remainingBits & 0x7f | 0x80);
+            remainingBits >>>= 7;
         }
-        to.writeByte(rest);
+        sink.writeByte(remainingBits);
     }
 
     /**
@@ -87,8 +87,8 @@ record GrpcMessage(String type, byte[] json) {
         while (!message.exhausted()) {
             Field field = Field.next(message);
             switch (field.number()) {
-                case METADATA -> type = field.part(TYPE).readUtf8();
-                case BODY -> json = field.part(VALUE).readByteArray();
+                case METADATA -> type = field.nestedField(TYPE).readUtf8();
+                case BODY -> json = field.nestedField(VALUE).readByteArray();
                 default -> {}
             }
         }

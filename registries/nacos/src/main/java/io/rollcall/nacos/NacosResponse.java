@@ -22,7 +22,7 @@ record NacosResponse(Api api, int status, byte[] body) {
     }
 
     /** Returns whether the server does not support the requested API version. */
-    boolean isMissing() {
+    boolean isApiUnsupported() {
         return status == 404 || status == 410 || status == 501;
     }
 
@@ -40,7 +40,7 @@ record NacosResponse(Api api, int status, byte[] body) {
         String message = data.isEmpty() ? Json.firstText(body, "message") : data;
         String text = new String(body, 0, Math.min(body.length, 1_000), StandardCharsets.UTF_8).strip();
         boolean isText = !text.isEmpty() && "<{[".indexOf(text.charAt(0)) < 0;
-        String said = message.isEmpty() && isText ? text : message;
-        return "status " + status + (said.isEmpty() ? "" : ", " + Untrusted.line(said));
+        String detail = message.isEmpty() && isText ? text : message;
+        return "status " + status + (detail.isEmpty() ? "" : ", " + Untrusted.line(detail));
     }
 }

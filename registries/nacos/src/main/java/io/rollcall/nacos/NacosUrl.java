@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param ephemeral true if instances need heartbeats, or false if they stay until they are deregistered
  * @param ttl the time without a heartbeat after which an instance becomes unhealthy. Nacos removes the instance after
  *     twice this time
- * @param poll the polling interval
+ * @param pollInterval the polling interval
  * @param push whether the server should push changes
  */
 record NacosUrl(
@@ -31,7 +31,7 @@ record NacosUrl(
         String cluster,
         boolean ephemeral,
         Duration ttl,
-        Duration poll,
+        Duration pollInterval,
         boolean push) {
     static final RegistryUrl.Form FORM = new RegistryUrl.Form(
             "Nacos", "nacos", 8848, 8848, Set.of("cluster", "ephemeral", "group", "namespace", "poll", "push", "ttl"));
@@ -43,9 +43,9 @@ record NacosUrl(
     private static final String DEFAULT_NAMESPACE = "public";
     private static final String DEFAULT_GROUP = "DEFAULT_GROUP";
     /** Matches valid namespace, group and cluster names. */
-    private static final String NAME = "[A-Za-z0-9_.:-]{1,64}";
+    private static final String NAME_REGEX = "[A-Za-z0-9_.:-]{1,64}";
 
-    private static final int GRPC_OFFSET = 1_000;
+    private static final int GRPC_PORT_OFFSET = 1_000;
     private static final int MAX_PORT = 65_535;
 
     /**
@@ -54,7 +54,7 @@ record NacosUrl(
      */
     private static final Duration MAX_TTL = Duration.ofSeconds(90);
 
-    private static final Duration MAX_POLL = Duration.ofHours(1);
+    private static final Duration MAX_POLL_INTERVAL = Duration.ofHours(1);
 
     /**
      * Parses a Nacos URL.
@@ -71,13 +71,13 @@ record NacosUrl(
                 name(url, "cluster", DEFAULT_CLUSTER),
                 isTrue(url, "ephemeral"),
                 url.duration("ttl", DEFAULT_TTL, Duration.ofSeconds(3), MAX_TTL),
-                url.duration("poll", Duration.ofSeconds(5), Duration.ofSeconds(1), MAX_POLL),
+                url.duration("poll", Duration.ofSeconds(5), Duration.ofSeconds(1), MAX_POLL_INTERVAL),
                 isTrue(url, "push"));
     }
 
-    private static String name(RegistryUrl url, String parameter, String absent) {
-        String value = url.parameter(parameter, NAME, "1 to 64 characters of A-Za-z0-9_.:-");
-        return Objects.requireNonNullElse(value, absent);
+    private static String name(RegistryUrl url, String parameter, String defaultValue) {
+        String value = url.parameter(parameter, NAME_REGEX, "1 to 64 characters of A-Za-z0-9_.:-");
+        return Objects.requireNonNullElse(value, defaultValue);
     }
 
     private static boolean isTrue(RegistryUrl url, String parameter) {
@@ -94,11 +94,11 @@ record NacosUrl(
     }
 
     HttpUrl.Builder service(String segments, String service) {
-        GroupedName grouped = groupedName(service);
+        GroupedName groupedName = groupedName(service);
         return path(segments)
                 .addQueryParameter("namespaceId", namespace)
-                .addQueryParameter("groupName", grouped.group())
-                .addQueryParameter("serviceName", grouped.name());
+                .addQueryParameter("groupName", groupedName.group())
+                .addQueryParameter("serviceName", groupedName.name());
     }
 
     /** Returns the Nacos group and name for the service name that callers use. */
@@ -112,7 +112,7 @@ record NacosUrl(
      */
     @Nullable
     HttpUrl grpc() {
-        int port = api.port() + GRPC_OFFSET;
+        int port = api.port() + GRPC_PORT_OFFSET;
         return push && port <= MAX_PORT
                 ? new HttpUrl.Builder()
                         .scheme(api.scheme())

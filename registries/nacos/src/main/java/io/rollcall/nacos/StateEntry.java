@@ -24,16 +24,18 @@ import tools.jackson.databind.node.ObjectNode;
  */
 record StateEntry(long number, InstanceStatus status, long generation, long registeredAt, String id, String version) {
     /** Matches only numbers that fit into a long. */
-    private static final String NUMBER = "([0-8]?[0-9]{1,18})";
+    private static final String NUMBER_REGEX = "([0-8]?[0-9]{1,18})";
 
-    private static final Pattern KEY = Pattern.compile("rollcall\\." + NUMBER);
-    private static final Pattern VALUE =
-            Pattern.compile("(STARTING|UP|DRAINING|DOWN) " + NUMBER + " " + NUMBER + " (\\S+) ?(.*)", Pattern.DOTALL);
+    private static final Pattern KEY = Pattern.compile("rollcall\\." + NUMBER_REGEX);
+    private static final Pattern VALUE = Pattern.compile(
+            "(STARTING|UP|DRAINING|DOWN) " + NUMBER_REGEX + " " + NUMBER_REGEX + " (\\S+) ?(.*)", Pattern.DOTALL);
 
-    /** Returns the state to register after {@code latest}. The number is incremented only if the state has changed. */
-    static StateEntry after(@Nullable StateEntry latest, ServiceInstance instance) {
-        StateEntry same = of(instance, latest == null ? 1 : latest.number);
-        return latest == null || same.equals(latest) ? same : of(instance, latest.number + 1);
+    /**
+     * Returns the state to register after {@code latestState}. The number is incremented only if the state has changed.
+     */
+    static StateEntry next(@Nullable StateEntry latestState, ServiceInstance instance) {
+        StateEntry candidate = of(instance, latestState == null ? 1 : latestState.number);
+        return latestState == null || candidate.equals(latestState) ? candidate : of(instance, latestState.number + 1);
     }
 
     private static StateEntry of(ServiceInstance instance, long number) {
@@ -48,13 +50,13 @@ record StateEntry(long number, InstanceStatus status, long generation, long regi
 
     /** Returns the latest state in a list entry, or null for a third-party instance. */
     static @Nullable StateEntry read(JsonNode json) {
-        StateEntry latest = null;
+        StateEntry latestState = null;
         for (Map.Entry<String, JsonNode> entry : json.path("metadata").properties()) {
             Matcher key = KEY.matcher(entry.getKey());
             long number = key.matches() ? Long.parseLong(key.group(1)) : -1;
-            if (number > (latest == null ? -1 : latest.number)) {
+            if (number > (latestState == null ? -1 : latestState.number)) {
                 Matcher value = VALUE.matcher(entry.getValue().asString(""));
-                latest = value.matches()
+                latestState = value.matches()
                         ? new StateEntry(
                                 number,
                                 InstanceStatus.valueOf(value.group(1)),
@@ -62,17 +64,17 @@ record StateEntry(long number, InstanceStatus status, long generation, long regi
                                 Long.parseLong(value.group(3)),
                                 value.group(4),
                                 value.group(5))
-                        : latest;
+                        : latestState;
             }
         }
-        return latest;
+        return latestState;
     }
 
     /**
      * Returns whether any current or old state in the metadata has a status other than UP. Old states remain in the
      * metadata if an operator has edited the instance.
      */
-    static boolean wasOut(JsonNode metadata) {
+    static boolean hasNonUpState(JsonNode metadata) {
         return metadata.properties().stream()
                 .anyMatch(entry ->
                         isKey(entry.getKey()) && !entry.getValue().asString("").startsWith(InstanceStatus.UP + " "));

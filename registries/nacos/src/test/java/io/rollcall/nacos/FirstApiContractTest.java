@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the backend contract over the API of Nacos 1 and 2, which the backend detects once. */
 class FirstApiContractTest extends RegistryBackendContract {
     private final MockRegistry registry = MockRegistry.start();
-    private final PlayedServer server = PlayedServer.without("v3", registry);
+    private final FakeServer server = FakeServer.withoutApi("v3", registry);
 
     @Override
     protected RegistryBackend connect(BackendContext context) {

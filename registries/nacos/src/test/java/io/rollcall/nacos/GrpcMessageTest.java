@@ -18,19 +18,19 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the messages are compatible with the classes of the Nacos client. */
 class GrpcMessageTest {
-    private static final int BEHIND_LENGTH = 5;
+    private static final int FRAME_HEADER_BYTES = 5;
 
     @Test
-    void nacosReadsWhatIsWritten() throws Exception {
+    void writesMessageThatNacosParses() throws Exception {
         byte[] json = "{\"serviceName\":\"orders\",\"groupName\":\"G\"}".getBytes(StandardCharsets.UTF_8);
         Buffer stream = new Buffer();
         new GrpcMessage("SubscribeServiceRequest", json).writeTo(stream, Map.of("accessToken", "secret"));
 
-        stream.skip(BEHIND_LENGTH);
+        stream.skip(FRAME_HEADER_BYTES);
         PayloadRegistry.init();
-        Object read = GrpcUtils.parse(Payload.parseFrom(stream.readByteArray()));
+        Object message = GrpcUtils.parse(Payload.parseFrom(stream.readByteArray()));
 
-        assertThat(read).isInstanceOfSatisfying(SubscribeServiceRequest.class, request -> {
+        assertThat(message).isInstanceOfSatisfying(SubscribeServiceRequest.class, request -> {
             assertThat(request.getServiceName()).isEqualTo("orders");
             assertThat(request.getGroupName()).isEqualTo("G");
             assertThat(request.getHeader("accessToken")).isEqualTo("secret");
@@ -38,23 +38,23 @@ class GrpcMessageTest {
     }
 
     @Test
-    void whatNacosWritesIsRead() throws IOException {
-        GrpcMessage read = GrpcMessage.readFrom(framed(detection()));
+    void readsMessageFromNacos() throws IOException {
+        GrpcMessage message = GrpcMessage.readFrom(frame(detectionRequest()));
 
-        assertThat(read.type()).isEqualTo("ClientDetectionRequest");
-        assertThat(new String(read.json(), StandardCharsets.UTF_8)).contains("\"requestId\":\"17\"");
+        assertThat(message.type()).isEqualTo("ClientDetectionRequest");
+        assertThat(new String(message.json(), StandardCharsets.UTF_8)).contains("\"requestId\":\"17\"");
     }
 
     @Test
     @Tag("extended")
-    void aDamagedMessageIsAFailureOfTheStream() {
+    void throwsOnlyIoExceptionForCorruptMessage() {
         Random random = new Random(1);
         for (int i = 0; i < 20_000; i++) {
-            byte[] message = detection();
+            byte[] message = detectionRequest();
             for (int damages = random.nextInt(4); damages >= 0; damages--) {
                 message[random.nextInt(message.length)] = (byte) random.nextInt();
             }
-            Buffer stream = framed(message);
+            Buffer stream = frame(message);
             Throwable thrown = catchThrowable(() -> GrpcMessage.readFrom(stream));
             assertThat(thrown)
                     .as("message %d", i)
@@ -63,13 +63,13 @@ class GrpcMessageTest {
         }
     }
 
-    private static byte[] detection() {
+    private static byte[] detectionRequest() {
         ClientDetectionRequest request = new ClientDetectionRequest();
         request.setRequestId("17");
         return GrpcUtils.convert(request).toByteArray();
     }
 
-    private static Buffer framed(byte[] message) {
+    private static Buffer frame(byte[] message) {
         return new Buffer().writeByte(0).writeInt(message.length).write(message);
     }
 }

@@ -47,7 +47,7 @@ class NacosClusterTest {
     void noCallFailsIfNodeIsKilled() throws Exception {
         try (Fleet fleet = new Fleet("killed", INSTANCES, () -> connect(0, 1, 2))) {
             fleet.register();
-            fleet.keepCalling();
+            fleet.startCalls();
 
             CLUSTER.node(0).kill();
             try {
@@ -62,7 +62,7 @@ class NacosClusterTest {
     void noCallFailsIfNodeOfCallerIsCutOff() throws Exception {
         try (Fleet fleet = new Fleet("cut", INSTANCES, () -> connect(1, 2, 0), () -> connect(0, 1, 2))) {
             fleet.register();
-            fleet.keepCalling();
+            fleet.startCalls();
 
             CLUSTER.cutOffNode(0);
             try {
@@ -81,7 +81,7 @@ class NacosClusterTest {
     void noCallFailsDuringRollingRestart() throws Exception {
         try (Fleet fleet = new Fleet("rolled", INSTANCES, () -> connect(0, 1, 2))) {
             fleet.register();
-            fleet.keepCalling();
+            fleet.startCalls();
 
             for (int node = 0; node < 3; node++) {
                 CLUSTER.node(node).kill();
@@ -95,9 +95,9 @@ class NacosClusterTest {
 
     private static void assertCallerFollowsChanges(Fleet fleet) {
         fleet.register();
-        await().atMost(TIMEOUT).until(() -> fleet.known() == 2 * INSTANCES);
+        await().atMost(TIMEOUT).until(() -> fleet.knownInstances() == 2 * INSTANCES);
         // Keep calling for longer than lost instances are retained.
-        await().during(Duration.ofSeconds(35)).atMost(TIMEOUT).until(() -> fleet.known() > INSTANCES);
-        assertThat(fleet.failed()).as("of %d calls", fleet.calls()).isZero();
+        await().during(Duration.ofSeconds(35)).atMost(TIMEOUT).until(() -> fleet.knownInstances() > INSTANCES);
+        assertThat(fleet.failedCalls()).as("of %d calls", fleet.calls()).isZero();
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.nacos;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,21 +38,20 @@ import tools.jackson.databind.node.ObjectNode;
 @ParameterizedClass
 @EnumSource
 class NacosOperatorTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     /** A duration that spans several heartbeats. */
-    private static final Duration A_WHILE = Duration.ofSeconds(8);
+    private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(8);
 
     @SuppressWarnings("NullAway.Init") // Started before the tests of each Nacos version.
     private static NacosProcess server;
 
     private final String namespace = NacosProcess.newNamespace();
-    private final List<Rollcall> open = new ArrayList<>();
-    private final RegistryBackend callers;
+    private final List<Rollcall> clients = new ArrayList<>();
+    private final RegistryBackend caller;
 
     NacosOperatorTest(NacosProcess.Version version) {
         assertThat(version).isNotNull();
-        callers = new NacosRegistryProvider()
-                .create(server.uri("namespace=" + namespace), BackendContext.of(TimeSource.system(), SOON));
+        caller = new NacosRegistryProvider()
+                .create(server.uri("namespace=" + namespace), BackendContext.of(TimeSource.system(), AWAIT_TIMEOUT));
     }
 
     @BeforeParameterizedClassInvocation
@@ -66,63 +66,64 @@ class NacosOperatorTest {
 
     @AfterEach
     void close() {
-        open.forEach(Rollcall::close);
-        callers.close();
+        clients.forEach(Rollcall::close);
+        caller.close();
     }
 
     @Test
     @Tag("F74")
-    void editKeepsNobodyDown() {
+    void becomesUpAfterEditWhileDown() {
         Registration orders = register(1, InstanceStatus.DOWN);
-        edit(shown(), true);
+        edit(consoleEntry(), true);
         orders.setStatus(InstanceStatus.UP);
-        awaitFound(found -> found.status() == InstanceStatus.UP);
-        await().atMost(SOON).until(this::isHealthy);
+        awaitInstance(instance -> instance.status() == InstanceStatus.UP);
+        await().atMost(AWAIT_TIMEOUT).until(this::isHealthy);
 
         orders.setStatus(InstanceStatus.DOWN);
-        awaitFound(found -> found.status() == InstanceStatus.DOWN);
-        edit(shown(), true);
+        awaitInstance(instance -> instance.status() == InstanceStatus.DOWN);
+        edit(consoleEntry(), true);
         orders.close();
         register(2, InstanceStatus.UP);
 
-        awaitFound(found -> found.status() == InstanceStatus.UP && found.generation() == 2 && found.weight() == 100);
+        awaitInstance(instance ->
+                instance.status() == InstanceStatus.UP && instance.generation() == 2 && instance.weight() == 100);
     }
 
     @Test
     @Tag("F74")
     void changesArriveAfterAnEdit() {
         Registration orders = register(1, InstanceStatus.UP);
-        ObjectNode edited = shown().put("weight", 5);
-        edited.withObject("metadata").put("colour", "green");
-        edit(edited, true);
+        ObjectNode entry = consoleEntry().put("weight", 5);
+        entry.withObject("metadata").put("colour", "green");
+        edit(entry, true);
         orders.update(instance -> instance.version("2.0.0"));
-        awaitFound(found -> "2.0.0".equals(found.version()) && found.weight() == 500);
-        awaitFound(found -> "green".equals(found.metadata("colour")));
+        awaitInstance(instance -> "2.0.0".equals(instance.version()) && instance.weight() == 500);
+        awaitInstance(instance -> "green".equals(instance.metadata("colour")));
 
         orders.drain();
 
-        awaitFound(found -> found.status() == InstanceStatus.DRAINING);
-        await().during(A_WHILE).atMost(SOON).until(() -> !isHealthy());
+        awaitInstance(instance -> instance.status() == InstanceStatus.DRAINING);
+        await().during(OBSERVATION_PERIOD).atMost(AWAIT_TIMEOUT).until(() -> !isHealthy());
     }
 
     @Test
     @Tag("F74")
-    void operatorsWordStays() {
+    void keepsOverrideAfterRestart() {
         Registration orders = register(1, InstanceStatus.UP);
-        orders.awaitUp(SOON);
-        ObjectNode shown = shown();
-        edit(shown, false);
-        await().atMost(SOON).until(() -> orders.state() == State.DRAINING);
+        orders.awaitUp(AWAIT_TIMEOUT);
+        ObjectNode entry = consoleEntry();
+        edit(entry, false);
+        await().atMost(AWAIT_TIMEOUT).until(() -> orders.state() == State.DRAINING);
         assertThat(orders.problem()).contains("operator");
 
         Registration successor = register(2, InstanceStatus.UP);
-        await().atMost(SOON).until(() -> successor.state() == State.DRAINING);
-        edit(shown.put("weight", 0), true);
-        awaitFound(found -> found.weight() == 0 && found.generation() == 2);
-        await().during(A_WHILE).atMost(SOON).until(() -> successor.state() == State.DRAINING);
+        await().atMost(AWAIT_TIMEOUT).until(() -> successor.state() == State.DRAINING);
+        edit(entry.put("weight", 0), true);
+        awaitInstance(instance -> instance.weight() == 0 && instance.generation() == 2);
+        await().during(OBSERVATION_PERIOD).atMost(AWAIT_TIMEOUT).until(() -> successor.state() == State.DRAINING);
 
-        edit(shown.put("weight", 1), true);
-        successor.awaitUp(SOON);
+        edit(entry.put("weight", 1), true);
+        successor.awaitUp(AWAIT_TIMEOUT);
         assertThat(successor.problem()).isNull();
     }
 
@@ -130,7 +131,7 @@ class NacosOperatorTest {
         Rollcall rollcall = Rollcall.builder()
                 .registry(server.uri("ttl=3s&namespace=" + namespace).toString())
                 .build();
-        open.add(rollcall);
+        clients.add(rollcall);
         return rollcall.register(ServiceInstance.named("orders")
                 .id("o-1")
                 .host("127.0.0.1")
@@ -141,26 +142,26 @@ class NacosOperatorTest {
                 .build());
     }
 
-    private void awaitFound(Predicate<ServiceInstance> like) {
-        await().atMost(SOON)
+    private void awaitInstance(Predicate<ServiceInstance> condition) {
+        await().atMost(AWAIT_TIMEOUT)
                 .until(
-                        () -> callers.fetch("orders", null).orElseThrow().instances(),
-                        found -> found.size() == 1 && like.test(found.get(0)));
+                        () -> caller.fetch("orders", null).orElseThrow().instances(),
+                        instances -> instances.size() == 1 && condition.test(instances.get(0)));
     }
 
     /** Returns the instance as the console shows it. */
-    private ObjectNode shown() {
-        return (ObjectNode) await().atMost(SOON)
-                .until(() -> listed(false), list -> !list.isEmpty())
+    private ObjectNode consoleEntry() {
+        return (ObjectNode) await().atMost(AWAIT_TIMEOUT)
+                .until(() -> listEntries(false), list -> !list.isEmpty())
                 .get(0);
     }
 
     /** Returns whether native Nacos clients would call the instance. */
     private boolean isHealthy() {
-        return !listed(true).isEmpty();
+        return !listEntries(true).isEmpty();
     }
 
-    private JsonNode listed(boolean healthyOnly) {
+    private JsonNode listEntries(boolean healthyOnly) {
         String list = server.list("serviceName=orders&namespaceId=" + namespace + "&healthyOnly=" + healthyOnly);
         return new JsonMapper().readTree(list).path("hosts");
     }

@@ -1,5 +1,6 @@
 package io.rollcall.nacos;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,8 +13,8 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.test.RecordingListener;
+import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.OverloadProxy;
-import io.rollcall.testing.Patient;
 import io.rollcall.testing.process.NacosProcess;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
@@ -37,7 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @EnumSource(NacosProcess.Version.class)
 class NacosPushTest {
-    private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), AWAIT_TIMEOUT);
     private static final int GRPC_OFFSET = 1_000;
 
@@ -168,7 +168,7 @@ class NacosPushTest {
     @Test
     void retainsInstancesThatRestartHasLost() {
         registerInstance(1, InstanceStatus.UP);
-        try (Rollcall rollcall = Patient.to(uri(proxyPort))
+        try (Rollcall rollcall = LongTimeouts.builder(uri(proxyPort))
                 .retainLostInstances(Duration.ofMinutes(5))
                 .build()) {
             DiscoveredService orders = rollcall.service("orders");

@@ -11,7 +11,7 @@ class NacosUrlTest {
 
     /** The server removes an instance three minutes after its last heartbeat, regardless of the requested TTL. */
     @Test
-    void noLeaseIsLongerThanTheServerKeepsIt() {
+    void rejectsTtlAboveServerLimit() {
         assertThat(NacosUrl.of(URI.create("nacos://127.0.0.1?ttl=90s")).ttl()).isEqualTo(Duration.ofSeconds(90));
 
         assertThatThrownBy(() -> NacosUrl.of(URI.create("nacos://127.0.0.1?ttl=10m")))

@@ -1,5 +1,6 @@
 package io.rollcall.nacos;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,7 +14,6 @@ import io.rollcall.registry.test.RecordingListener;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how a watch handles single rejected or late responses. {@link NacosPushTest} uses real servers. */
 class NacosWatchTest {
-    private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
     private final BackendContext context =
             BackendContext.of(TimeSource.system(), AWAIT_TIMEOUT).withScope(new RegistryScope());

@@ -78,16 +78,16 @@ public record ServiceView(
     }
 
     /**
-     * Returns whether this view has different instances, suspects or invalid entries than {@code before}. Also returns
-     * true if {@code before} is null, or if the registry has since lost or replaced its data (see
+     * Returns whether this view has different instances, suspects or invalid entries than {@code previousView}. Also
+     * returns true if {@code previousView} is null, or if the registry has since lost or replaced its data (see
      * {@link #incarnation()}).
      */
-    public boolean differsFrom(@Nullable ServiceView before) {
-        return before == null
-                || !Objects.equals(incarnation, before.incarnation)
-                || !instances.equals(before.instances)
-                || !suspects.equals(before.suspects)
-                || !invalidEntries.equals(before.invalidEntries);
+    public boolean differsFrom(@Nullable ServiceView previousView) {
+        return previousView == null
+                || !Objects.equals(incarnation, previousView.incarnation)
+                || !instances.equals(previousView.instances)
+                || !suspects.equals(previousView.suspects)
+                || !invalidEntries.equals(previousView.invalidEntries);
     }
 
     /**

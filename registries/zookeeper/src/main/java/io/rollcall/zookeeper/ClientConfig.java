@@ -12,7 +12,7 @@ import org.apache.zookeeper.client.ZKClientConfig;
  */
 final class ClientConfig extends ZKClientConfig {
     /** The system properties that the client reads for SASL authentication. */
-    private static final List<String> OTHERS = List.of(
+    private static final List<String> SASL_PROPERTIES = List.of(
             KINIT_COMMAND,
             JGSS_NATIVE,
             ZK_SASL_CLIENT_USERNAME,
@@ -38,7 +38,7 @@ final class ClientConfig extends ZKClientConfig {
         if (Boolean.getBoolean(SECURE_CLIENT)) {
             super.handleBackwardCompatibility();
         } else {
-            OTHERS.forEach(name -> setProperty(name, System.getProperty(name)));
+            SASL_PROPERTIES.forEach(name -> setProperty(name, System.getProperty(name)));
         }
     }
 }

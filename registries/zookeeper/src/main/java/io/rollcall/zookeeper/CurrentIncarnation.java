@@ -20,28 +20,28 @@ import org.jspecify.annotations.Nullable;
 final class CurrentIncarnation {
     private static final String MISSING = "";
 
-    private long newest = Long.MIN_VALUE;
+    private long latestRevision = Long.MIN_VALUE;
     private String id = "";
     /** The identity of the root node, or null before the first response. */
-    private @Nullable String root;
+    private @Nullable String rootId;
 
     /**
      * Records a response, and returns the identifier that changes with each data loss. The response is ignored if a
      * newer response has already been recorded.
      *
      * @param revision the revision from before the request was sent
-     * @param answer the state of the root node, which is empty if the node does not exist
+     * @param rootStat the state of the root node, which is empty if the node does not exist
      */
-    synchronized String after(long revision, Stat answer) {
-        if (revision > newest) {
-            newest = revision;
-            String now = answer.getCzxid() == 0
+    synchronized String recordResponse(long revision, Stat rootStat) {
+        if (revision > latestRevision) {
+            latestRevision = revision;
+            String newRootId = rootStat.getCzxid() == 0
                     ? MISSING
-                    : Long.toHexString(answer.getCzxid()) + "-" + Long.toHexString(answer.getCtime());
-            if (!now.equals(root) && !MISSING.equals(root)) {
-                id = now.equals(MISSING) ? Long.toHexString(revision) : now;
+                    : Long.toHexString(rootStat.getCzxid()) + "-" + Long.toHexString(rootStat.getCtime());
+            if (!newRootId.equals(rootId) && !MISSING.equals(rootId)) {
+                id = newRootId.equals(MISSING) ? Long.toHexString(revision) : newRootId;
             }
-            root = now;
+            rootId = newRootId;
         }
         return id;
     }

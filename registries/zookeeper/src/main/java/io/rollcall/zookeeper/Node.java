@@ -26,11 +26,11 @@ record Node(String id, byte[] data, int version, long owner, long zxid) {
     }
 
     /** Returns the node for a read result. The node may be missing, or hidden by its ACL. */
-    static Node of(String id, OpResult read) {
-        if (read instanceof OpResult.GetDataResult found) {
-            return of(id, found.getData(), found.getStat());
+    static Node of(String id, OpResult result) {
+        if (result instanceof OpResult.GetDataResult dataResult) {
+            return of(id, dataResult.getData(), dataResult.getStat());
         }
-        boolean isDenied = ((OpResult.ErrorResult) read).getErr() == Code.NOAUTH.intValue();
+        boolean isDenied = ((OpResult.ErrorResult) result).getErr() == Code.NOAUTH.intValue();
         return isDenied ? ofHidden(id) : ofMissing(id);
     }
 

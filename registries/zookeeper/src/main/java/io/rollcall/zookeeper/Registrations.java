@@ -40,7 +40,7 @@ final class Registrations {
     private static final byte[] NO_DATA = new byte[0];
 
     /** The ACL that is used with credentials. Only the creator may modify the node, and everyone may read it. */
-    private static final List<ACL> PROTECTED = Stream.concat(
+    private static final List<ACL> PROTECTED_ACL = Stream.concat(
                     ZooDefs.Ids.CREATOR_ALL_ACL.stream(), ZooDefs.Ids.READ_ACL_UNSAFE.stream())
             .toList();
 
@@ -51,14 +51,14 @@ final class Registrations {
     Registrations(Sessions sessions, ZookeeperUrl url, boolean hasCredentials) {
         this.sessions = sessions;
         this.url = url;
-        this.acl = hasCredentials ? PROTECTED : ZooDefs.Ids.OPEN_ACL_UNSAFE;
+        this.acl = hasCredentials ? PROTECTED_ACL : ZooDefs.Ids.OPEN_ACL_UNSAFE;
     }
 
     Lease register(ServiceInstance instance) {
         String operation = "registering " + describeInstance(instance);
         requireNoDubboEntry(operation, url.root() + "/" + instance.service());
         byte[] data = ZookeeperEntry.write(instance, url.isForCurator());
-        Session session = change(
+        Session session = updateNode(
                 operation, instance, (owner, node, generation) -> operationsToWrite(owner, node, instance, data));
         Duration ttl = session.timeout();
         return new Lease(ttl, ttl.dividedBy(HEARTBEATS_PER_TTL));
@@ -70,31 +70,31 @@ final class Registrations {
      * whereas Rollcall's node names contain no colon.
      */
     private void requireNoDubboEntry(String operation, String parent) {
-        String foreign = read(operation, Op.getChildren(parent)) instanceof OpResult.GetChildrenResult listed
-                ? listed.getChildren().stream()
+        String foreignId = read(operation, Op.getChildren(parent)) instanceof OpResult.GetChildrenResult children
+                ? children.getChildren().stream()
                         .filter(id -> id.indexOf(':') >= 0)
                         .findAny()
                         .orElse(null)
                 : null;
-        if (foreign != null
-                && read(operation, Op.getData(parent + "/" + foreign)) instanceof OpResult.GetDataResult entry
-                && ZookeeperEntry.isOfDubbo(entry.getData())) {
+        if (foreignId != null
+                && read(operation, Op.getData(parent + "/" + foreignId)) instanceof OpResult.GetDataResult entry
+                && ZookeeperEntry.isDubboEntry(entry.getData())) {
             String reason = "Dubbo has an application of this name at " + parent + ", whose callers would fail";
-            String next = "In all applications with Rollcall, add ?prefix=/rollcall to the registry's URL.";
-            throw sessions.failures().failed(Kind.INVALID, operation, reason, next);
+            String advice = "In all applications with Rollcall, add ?prefix=/rollcall to the registry's URL.";
+            throw sessions.failures().failed(Kind.INVALID, operation, reason, advice);
         }
     }
 
     /** Executes one read. The result is an error result if the node is missing or unreadable. */
-    private OpResult read(String operation, Op one) {
-        return sessions.await(operation, sessions.current(operation).read(List.of(one)))
+    private OpResult read(String operation, Op op) {
+        return sessions.await(operation, sessions.current(operation).read(List.of(op)))
                 .get(0);
     }
 
     void renew(ServiceInstance instance) {
         String operation = "renewing " + describeInstance(instance);
         byte[] data = ZookeeperEntry.write(instance, url.isForCurator());
-        change(operation, instance, (session, node, generation) -> {
+        updateNode(operation, instance, (session, node, generation) -> {
             if (generation < instance.generation()) {
                 throw sessions.failures().failed(Kind.NOT_FOUND, operation, "the instance is not registered");
             }
@@ -104,7 +104,7 @@ final class Registrations {
     }
 
     void deregister(ServiceInstance instance) {
-        change(
+        updateNode(
                 "deregistering " + describeInstance(instance),
                 instance,
                 (session, node, generation) ->
@@ -124,7 +124,7 @@ final class Registrations {
     /**
      * Reads the node and applies {@code change}, retrying on conflicts. Returns the session that applied the change.
      */
-    private Session change(String operation, ServiceInstance instance, Change change) {
+    private Session updateNode(String operation, ServiceInstance instance, Change change) {
         String parent = url.root() + "/" + instance.service();
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             Session session = sessions.current(operation);
@@ -139,7 +139,7 @@ final class Registrations {
                 return session;
             }
             if (outcome == Code.NONODE && node.isMissing()) {
-                create(operation, session, parent);
+                createContainer(operation, session, parent);
             }
         }
         throw sessions.failures()
@@ -154,10 +154,10 @@ final class Registrations {
      * Creates a container node and any missing ancestors. ZooKeeper deletes a container after its last child is
      * deleted.
      */
-    private void create(String operation, Session session, String path) {
+    private void createContainer(String operation, Session session, String path) {
         List<Op> container = List.of(Op.create(path, NO_DATA, acl, CreateMode.CONTAINER));
         if (sessions.await(operation, session.write(container)) == Code.NONODE) {
-            create(operation, session, path.substring(0, path.lastIndexOf('/')));
+            createContainer(operation, session, path.substring(0, path.lastIndexOf('/')));
             sessions.await(operation, session.write(container));
         }
     }
@@ -175,8 +175,8 @@ final class Registrations {
         // A recreated node starts at version 0, which may equal the version of the deleted node. Another process could
         // then overwrite the new node with a conditional write meant for the deleted node. Raise the version to prevent
         // that.
-        int first = node.version() < MAX_FIRST_VERSION ? node.version() + 1 : 0;
-        for (int version = 0; version < first; version++) {
+        int firstVersion = node.version() < MAX_FIRST_VERSION ? node.version() + 1 : 0;
+        for (int version = 0; version < firstVersion; version++) {
             operations.add(Op.setData(path, data, version));
         }
         return operations;

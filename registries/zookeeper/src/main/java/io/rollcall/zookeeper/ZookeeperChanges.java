@@ -14,34 +14,34 @@ import java.util.concurrent.TimeUnit;
  */
 final class ZookeeperChanges {
     private final Map<String, Set<String>> nodes = new HashMap<>();
-    private boolean everything = true;
-    private boolean over;
+    private boolean needsFullList = true;
+    private boolean ended;
 
     /**
      * The changes since the last call to {@code take}.
      *
      * @param nodes the names of the changed nodes, by service
-     * @param everything whether all services must be listed, which is always true for the first batch
-     * @param over whether the watch has ended
+     * @param needsFullList whether all services must be listed, which is always true for the first batch
+     * @param ended whether the watch has ended
      */
-    record Batch(Map<String, Set<String>> nodes, boolean everything, boolean over) {
+    record Batch(Map<String, Set<String>> nodes, boolean needsFullList, boolean ended) {
         boolean isEmpty() {
-            return nodes.isEmpty() && !everything && !over;
+            return nodes.isEmpty() && !needsFullList && !ended;
         }
     }
 
-    synchronized void node(String service, String id) {
+    synchronized void addNode(String service, String id) {
         nodes.computeIfAbsent(service, name -> new HashSet<>()).add(id);
         notifyAll();
     }
 
-    synchronized void everything() {
-        everything = true;
+    synchronized void requestFullList() {
+        needsFullList = true;
         notifyAll();
     }
 
     synchronized void end() {
-        over = true;
+        ended = true;
         notifyAll();
     }
 
@@ -51,16 +51,16 @@ final class ZookeeperChanges {
      */
     synchronized Batch take(Duration idleTimeout) {
         try {
-            if (nodes.isEmpty() && !everything && !over) {
+            if (nodes.isEmpty() && !needsFullList && !ended) {
                 TimeUnit.NANOSECONDS.timedWait(this, idleTimeout.toNanos());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            over = true;
+            ended = true;
         }
-        Batch batch = new Batch(Map.copyOf(nodes), everything, over);
+        Batch batch = new Batch(Map.copyOf(nodes), needsFullList, ended);
         nodes.clear();
-        everything = false;
+        needsFullList = false;
         return batch;
     }
 }

@@ -35,12 +35,12 @@ record ZookeeperUrl(String servers, String root, boolean isForCurator, Duration 
      */
     static ZookeeperUrl of(URI uri) {
         List<RegistryUrl> servers = RegistryUrl.parseEach(uri, FORM);
-        RegistryUrl first = servers.get(0);
+        RegistryUrl firstUrl = servers.get(0);
         return new ZookeeperUrl(
                 servers.stream().map(ZookeeperUrl::hostAndPort).collect(Collectors.joining(",")),
-                root(first),
-                "curator".equals(first.parameter("format", "spring|curator", "spring or curator")),
-                first.duration("ttl", Duration.ofSeconds(30), Duration.ofSeconds(3), Duration.ofHours(1)));
+                root(firstUrl),
+                "curator".equals(firstUrl.parameter("format", "spring|curator", "spring or curator")),
+                firstUrl.duration("ttl", Duration.ofSeconds(30), Duration.ofSeconds(3), Duration.ofHours(1)));
     }
 
     private static String hostAndPort(RegistryUrl url) {

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 class CurrentIncarnationTest {
     private static final Stat MISSING = new Stat();
 
-    private static Stat made(long transaction) {
+    private static Stat rootCreatedAt(long zxid) {
         Stat root = new Stat();
-        root.setCzxid(transaction);
+        root.setCzxid(zxid);
         root.setCtime(1);
         return root;
     }
@@ -19,26 +19,26 @@ class CurrentIncarnationTest {
     @Test
     @Tag("F14")
     void ignoresStaleResponse() {
-        CurrentIncarnation current = new CurrentIncarnation();
-        String before = current.after(1, made(7));
-        String now = current.after(3, made(2));
+        CurrentIncarnation incarnation = new CurrentIncarnation();
+        String initialId = incarnation.recordResponse(1, rootCreatedAt(7));
+        String newId = incarnation.recordResponse(3, rootCreatedAt(2));
 
-        assertThat(now).isNotEqualTo(before);
-        assertThat(current.after(2, made(7))).isEqualTo(now);
-        assertThat(current.after(2, MISSING)).isEqualTo(now);
+        assertThat(newId).isNotEqualTo(initialId);
+        assertThat(incarnation.recordResponse(2, rootCreatedAt(7))).isEqualTo(newId);
+        assertThat(incarnation.recordResponse(2, MISSING)).isEqualTo(newId);
     }
 
     @Test
     @Tag("F12")
     void dataLossStartsNewIncarnation() {
-        CurrentIncarnation current = new CurrentIncarnation();
-        String before = current.after(1, made(7));
+        CurrentIncarnation incarnation = new CurrentIncarnation();
+        String initialId = incarnation.recordResponse(1, rootCreatedAt(7));
 
-        String lost = current.after(2, MISSING);
+        String idAfterLoss = incarnation.recordResponse(2, MISSING);
 
-        assertThat(lost).isNotEqualTo(before);
-        assertThat(current.after(3, MISSING)).isEqualTo(lost);
-        assertThat(current.after(4, made(2))).isEqualTo(lost);
-        assertThat(current.after(5, MISSING)).isNotIn(before, lost);
+        assertThat(idAfterLoss).isNotEqualTo(initialId);
+        assertThat(incarnation.recordResponse(3, MISSING)).isEqualTo(idAfterLoss);
+        assertThat(incarnation.recordResponse(4, rootCreatedAt(2))).isEqualTo(idAfterLoss);
+        assertThat(incarnation.recordResponse(5, MISSING)).isNotIn(initialId, idAfterLoss);
     }
 }

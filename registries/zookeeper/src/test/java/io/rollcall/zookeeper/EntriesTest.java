@@ -45,35 +45,35 @@ class EntriesTest {
     @RegisterExtension
     static final ZookeeperServer ZOOKEEPER = ZookeeperServer.start();
 
-    private final Deque<AutoCloseable> open = new ArrayDeque<>();
-    private final CuratorFramework curator =
-            opened(CuratorFrameworkFactory.newClient(ZOOKEEPER.address(), 10_000, 10_000, new RetryOneTime(100)));
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private final CuratorFramework curator = closeAfterTest(
+            CuratorFrameworkFactory.newClient(ZOOKEEPER.address(), 10_000, 10_000, new RetryOneTime(100)));
 
     EntriesTest() {
         curator.start();
     }
 
-    private <T extends AutoCloseable> T opened(T closeable) {
-        open.push(closeable);
+    private <T extends AutoCloseable> T closeAfterTest(T closeable) {
+        resources.push(closeable);
         return closeable;
     }
 
     @AfterEach
     void disconnect() throws Exception {
-        while (!open.isEmpty()) {
-            open.pop().close();
+        while (!resources.isEmpty()) {
+            resources.pop().close();
         }
     }
 
     private RegistryBackend backend(String format) {
-        return opened(new ZookeeperRegistryProvider()
+        return closeAfterTest(new ZookeeperRegistryProvider()
                 .create(
                         ZOOKEEPER.uri("?format=" + format),
                         BackendContext.of(TimeSource.system(), Duration.ofSeconds(10))));
     }
 
     private <T> ServiceDiscovery<T> discovery(Class<T> payload) throws Exception {
-        ServiceDiscovery<T> discovery = opened(ServiceDiscoveryBuilder.builder(payload)
+        ServiceDiscovery<T> discovery = closeAfterTest(ServiceDiscoveryBuilder.builder(payload)
                 .client(curator)
                 .basePath("/services")
                 .build());
@@ -85,7 +85,7 @@ class EntriesTest {
         return new ZookeeperDiscoveryClient(
                 discovery(ZookeeperInstance.class),
                 new ZookeeperDependencies(),
-                new ZookeeperDiscoveryProperties(opened(new InetUtils(new InetUtilsProperties()))));
+                new ZookeeperDiscoveryProperties(closeAfterTest(new InetUtils(new InetUtilsProperties()))));
     }
 
     private static ServiceInstance.Builder users() {
@@ -104,7 +104,7 @@ class EntriesTest {
     /** Waits for the instances, because Curator deregisters and registers again when it connects. */
     private List<ServiceInstance> awaitUsers(int count) {
         RegistryBackend backend = backend("spring");
-        return await().until(() -> users(backend).instances(), found -> found.size() == count);
+        return await().until(() -> users(backend).instances(), instances -> instances.size() == count);
     }
 
     @ParameterizedTest
@@ -113,13 +113,15 @@ class EntriesTest {
         backend(format).register(users().build());
 
         assertThat(spring().getServices()).containsExactly("users");
-        assertThat(spring().getInstances("users")).singleElement().satisfies(found -> {
-            assertThat(found.getHost()).isEqualTo("2001:db8::7");
-            assertThat(found.getPort()).isEqualTo(8443);
-            assertThat(found.isSecure()).isTrue();
-            assertThat(found.getUri()).hasToString("https://[2001:db8::7]:8443");
+        assertThat(spring().getInstances("users")).singleElement().satisfies(instance -> {
+            assertThat(instance.getHost()).isEqualTo("2001:db8::7");
+            assertThat(instance.getPort()).isEqualTo(8443);
+            assertThat(instance.isSecure()).isTrue();
+            assertThat(instance.getUri()).hasToString("https://[2001:db8::7]:8443");
             if (format.equals("spring")) {
-                assertThat(found.getMetadata()).containsEntry("zone", "eu-1a").containsEntry("instance_status", "UP");
+                assertThat(instance.getMetadata())
+                        .containsEntry("zone", "eu-1a")
+                        .containsEntry("instance_status", "UP");
             }
         });
     }
@@ -131,10 +133,10 @@ class EntriesTest {
         backend.register(users().build());
         ServiceDiscovery<?> discovery = discovery(payload);
 
-        assertThat(discovery.queryForInstances("users")).singleElement().satisfies(found -> {
-            assertThat(found.getId()).isEqualTo("u-1");
-            assertThat(found.getSslPort()).isEqualTo(8443);
-            assertThat(found.buildUriSpec()).isEqualTo("https://[2001:db8::7]:8443");
+        assertThat(discovery.queryForInstances("users")).singleElement().satisfies(instance -> {
+            assertThat(instance.getId()).isEqualTo("u-1");
+            assertThat(instance.getSslPort()).isEqualTo(8443);
+            assertThat(instance.buildUriSpec()).isEqualTo("https://[2001:db8::7]:8443");
         });
         try (ServiceProvider<?> provider =
                 discovery.serviceProviderBuilder().serviceName("users").build()) {
@@ -177,7 +179,7 @@ class EntriesTest {
 
     @Test
     void instancesOfCuratorAreFound() throws Exception {
-        ServiceDiscovery<Map<String, String>> discovery = discovery(mapOfTexts());
+        ServiceDiscovery<Map<String, String>> discovery = discovery(stringMapType());
         discovery.registerService(org.apache.curator.x.discovery.ServiceInstance.<Map<String, String>>builder()
                 .name("users")
                 .id("a b")
@@ -220,13 +222,13 @@ class EntriesTest {
     }
 
     @SuppressWarnings("unchecked")
-    private static Class<Map<String, String>> mapOfTexts() {
+    private static Class<Map<String, String>> stringMapType() {
         return (Class<Map<String, String>>) (Class<?>) Map.class;
     }
 
     @Test
     @Tag("F37")
-    void illegalEntriesAreRefusedOneByOne() {
+    void dropsOnlyInvalidEntries() {
         RegistryBackend backend = backend("spring");
         backend.register(users().build());
         ZOOKEEPER.put("/services/users/garbage", "{\"name\":");

@@ -21,7 +21,7 @@ class ZookeeperClusterTest {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
     private final List<ZookeeperServer> servers = ZookeeperServer.cluster();
-    private final Fleet fleet = new Fleet(INSTANCES, this::connected);
+    private final Fleet fleet = new Fleet(INSTANCES, this::clientBuilder);
 
     @AfterEach
     void close() throws Exception {
@@ -29,25 +29,27 @@ class ZookeeperClusterTest {
         servers.forEach(ZookeeperServer::close);
     }
 
-    private RollcallBuilder connected() {
-        String all = servers.stream().map(ZookeeperServer::address).collect(Collectors.joining(","));
-        return Rollcall.builder().registry("zookeeper://" + all + "?ttl=10s").drainDelay(Duration.ZERO);
+    private RollcallBuilder clientBuilder() {
+        String addresses = servers.stream().map(ZookeeperServer::address).collect(Collectors.joining(","));
+        return Rollcall.builder()
+                .registry("zookeeper://" + addresses + "?ttl=10s")
+                .drainDelay(Duration.ZERO);
     }
 
-    private static void pass(Duration time) {
+    private static void waitFor(Duration time) {
         await().pollDelay(time).atMost(time.plusSeconds(5)).until(() -> true);
     }
 
-    private static long millis(Runnable step) {
+    private static long measureMillis(Runnable step) {
         TimeSource time = TimeSource.system();
-        long begin = time.nanoTime();
+        long startNanos = time.nanoTime();
         step.run();
-        return Duration.ofNanos(time.nanoTime() - begin).toMillis();
+        return Duration.ofNanos(time.nanoTime() - startNanos).toMillis();
     }
 
     private void registerAgain() {
         fleet.register();
-        await().atMost(AWAIT_TIMEOUT).until(() -> fleet.known() == 2 * INSTANCES);
+        await().atMost(AWAIT_TIMEOUT).until(() -> fleet.knownInstances() == 2 * INSTANCES);
     }
 
     private void awaitAllAt(ZookeeperServer server) {
@@ -59,29 +61,34 @@ class ZookeeperClusterTest {
 
     @Test
     @Tag("F26")
-    void leaderAndMajorityAreLost() {
+    void noCallFailsIfLeaderAndMajorityAreLost() {
         fleet.register();
-        fleet.keepCalling();
+        fleet.startCalls();
         ZookeeperServer leader =
                 servers.stream().filter(ZookeeperServer::isLeader).findFirst().orElseThrow();
-        List<ZookeeperServer> others =
+        List<ZookeeperServer> followers =
                 servers.stream().filter(server -> server != leader).toList();
 
         leader.kill();
-        long changed = millis(this::registerAgain);
+        long propagationMillis = measureMillis(this::registerAgain);
 
-        others.get(1).kill();
-        pass(Duration.ofSeconds(15));
+        followers.get(1).kill();
+        waitFor(Duration.ofSeconds(15));
         leader.restart();
-        others.get(1).restart();
-        long healed = millis(() -> awaitAllAt(others.get(0)));
+        followers.get(1).restart();
+        long recoveryMillis = measureMillis(() -> awaitAllAt(followers.get(0)));
 
         System.out.printf(
                 "three servers: leader killed, %d instances registered then were known to callers after %d ms;"
                         + " majority gone for 15 s, all registered again %d ms after its return;"
                         + " %d calls, %d failed, fewest known %d%n",
-                INSTANCES, changed, healed, fleet.calls(), fleet.failed(), fleet.fewestKnown());
-        assertThat(fleet.failed()).isZero();
-        assertThat(fleet.fewestKnown()).isEqualTo(INSTANCES);
+                INSTANCES,
+                propagationMillis,
+                recoveryMillis,
+                fleet.calls(),
+                fleet.failedCalls(),
+                fleet.minKnownInstances());
+        assertThat(fleet.failedCalls()).isZero();
+        assertThat(fleet.minKnownInstances()).isEqualTo(INSTANCES);
     }
 }

@@ -35,10 +35,10 @@ class ZookeeperContractTest extends RegistryBackendContract {
         for (int i = 0; i < INSTANCES; i++) {
             backend().register(orders().toBuilder().id("orders-" + i).build());
         }
-        long before = ZOOKEEPER.received();
+        long initialRequests = ZOOKEEPER.requestCount();
 
         assertThat(backend().fetch("orders", null).orElseThrow().instances()).hasSize(INSTANCES);
 
-        assertThat(ZOOKEEPER.received() - before).isLessThan(INSTANCES / 4);
+        assertThat(ZOOKEEPER.requestCount() - initialRequests).isLessThan(INSTANCES / 4);
     }
 }

@@ -50,7 +50,7 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
     private final int port = ServerProcess.freePort();
     private final int quorumPort = ServerProcess.freePort();
     private final int electionPort = ServerProcess.freePort();
-    private int life;
+    private int dataDirNumber;
 
     private ZookeeperServer(int number, String... settings) {
         this.number = number;
@@ -78,7 +78,7 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
     }
 
     private void configure(List<ZookeeperServer> servers) {
-        Path data = process.folder().resolve("data" + ++life);
+        Path data = process.folder().resolve("data" + ++dataDirNumber);
         String members = servers.stream()
                 .map(other -> "server." + other.number + "=127.0.0.1:" + other.quorumPort + ":" + other.electionPort)
                 .collect(Collectors.joining("\n"));
@@ -108,7 +108,7 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
     }
 
     /** Returns the number of requests received, including client pings and one request per call of this method. */
-    long received() throws IOException {
+    long requestCount() throws IOException {
         return status().lines()
                 .filter(line -> line.startsWith("Received: "))
                 .mapToLong(line -> Long.parseLong(line.substring("Received: ".length())))
@@ -165,14 +165,14 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
         return "127.0.0.1:" + port;
     }
 
-    /** Returns {@code zookeeper://127.0.0.1:port} followed by {@code rest}, which is a path, a query or both. */
-    URI uri(String rest) {
-        return URI.create("zookeeper://" + address() + rest);
+    /** Returns {@code zookeeper://127.0.0.1:port} followed by {@code suffix}, which is a path, a query or both. */
+    URI uri(String suffix) {
+        return URI.create("zookeeper://" + address() + suffix);
     }
 
     /** An operation of a ZooKeeper client. */
     interface Task<T> {
-        T with(ZooKeeper client) throws KeeperException, InterruptedException;
+        T run(ZooKeeper client) throws KeeperException, InterruptedException;
     }
 
     /** Runs {@code task} in a separate session. */
@@ -181,7 +181,7 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
             await().atMost(Duration.ofSeconds(60))
                     .pollInterval(Duration.ofMillis(10))
                     .until(() -> client.getState().isConnected());
-            return task.with(client);
+            return task.run(client);
         } catch (IOException | KeeperException e) {
             throw new IllegalStateException(e);
         } catch (InterruptedException e) {

@@ -54,7 +54,7 @@ class ZookeeperUrlTest {
                 "zookeeper://zk1?ttl=1s",
                 "zookeeper://zk1?chroot=/a"
             })
-    void otherUrlsAreRefused(String text) {
+    void rejectsInvalidUrl(String text) {
         assertThatThrownBy(() -> url(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("registry: ")
@@ -62,7 +62,7 @@ class ZookeeperUrlTest {
     }
 
     @Test
-    void credentialsAndTlsThatTheClientCannotUseAreRefused() {
+    void rejectsTokenAndTlsSettings() {
         ZookeeperRegistryProvider provider = new ZookeeperRegistryProvider();
         URI zookeeper = URI.create("zookeeper://zk1");
 

@@ -51,7 +51,7 @@ public abstract class ForeignResponsesContract {
     private static final String JSON = "application/json";
     private static final String HTML = "text/html; charset=utf-8";
     private static final String PAGE = "<!doctype html><title>Welcome</title><p>It works!";
-    private static final ServiceView KNOWN = ServiceView.builder("orders")
+    private static final ServiceView KNOWN_VIEW = ServiceView.builder("orders")
             .revision(1)
             .instances(List.of(
                     ServiceInstance.named("orders").host("10.0.0.1").port(80).build()))
@@ -61,7 +61,7 @@ public abstract class ForeignResponsesContract {
     private HttpServer proxy;
     private URI uri;
     private RegistryBackend backend;
-    private volatile HttpHandler answer = exchange -> {};
+    private volatile HttpHandler handler = exchange -> {};
 
     /** Creates the test suite. */
     protected ForeignResponsesContract() {}
@@ -74,9 +74,9 @@ public abstract class ForeignResponsesContract {
      *
      * @param length the value of the Content-Length header
      */
-    private record Answer(int status, String type, String body, int length) implements HttpHandler {
-        static Answer of(int status, String type, String body) {
-            return new Answer(status, type, body, body.getBytes(UTF_8).length);
+    private record CannedResponse(int status, String type, String body, int length) implements HttpHandler {
+        static CannedResponse of(int status, String type, String body) {
+            return new CannedResponse(status, type, body, body.getBytes(UTF_8).length);
         }
 
         @Override
@@ -97,8 +97,8 @@ public abstract class ForeignResponsesContract {
         }
     }
 
-    private static Stream<Answer> answers() {
-        Stream<Answer> successful = Stream.of(
+    private static Stream<CannedResponse> responses() {
+        Stream<CannedResponse> okResponses = Stream.of(
                         "",
                         "{}",
                         "[]",
@@ -121,24 +121,24 @@ public abstract class ForeignResponsesContract {
                         "{\"applications\":null}",
                         "{\"services\":",
                         "{\"header\":{},\"responses\":[]}")
-                .map(body -> Answer.of(200, JSON, body));
+                .map(body -> CannedResponse.of(200, JSON, body));
         return Stream.concat(
-                successful,
+                okResponses,
                 Stream.of(
-                        Answer.of(200, HTML, PAGE),
-                        new Answer(200, JSON, "{\"items\":[", 1_000),
-                        Answer.of(204, JSON, ""),
-                        Answer.of(301, HTML, PAGE),
-                        Answer.of(302, HTML, ""),
-                        Answer.of(304, JSON, ""),
-                        Answer.of(307, HTML, ""),
-                        Answer.of(403, HTML, PAGE),
-                        Answer.of(404, HTML, PAGE),
-                        Answer.of(404, JSON, ""),
-                        Answer.of(404, JSON, "{\"error\":\"Not Found\"}"),
-                        Answer.of(410, JSON, ""),
-                        Answer.of(502, HTML, PAGE),
-                        Answer.of(503, JSON, "{}")));
+                        CannedResponse.of(200, HTML, PAGE),
+                        new CannedResponse(200, JSON, "{\"items\":[", 1_000),
+                        CannedResponse.of(204, JSON, ""),
+                        CannedResponse.of(301, HTML, PAGE),
+                        CannedResponse.of(302, HTML, ""),
+                        CannedResponse.of(304, JSON, ""),
+                        CannedResponse.of(307, HTML, ""),
+                        CannedResponse.of(403, HTML, PAGE),
+                        CannedResponse.of(404, HTML, PAGE),
+                        CannedResponse.of(404, JSON, ""),
+                        CannedResponse.of(404, JSON, "{\"error\":\"Not Found\"}"),
+                        CannedResponse.of(410, JSON, ""),
+                        CannedResponse.of(502, HTML, PAGE),
+                        CannedResponse.of(503, JSON, "{}")));
     }
 
     @BeforeEach
@@ -161,24 +161,24 @@ public abstract class ForeignResponsesContract {
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
             exchange.getRequestBody().readAllBytes();
-            answer.handle(exchange);
+            handler.handle(exchange);
         }
     }
 
     @ParameterizedTest
-    @MethodSource("answers")
+    @MethodSource("responses")
     @Tag("F66")
-    final void foreignAnswerIsNoList(Answer foreign) {
-        answer = foreign;
+    final void fetchRejectsForeignResponse(CannedResponse response) {
+        handler = response;
 
         assertNoView(null);
-        assertNoView(KNOWN);
+        assertNoView(KNOWN_VIEW);
         assertThatThrownBy(backend::services).as("the list of services").isInstanceOf(RegistryException.class);
     }
 
     @Test
     final void rejectionByAProxyIsNotReportedAsWrongCredentials() {
-        answer = Answer.of(403, HTML, PAGE);
+        handler = CannedResponse.of(403, HTML, PAGE);
 
         assertThatThrownBy(() -> backend.fetch("orders", null))
                 .isInstanceOfSatisfying(
@@ -187,19 +187,19 @@ public abstract class ForeignResponsesContract {
     }
 
     /** Asserts that the fetch either fails or reports "not modified", and never returns an instance list. */
-    private void assertNoView(@Nullable ServiceView known) {
+    private void assertNoView(@Nullable ServiceView knownView) {
         try {
-            assertThat(backend.fetch("orders", known)).as("the list").isEmpty();
+            assertThat(backend.fetch("orders", knownView)).as("the list").isEmpty();
         } catch (RegistryException e) {
             assertThat(e).hasMessageContaining("fetching orders");
         }
     }
 
     @ParameterizedTest
-    @MethodSource("answers")
+    @MethodSource("responses")
     @Tag("F66")
-    final void foreignAnswerIsNoChange(Answer foreign) {
-        answer = foreign;
+    final void watchRejectsForeignResponse(CannedResponse response) {
+        handler = response;
         RecordingListener listener = new RecordingListener();
 
         try (Watch watch = backend.watch(Set.of("orders"), listener)) {
@@ -212,32 +212,32 @@ public abstract class ForeignResponsesContract {
     }
 
     @Test
-    void requestThatIsNeverAnsweredEndsInTime() {
-        CompletableFuture<Void> end = new CompletableFuture<>();
-        answer = exchange -> end.join();
+    void timesOutWithoutResponse() {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        handler = exchange -> release.join();
 
-        try (RegistryBackend hasty = ReadingProcess.connect(uri, Duration.ofSeconds(1))) {
-            assertThat(CompletableFuture.supplyAsync(hasty::services, threads))
+        try (RegistryBackend shortTimeoutBackend = ReadingProcess.connect(uri, Duration.ofSeconds(1))) {
+            assertThat(CompletableFuture.supplyAsync(shortTimeoutBackend::services, threads))
                     .failsWithin(Duration.ofSeconds(60))
                     .withThrowableThat()
                     .as("a request without a response, with a BackendContext.requestTimeout() of 1 s")
                     .withCauseInstanceOf(RegistryException.class);
         } finally {
-            end.complete(null);
+            release.complete(null);
         }
     }
 
     @Test
     @Tag("process")
     @Tag("F67")
-    final void compressedAnswerIsBounded() throws Exception {
+    final void limitsSizeOfCompressedResponse() throws Exception {
         List<byte[]> bombs = List.of(
-                unpacksTo("[", "{}"),
-                unpacksTo("{\"x\":[", "[]"),
-                unpacksTo("{\"serviceName\":\"orders\",\"revision\":1,\"instances\":[", "{}"));
-        AtomicInteger sent = new AtomicInteger();
-        answer = exchange -> {
-            byte[] body = bombs.get(sent.getAndIncrement() % bombs.size());
+                gzipLargeArray("[", "{}"),
+                gzipLargeArray("{\"x\":[", "[]"),
+                gzipLargeArray("{\"serviceName\":\"orders\",\"revision\":1,\"instances\":[", "{}"));
+        AtomicInteger requestCount = new AtomicInteger();
+        handler = exchange -> {
+            byte[] body = bombs.get(requestCount.getAndIncrement() % bombs.size());
             exchange.getResponseHeaders().set("Content-Type", JSON);
             exchange.getResponseHeaders().set("Content-Encoding", "gzip");
             exchange.sendResponseHeaders(200, body.length);
@@ -266,16 +266,16 @@ public abstract class ForeignResponsesContract {
     }
 
     /** Returns a gzipped JSON array that repeats {@code element} up to the 32 MiB body limit. */
-    private static byte[] unpacksTo(String beginning, String element) throws IOException {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream();
-        byte[] some = (element + ",").repeat(1 << 10).getBytes(UTF_8);
-        try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
-            out.write(beginning.getBytes(UTF_8));
-            for (int size = 0; size + some.length < MAX_BODY - 100; size += some.length) {
-                out.write(some);
+    private static byte[] gzipLargeArray(String prefix, String element) throws IOException {
+        ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+        byte[] chunk = (element + ",").repeat(1 << 10).getBytes(UTF_8);
+        try (GZIPOutputStream out = new GZIPOutputStream(buffer)) {
+            out.write(prefix.getBytes(UTF_8));
+            for (int size = 0; size + chunk.length < MAX_BODY - 100; size += chunk.length) {
+                out.write(chunk);
             }
-            out.write((element + (beginning.startsWith("[") ? "]" : "]}")).getBytes(UTF_8));
+            out.write((element + (prefix.startsWith("[") ? "]" : "]}")).getBytes(UTF_8));
         }
-        return packed.toByteArray();
+        return buffer.toByteArray();
     }
 }

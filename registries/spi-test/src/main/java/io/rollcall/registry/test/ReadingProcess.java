@@ -17,7 +17,7 @@ final class ReadingProcess {
     static RegistryBackend connect(URI registry, Duration requestTimeout) {
         RegistryBackendProvider provider = ServiceLoader.load(RegistryBackendProvider.class).stream()
                 .map(ServiceLoader.Provider::get)
-                .filter(each -> each.schemes().contains(registry.getScheme()))
+                .filter(candidate -> candidate.schemes().contains(registry.getScheme()))
                 .findAny()
                 .orElseThrow();
         return provider.create(registry, BackendContext.of(TimeSource.system(), requestTimeout));

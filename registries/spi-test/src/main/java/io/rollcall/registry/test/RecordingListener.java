@@ -27,7 +27,7 @@ public class RecordingListener implements WatchListener {
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final List<String> confirmations = new CopyOnWriteArrayList<>();
     private final AtomicInteger keepAlives = new AtomicInteger();
-    private final AtomicInteger moves = new AtomicInteger();
+    private final AtomicInteger addressChanges = new AtomicInteger();
     private volatile @Nullable RegistryException cause;
 
     /** Creates a listener with no recorded notifications. */
@@ -55,7 +55,7 @@ public class RecordingListener implements WatchListener {
 
     @Override
     public void onAddressChange() {
-        moves.incrementAndGet();
+        addressChanges.incrementAndGet();
     }
 
     @Override
@@ -65,9 +65,9 @@ public class RecordingListener implements WatchListener {
     }
 
     /** Waits for a view that matches the predicate, and returns the first such view. */
-    public ServiceView awaitView(Predicate<ServiceView> like) {
+    public ServiceView awaitView(Predicate<ServiceView> condition) {
         return await().atMost(AWAIT_TIMEOUT)
-                .until(() -> views.stream().filter(like).findFirst(), java.util.Optional::isPresent)
+                .until(() -> views.stream().filter(condition).findFirst(), java.util.Optional::isPresent)
                 .orElseThrow();
     }
 
@@ -81,8 +81,8 @@ public class RecordingListener implements WatchListener {
 
     /** Waits for {@code count} further calls of {@link #onConfirmation} for {@code service}. */
     public void awaitConfirmed(String service, int count) {
-        int before = confirmations(service);
-        await().atMost(AWAIT_TIMEOUT).until(() -> confirmations(service) >= before + count);
+        int initialCount = confirmations(service);
+        await().atMost(AWAIT_TIMEOUT).until(() -> confirmations(service) >= initialCount + count);
     }
 
     private int confirmations(String service) {
@@ -101,7 +101,7 @@ public class RecordingListener implements WatchListener {
 
     /** Returns the number of calls to {@link #onAddressChange}. */
     public int moves() {
-        return moves.get();
+        return addressChanges.get();
     }
 
     /** Returns all views received so far, oldest first. */

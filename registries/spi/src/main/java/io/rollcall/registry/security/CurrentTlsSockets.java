@@ -18,47 +18,47 @@ final class CurrentTlsSockets extends SSLSocketFactory {
         this.context = context;
     }
 
-    private SSLSocketFactory current() {
+    private SSLSocketFactory currentFactory() {
         return context.get().getSocketFactory();
     }
 
     @Override
     public String[] getDefaultCipherSuites() {
-        return current().getDefaultCipherSuites();
+        return currentFactory().getDefaultCipherSuites();
     }
 
     @Override
     public String[] getSupportedCipherSuites() {
-        return current().getSupportedCipherSuites();
+        return currentFactory().getSupportedCipherSuites();
     }
 
     @Override
     public Socket createSocket() throws IOException {
-        return current().createSocket();
+        return currentFactory().createSocket();
     }
 
     @Override
-    public Socket createSocket(Socket below, String host, int port, boolean autoClose) throws IOException {
-        return current().createSocket(below, host, port, autoClose);
+    public Socket createSocket(Socket socket, String host, int port, boolean autoClose) throws IOException {
+        return currentFactory().createSocket(socket, host, port, autoClose);
     }
 
     @Override
     public Socket createSocket(String host, int port) throws IOException {
-        return current().createSocket(host, port);
+        return currentFactory().createSocket(host, port);
     }
 
     @Override
-    public Socket createSocket(String host, int port, InetAddress local, int localPort) throws IOException {
-        return current().createSocket(host, port, local, localPort);
+    public Socket createSocket(String host, int port, InetAddress localAddress, int localPort) throws IOException {
+        return currentFactory().createSocket(host, port, localAddress, localPort);
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port) throws IOException {
-        return current().createSocket(host, port);
+        return currentFactory().createSocket(host, port);
     }
 
     @Override
-    public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) throws IOException {
-        return current().createSocket(host, port, local, localPort);
+    public Socket createSocket(InetAddress host, int port, InetAddress localAddress, int localPort) throws IOException {
+        return currentFactory().createSocket(host, port, localAddress, localPort);
     }
 }

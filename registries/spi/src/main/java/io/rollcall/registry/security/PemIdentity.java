@@ -28,7 +28,8 @@ record PemIdentity(List<X509Certificate> chain, PrivateKey key) implements X509K
         List<X509Certificate> chain = chainPem.certificates();
         PrivateKey key = keyPem.key(chain.get(0).getPublicKey());
         if (!matches(chain.get(0), key)) {
-            throw PemFile.unusable(keyPem.name(), "the key does not match the first certificate in " + chainPem, null);
+            throw PemFile.invalidPem(
+                    keyPem.name(), "the key does not match the first certificate in " + chainPem, null);
         }
         return new PemIdentity(chain, key);
     }
@@ -44,10 +45,10 @@ record PemIdentity(List<X509Certificate> chain, PrivateKey key) implements X509K
             Signature signature = Signature.getInstance(algorithm);
             signature.initSign(key);
             signature.update((byte) 1);
-            byte[] signed = signature.sign();
+            byte[] signatureBytes = signature.sign();
             signature.initVerify(certificate.getPublicKey());
             signature.update((byte) 1);
-            return signature.verify(signed);
+            return signature.verify(signatureBytes);
         } catch (GeneralSecurityException e) {
             return false;
         }

@@ -18,10 +18,10 @@ final class ReloadingValue<F, T> implements Supplier<T> {
 
     private final String name;
     private final Supplier<F> files;
-    private final Function<F, T> maker;
+    private final Function<F, T> parser;
     private F content;
     private T value;
-    private String problem = "";
+    private String lastError = "";
 
     /**
      * Loads the initial value. Both functions must throw {@link IllegalArgumentException} if a file is unreadable or
@@ -29,27 +29,27 @@ final class ReloadingValue<F, T> implements Supplier<T> {
      *
      * @param name a singular noun that describes the value in log messages
      */
-    ReloadingValue(String name, Supplier<F> files, Function<F, T> maker) {
+    ReloadingValue(String name, Supplier<F> files, Function<F, T> parser) {
         this.name = name;
         this.files = files;
-        this.maker = maker;
+        this.parser = parser;
         this.content = files.get();
-        this.value = maker.apply(content);
+        this.value = parser.apply(content);
     }
 
     /** Rereads the files, and returns the latest valid value. */
     @Override
     public synchronized T get() {
         try {
-            F now = files.get();
-            if (!now.equals(content)) {
-                value = maker.apply(now);
-                content = now;
+            F newContent = files.get();
+            if (!newContent.equals(content)) {
+                value = parser.apply(newContent);
+                content = newContent;
                 LOG.info("The {} was renewed.", name);
             }
-            problem = "";
+            lastError = "";
         } catch (IllegalArgumentException e) {
-            report(String.valueOf(e.getMessage()));
+            logOnce(String.valueOf(e.getMessage()));
         }
         return value;
     }
@@ -59,10 +59,10 @@ final class ReloadingValue<F, T> implements Supplier<T> {
         return value;
     }
 
-    private void report(String why) {
-        if (!why.equals(problem)) {
-            problem = why;
-            LOG.warn("Failed to reload the {}; keeping the previous version: {}", name, why);
+    private void logOnce(String reason) {
+        if (!reason.equals(lastError)) {
+            lastError = reason;
+            LOG.warn("Failed to reload the {}; keeping the previous version: {}", name, reason);
         }
     }
 }

@@ -13,7 +13,7 @@ import java.util.Set;
  * thread-safe.
  */
 final class SecretRedactor {
-    private static final String HIDDEN = "…";
+    private static final String ELLIPSIS = "…";
     /**
      * The minimum and maximum length of a partial secret that is redacted. Error messages from the registry are
      * truncated after 300 characters, so a partial secret cannot be longer.
@@ -29,32 +29,32 @@ final class SecretRedactor {
 
     synchronized void add(String secret) {
         if (!secret.isEmpty() && forms.get(secret) == null) {
-            String encoded = URLEncoder.encode(secret, StandardCharsets.UTF_8);
-            String inJson = secret.replaceAll("[\"\\\\]", "\\\\$0");
-            forms.put(secret, Set.copyOf(List.of(secret, inJson, encoded, encoded.replace("+", "%20"))));
+            String urlForm = URLEncoder.encode(secret, StandardCharsets.UTF_8);
+            String jsonForm = secret.replaceAll("[\"\\\\]", "\\\\$0");
+            forms.put(secret, Set.copyOf(List.of(secret, jsonForm, urlForm, urlForm.replace("+", "%20"))));
             if (forms.size() > MAX_SECRETS) {
                 forms.remove(forms.keySet().iterator().next());
             }
         }
     }
 
-    synchronized String hiddenIn(String text) {
-        String hidden = text;
-        for (Set<String> each : forms.values()) {
-            for (String form : each) {
-                hidden = withoutPrefix(hidden.replace(form, HIDDEN), form);
+    synchronized String redact(String text) {
+        String result = text;
+        for (Set<String> secretForms : forms.values()) {
+            for (String form : secretForms) {
+                result = redactPrefixes(result.replace(form, ELLIPSIS), form);
             }
         }
-        return hidden;
+        return result;
     }
 
-    private static String withoutPrefix(String text, String form) {
-        String hidden = text;
+    private static String redactPrefixes(String text, String form) {
+        String result = text;
         for (int length = Math.min(form.length() - 1, MAX_PREFIX_LENGTH);
-                length >= MIN_PREFIX_LENGTH && hidden.contains(HIDDEN);
+                length >= MIN_PREFIX_LENGTH && result.contains(ELLIPSIS);
                 length--) {
-            hidden = hidden.replace(form.substring(0, length) + HIDDEN, HIDDEN);
+            result = result.replace(form.substring(0, length) + ELLIPSIS, ELLIPSIS);
         }
-        return hidden;
+        return result;
     }
 }

@@ -54,11 +54,11 @@ public final class Tls {
     /**
      * Returns a configuration that supports certificate rotation at runtime.
      *
-     * @param current a thread-safe supplier that returns the context for each new connection
+     * @param contextSupplier a thread-safe supplier that returns the context for each new connection
      * @param trust the trust manager that the first context was initialized with
      */
-    public static Tls of(Supplier<SSLContext> current, X509TrustManager trust) {
-        return new Tls(current, trust);
+    public static Tls of(Supplier<SSLContext> contextSupplier, X509TrustManager trust) {
+        return new Tls(contextSupplier, trust);
     }
 
     /** Returns a builder that loads certificates and keys from PEM files. */
@@ -96,7 +96,7 @@ public final class Tls {
      * @since 0.1
      */
     public static final class Builder {
-        private @Nullable Supplier<PemFile> trusted;
+        private @Nullable Supplier<PemFile> trustedCertificates;
         private @Nullable Supplier<PemFile> chain;
         private @Nullable Supplier<PemFile> key;
 
@@ -108,14 +108,14 @@ public final class Tls {
          */
         public Builder trust(Path certificates) {
             Objects.requireNonNull(certificates, "trust");
-            trusted = () -> PemFile.read(certificates);
+            trustedCertificates = () -> PemFile.read(certificates);
             return this;
         }
 
         /** Sets the trusted CA certificates from a PEM string. No other authorities are trusted. */
         public Builder trustPem(String certificates) {
             Objects.requireNonNull(certificates, "trustPem");
-            trusted = () -> new PemFile("trusted certificates", certificates);
+            trustedCertificates = () -> new PemFile("trusted certificates", certificates);
             return this;
         }
 
@@ -151,15 +151,16 @@ public final class Tls {
         public Tls build() {
             Supplier<X509TrustManager> authorities = authorities();
             Supplier<KeyManager[]> identity = identity();
-            return new Tls(() -> context(identity.get(), authorities.get()), authorities.get());
+            return new Tls(() -> newContext(identity.get(), authorities.get()), authorities.get());
         }
 
         private Supplier<X509TrustManager> authorities() {
-            if (trusted == null) {
-                X509TrustManager jvms = trustManager(null);
-                return () -> jvms;
+            if (trustedCertificates == null) {
+                X509TrustManager defaultTrustManager = trustManager(null);
+                return () -> defaultTrustManager;
             }
-            return new ReloadingValue<>("list of trusted certificates", trusted, file -> trustManager(file.keyStore()));
+            return new ReloadingValue<>(
+                    "list of trusted certificates", trustedCertificates, file -> trustManager(file.keyStore()));
         }
 
         private Supplier<KeyManager[]> identity() {
@@ -183,7 +184,7 @@ public final class Tls {
                 factory.init(store);
                 return (X509TrustManager) factory.getTrustManagers()[0];
             } catch (GeneralSecurityException e) {
-                throw unusable(e);
+                throw invalidConfig(e);
             }
         }
 
@@ -191,17 +192,17 @@ public final class Tls {
          * Creates an SSL context. Each connection gets a new context to prevent TLS session resumption, because a
          * resumed session would not send a rotated certificate.
          */
-        private static SSLContext context(KeyManager[] identity, X509TrustManager authorities) {
+        private static SSLContext newContext(KeyManager[] identity, X509TrustManager authorities) {
             try {
                 SSLContext context = SSLContext.getInstance("TLS");
                 context.init(identity, new TrustManager[] {authorities}, null);
                 return context;
             } catch (GeneralSecurityException e) {
-                throw unusable(e);
+                throw invalidConfig(e);
             }
         }
 
-        private static IllegalArgumentException unusable(GeneralSecurityException e) {
+        private static IllegalArgumentException invalidConfig(GeneralSecurityException e) {
             return new IllegalArgumentException("tls: not usable: " + e.getMessage(), e);
         }
     }

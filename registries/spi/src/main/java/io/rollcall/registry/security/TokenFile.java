@@ -24,7 +24,7 @@ final class TokenFile implements Supplier<String> {
     private final Path file;
     private final TimeSource clock;
     private @Nullable ReloadingValue<String, String> token;
-    private long readNanos;
+    private long lastReadNanos;
 
     TokenFile(Path file, TimeSource clock) {
         this.file = file;
@@ -34,22 +34,22 @@ final class TokenFile implements Supplier<String> {
 
     @Override
     public synchronized String get() {
-        ReloadingValue<String, String> last = token;
+        ReloadingValue<String, String> value = token;
         long now = clock.nanoTime();
-        if (last == null) {
-            last = first();
-            token = last;
-            readNanos = now;
-            return last.current();
+        if (value == null) {
+            value = loadInitialToken();
+            token = value;
+            lastReadNanos = now;
+            return value.current();
         }
-        if (now - readNanos < MIN_READ_INTERVAL.toNanos()) {
-            return last.current();
+        if (now - lastReadNanos < MIN_READ_INTERVAL.toNanos()) {
+            return value.current();
         }
-        readNanos = now;
-        return last.get();
+        lastReadNanos = now;
+        return value.get();
     }
 
-    private ReloadingValue<String, String> first() {
+    private ReloadingValue<String, String> loadInitialToken() {
         try {
             return new ReloadingValue<>("token", this::read, UnaryOperator.identity());
         } catch (IllegalArgumentException e) {
@@ -59,7 +59,7 @@ final class TokenFile implements Supplier<String> {
 
     /** Forces the next call to reread the file. */
     synchronized void expire() {
-        readNanos = clock.nanoTime() - MIN_READ_INTERVAL.toNanos();
+        lastReadNanos = clock.nanoTime() - MIN_READ_INTERVAL.toNanos();
     }
 
     private String read() {

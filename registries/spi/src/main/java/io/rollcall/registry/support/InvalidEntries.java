@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class InvalidEntries {
     private static final Logger LOG = LoggerFactory.getLogger(InvalidEntries.class);
-    private static final int MAX_LOGGED = 32;
+    private static final int MAX_LOGGED_KINDS = 32;
     /** The maximum number of invalid entries recorded per list. A response can contain millions of invalid entries. */
-    private static final int MAX_LISTED = 32;
+    private static final int MAX_LISTED_ENTRIES = 32;
 
     private final String endpoint;
     private final ObjIntConsumer<String> reporter;
-    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+    private final Set<String> loggedKinds = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a filter for one endpoint.
@@ -45,64 +45,64 @@ public final class InvalidEntries {
     /**
      * The result of parsing a list.
      *
-     * @param legal the valid entries, in their original order
+     * @param valid the valid entries, in their original order
      * @param invalid the first 32 invalid entries
      * @since 0.1
      */
-    public record Entries<T>(List<T> legal, List<InvalidEntry> invalid) {}
+    public record Entries<T>(List<T> valid, List<InvalidEntry> invalid) {}
 
     /**
      * Parses the entries of {@code service}. An invalid entry does not affect the other entries.
      *
-     * @param read the parser, which throws {@link IllegalArgumentException} for an invalid entry. The exception message
-     *     must start with the name of the invalid field, and may end with advice
+     * @param parser the parser, which throws {@link IllegalArgumentException} for an invalid entry. The exception
+     *     message must start with the name of the invalid field, and may end with advice
      * @param id a function that returns the registry's id for an entry, or an empty string
      */
     public <E, T> Entries<T> read(
             String service,
             Iterable<E> entries,
-            Function<? super E, ? extends T> read,
+            Function<? super E, ? extends T> parser,
             Function<? super E, String> id) {
-        List<T> legal = new ArrayList<>();
-        List<InvalidEntry> invalid = new ArrayList<>();
-        int dropped = 0;
+        List<T> validEntries = new ArrayList<>();
+        List<InvalidEntry> invalidEntries = new ArrayList<>();
+        int droppedCount = 0;
         for (E entry : entries) {
             try {
-                legal.add(read.apply(entry));
+                validEntries.add(parser.apply(entry));
             } catch (RuntimeException e) {
                 String reason = Untrusted.line(
                         e instanceof IllegalArgumentException
                                 ? String.valueOf(e.getMessage())
                                 : "entry: cannot be read: " + e);
                 logOnce(service, reason, e);
-                if (dropped++ < MAX_LISTED) {
-                    invalid.add(new InvalidEntry(Untrusted.line(id.apply(entry)), reason));
+                if (droppedCount++ < MAX_LISTED_ENTRIES) {
+                    invalidEntries.add(new InvalidEntry(Untrusted.line(id.apply(entry)), reason));
                 }
             }
         }
-        if (dropped > 0) {
-            reporter.accept(service, dropped);
+        if (droppedCount > 0) {
+            reporter.accept(service, droppedCount);
         }
-        return new Entries<>(legal, invalid);
+        return new Entries<>(validEntries, invalidEntries);
     }
 
     /** Parses a list like {@link #read}, and returns only the valid entries. */
-    public <E, T> List<T> legal(String service, Iterable<E> entries, Function<? super E, ? extends T> read) {
-        return this.<E, T>read(service, entries, read, entry -> "").legal();
+    public <E, T> List<T> legal(String service, Iterable<E> entries, Function<? super E, ? extends T> parser) {
+        return this.<E, T>read(service, entries, parser, entry -> "").valid();
     }
 
     /** Returns the valid service names, sorted and without duplicates. */
     public List<String> legalNames(Iterable<String> names) {
-        List<String> legal = legal("", names, name -> {
+        List<String> validNames = legal("", names, name -> {
             ServiceInstance.named(name);
             return name;
         });
-        return legal.stream().sorted().distinct().toList();
+        return validNames.stream().sorted().distinct().toList();
     }
 
     private void logOnce(String service, String reason, RuntimeException error) {
         String kind = reason.split("[.: ]", 2)[0];
-        if (logged.size() < MAX_LOGGED && logged.add(kind)) {
+        if (loggedKinds.size() < MAX_LOGGED_KINDS && loggedKinds.add(kind)) {
             LOG.warn(
                     "{}: an entry of {} was dropped: {}. Further errors of this kind are not logged.{}",
                     endpoint,

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 public final class RegistryUrl {
-    private static final Pattern WITH_PORT = Pattern.compile(".*:[0-9]+");
+    private static final Pattern HOST_AND_PORT = Pattern.compile(".*:[0-9]+");
 
     private final HttpUrl url;
     private final HttpUrl base;
@@ -60,8 +60,8 @@ public final class RegistryUrl {
 
         @Override
         public String toString() {
-            String plain = scheme + "://host:" + port;
-            return securePort == 0 ? plain : plain + " or " + scheme + "s://host:" + securePort;
+            String plainUrl = scheme + "://host:" + port;
+            return securePort == 0 ? plainUrl : plainUrl + " or " + scheme + "s://host:" + securePort;
         }
     }
 
@@ -71,13 +71,14 @@ public final class RegistryUrl {
      * @param authority the authority, or null if the URL has no host. In that case, {@code url} has a placeholder host
      */
     private RegistryUrl(HttpUrl url, @Nullable String authority, Form form) {
-        HttpUrl.Builder bare = url.newBuilder().query(null).username("").password("");
-        int usual = url.isHttps() ? form.securePort : form.port;
-        if (usual > 0 && (authority == null || !WITH_PORT.matcher(authority).matches())) {
-            bare.port(usual);
+        HttpUrl.Builder builder = url.newBuilder().query(null).username("").password("");
+        int defaultPort = url.isHttps() ? form.securePort : form.port;
+        if (defaultPort > 0
+                && (authority == null || !HOST_AND_PORT.matcher(authority).matches())) {
+            builder.port(defaultPort);
         }
         this.url = url;
-        this.base = bare.build();
+        this.base = builder.build();
         this.hasHost = authority != null;
         this.form = form;
     }
@@ -89,12 +90,12 @@ public final class RegistryUrl {
      */
     public static RegistryUrl parse(URI uri, Form form) {
         String scheme = Objects.requireNonNullElse(uri.getScheme(), "").toLowerCase(Locale.ROOT);
-        String rest = uri.toString().substring(scheme.length());
+        String remainder = uri.toString().substring(scheme.length());
         String authority = uri.getRawAuthority();
         if (authority == null) {
-            rest = rest.replaceFirst("^:(//)?", "://localhost");
+            remainder = remainder.replaceFirst("^:(//)?", "://localhost");
         }
-        HttpUrl url = HttpUrl.parse((scheme.equals(form.scheme + "s") ? "https" : "http") + rest);
+        HttpUrl url = HttpUrl.parse((scheme.equals(form.scheme + "s") ? "https" : "http") + remainder);
         if (url == null
                 || url.fragment() != null
                 || (authority == null && form.needsHost)
@@ -167,14 +168,14 @@ public final class RegistryUrl {
     }
 
     /**
-     * Returns the URI of the registry's API, without a trailing slash. If the URL has no path, {@code usual} is used as
-     * the path.
+     * Returns the URI of the registry's API, without a trailing slash. If the URL has no path, {@code defaultPath} is
+     * used as the path.
      *
-     * @param usual the default path, which must be a single segment of letters
+     * @param defaultPath the default path, which must be a single segment of letters
      */
-    public URI api(String usual) {
+    public URI api(String defaultPath) {
         String address = base().toString();
-        return URI.create(base.encodedPath().equals("/") ? address + usual : address.replaceFirst("/$", ""));
+        return URI.create(base.encodedPath().equals("/") ? address + defaultPath : address.replaceFirst("/$", ""));
     }
 
     /**
@@ -194,13 +195,13 @@ public final class RegistryUrl {
     /**
      * Returns the value of a query parameter, or null if the parameter is absent or blank.
      *
-     * @param legal the regular expression that the value must match
+     * @param regex the regular expression that the value must match
      * @param rule a description of the valid values, used in the error message
      * @throws IllegalArgumentException if the parameter is repeated or does not match
      */
-    public @Nullable String parameter(String name, String legal, String rule) {
+    public @Nullable String parameter(String name, String regex, String rule) {
         String value = parameter(name);
-        if (value != null && !value.matches(legal)) {
+        if (value != null && !value.matches(regex)) {
             throw new IllegalArgumentException("registry: query " + name + " (expected: " + rule + ")");
         }
         return value;
@@ -217,18 +218,18 @@ public final class RegistryUrl {
     /**
      * Returns the value of a duration parameter, such as {@code 500ms}, {@code 30s} or {@code 5m}.
      *
-     * @param absent the default value
+     * @param defaultValue the default value
      * @throws IllegalArgumentException if the value is malformed or is not between {@code min} and {@code max}
      */
-    public Duration duration(String name, Duration absent, Duration min, Duration max) {
+    public Duration duration(String name, Duration defaultValue, Duration min, Duration max) {
         String value = parameter(name);
         if (value == null) {
-            return absent;
+            return defaultValue;
         }
         Duration duration = DurationParser.parse(value).orElse(Duration.ZERO);
         if (duration.compareTo(min) < 0 || duration.compareTo(max) > 0) {
-            throw new IllegalArgumentException("registry: query " + name + " (expected: from " + text(min) + " to "
-                    + text(max) + ", as in " + name + "=" + text(absent) + ")");
+            throw new IllegalArgumentException("registry: query " + name + " (expected: from " + formatDuration(min)
+                    + " to " + formatDuration(max) + ", as in " + name + "=" + formatDuration(defaultValue) + ")");
         }
         return duration;
     }
@@ -236,13 +237,13 @@ public final class RegistryUrl {
     /**
      * Returns the value of a positive integer parameter.
      *
-     * @param absent the default value
+     * @param defaultValue the default value
      * @throws IllegalArgumentException if the value is not between 1 and {@code max}
      */
-    public int number(String name, int absent, int max) {
+    public int number(String name, int defaultValue, int max) {
         String value = parameter(name);
         if (value == null) {
-            return absent;
+            return defaultValue;
         }
         int number = value.matches("[0-9]{1,9}") ? Integer.parseInt(value) : 0;
         if (number < 1 || number > max) {
@@ -251,7 +252,7 @@ public final class RegistryUrl {
         return number;
     }
 
-    private static String text(Duration duration) {
+    private static String formatDuration(Duration duration) {
         long millis = duration.toMillis();
         if (millis % 60_000 == 0) {
             return millis / 60_000 + "m";

@@ -23,15 +23,15 @@ public record ResponseWaiter(RegistryFailures failures, Duration timeout) {
      * Waits for a response and returns it.
      *
      * @param operation a description for error messages, such as {@code registering order-service/o-1}
-     * @param failed converts a failure of {@code response} to a {@link RegistryException}. The function is not called
-     *     if the failure already has that type
+     * @param failureMapper converts a failure of {@code response} to a {@link RegistryException}. The function is not
+     *     called if the failure already has that type
      * @throws RegistryException if the request fails or times out, or if the thread is interrupted
      */
-    public <T> T await(String operation, Future<T> response, Function<Throwable, RegistryException> failed) {
+    public <T> T await(String operation, Future<T> response, Function<Throwable, RegistryException> failureMapper) {
         try {
             return await(response, timeout);
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof RegistryException known ? known : failed.apply(e.getCause());
+            throw e.getCause() instanceof RegistryException failure ? failure : failureMapper.apply(e.getCause());
         } catch (TimeoutException e) {
             throw failures.failed(Kind.TIMEOUT, operation, "no response within " + timeout.toMillis() + " ms");
         } catch (InterruptedException e) {
@@ -49,14 +49,14 @@ public record ResponseWaiter(RegistryFailures failures, Duration timeout) {
      */
     public static <T> T await(Future<T> response, Duration timeout)
             throws ExecutionException, InterruptedException, TimeoutException {
-        long left = timeout.toNanos();
-        while (left > STEP_NANOS) {
+        long remainingNanos = timeout.toNanos();
+        while (remainingNanos > STEP_NANOS) {
             try {
                 return response.get(STEP_NANOS, TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
-                left -= STEP_NANOS;
+                remainingNanos -= STEP_NANOS;
             }
         }
-        return response.get(left, TimeUnit.NANOSECONDS);
+        return response.get(remainingNanos, TimeUnit.NANOSECONDS);
     }
 }

@@ -19,10 +19,10 @@ class CredentialsTest {
     @TempDir
     Path directory;
 
-    private final MovedTime time = new MovedTime();
+    private final FakeClock time = new FakeClock();
 
     @Test
-    void aTokenIsAvailableAsBearerAndRaw() {
+    void exposesTokenAsBearerAndRawValue() {
         Credentials token = Credentials.token(() -> "t-1");
 
         assertThat(token.authorization()).isEqualTo("Bearer t-1");
@@ -42,14 +42,15 @@ class CredentialsTest {
     void userAndPasswordMayRotate() {
         String[] pair = {"ann", "first-secret"};
         Credentials basic = Credentials.basic(() -> pair[0], () -> pair[1]);
-        String first = basic.authorization();
-        assertThat(first).isEqualTo(Credentials.basic("ann", "first-secret").authorization());
-        assertThat(basic.renewedAfter(first)).isFalse();
+        String firstHeader = basic.authorization();
+        assertThat(firstHeader)
+                .isEqualTo(Credentials.basic("ann", "first-secret").authorization());
+        assertThat(basic.renewedAfter(firstHeader)).isFalse();
 
         pair[0] = "ben";
         pair[1] = "next-secret";
 
-        assertThat(basic.renewedAfter(first)).isTrue();
+        assertThat(basic.renewedAfter(firstHeader)).isTrue();
         assertThat(basic.authorization())
                 .isEqualTo(Credentials.basic("ben", "next-secret").authorization());
         assertThat(basic.redact("first-secret, next-secret")).isEqualTo("…, …");
@@ -72,8 +73,8 @@ class CredentialsTest {
     }
 
     @Test
-    void aFileIsReadAgainButAtMostOnceASecond() throws IOException {
-        Path file = written("first\n");
+    void rereadsFileAtMostOncePerSecond() throws IOException {
+        Path file = writeToken("first\n");
         Credentials credentials = Credentials.tokenFile(file, time);
         assertThat(credentials.token()).isEqualTo("first");
 
@@ -86,7 +87,7 @@ class CredentialsTest {
 
     @Test
     void rereadsFileImmediatelyAfterRejection() throws IOException {
-        Path file = written("first");
+        Path file = writeToken("first");
         Credentials credentials = Credentials.tokenFile(file, time);
         assertThat(credentials.renewedAfter(credentials.authorization())).isFalse();
 
@@ -98,12 +99,12 @@ class CredentialsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "  \n"})
-    void aFileThatIsBeingWrittenChangesNothing(String half) throws IOException {
-        Path file = written("first");
+    void keepsTokenWhileFileIsEmptyOrMissing(String partialContent) throws IOException {
+        Path file = writeToken("first");
         Credentials credentials = Credentials.tokenFile(file, time);
         assertThat(credentials.token()).isEqualTo("first");
 
-        Files.writeString(file, half);
+        Files.writeString(file, partialContent);
         time.advance(Duration.ofSeconds(2));
         assertThat(credentials.token()).isEqualTo("first");
         Files.delete(file);
@@ -112,20 +113,20 @@ class CredentialsTest {
     }
 
     @Test
-    void aMissingFileIsReportedAndRetried() throws IOException {
+    void reportsAndRetriesMissingFile() throws IOException {
         Credentials credentials = Credentials.tokenFile(directory.resolve("token"), time);
         assertThatThrownBy(credentials::authorization)
                 .isInstanceOf(CredentialsException.class)
                 .hasMessageContaining("cannot be read");
 
-        written("late");
+        writeToken("late");
 
         assertThat(credentials.token()).isEqualTo("late");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "s3cret\r\nX-Evil: 1", "s3cret with blanks", "s3crét"})
-    void tokensThatAreIllegalInAHeaderAreRejectedAndNotShown(String token) {
+    void rejectsInvalidTokenWithoutRevealingIt(String token) {
         assertThatThrownBy(() -> Credentials.token(() -> token).authorization())
                 .isInstanceOf(CredentialsException.class)
                 .hasMessageContaining("not shown")
@@ -133,21 +134,21 @@ class CredentialsTest {
     }
 
     @Test
-    void aUserWithAColonIsRejectedAndNotShown() {
+    void rejectsUserWithColonWithoutRevealingIt() {
         assertThatThrownBy(() -> Credentials.basic("s3cret:", "s3cret"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageNotContaining("s3cret");
     }
 
-    private Path written(String content) throws IOException {
+    private Path writeToken(String content) throws IOException {
         return Files.writeString(directory.resolve("token"), content);
     }
 
-    private static final class MovedTime implements TimeSource {
+    private static final class FakeClock implements TimeSource {
         private Duration elapsed = Duration.ZERO;
 
-        void advance(Duration by) {
-            elapsed = elapsed.plus(by);
+        void advance(Duration duration) {
+            elapsed = elapsed.plus(duration);
         }
 
         @Override

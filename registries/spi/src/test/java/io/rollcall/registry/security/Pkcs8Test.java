@@ -26,11 +26,11 @@ class Pkcs8Test {
     @ParameterizedTest
     @CsvSource({"RSA, 2048, 26", "RSA, 4096, 26", "EC, 256, 28", "EC, 384, 25"})
     void traditionalKeysAreRead(String algorithm, int size, int header) throws GeneralSecurityException {
-        KeyPair pair = algorithm.equals("RSA") ? rsa(size) : generated(algorithm, size);
-        byte[] encoded = pair.getPrivate().getEncoded();
-        byte[] traditional = Arrays.copyOfRange(encoded, header, encoded.length);
+        KeyPair pair = algorithm.equals("RSA") ? rsa(size) : generateKeyPair(algorithm, size);
+        byte[] pkcs8Key = pair.getPrivate().getEncoded();
+        byte[] traditionalKey = Arrays.copyOfRange(pkcs8Key, header, pkcs8Key.length);
         String pem = "-----BEGIN %s PRIVATE KEY-----\n%s\n-----END %s PRIVATE KEY-----\n"
-                .formatted(algorithm, Base64.getMimeEncoder().encodeToString(traditional), algorithm);
+                .formatted(algorithm, Base64.getMimeEncoder().encodeToString(traditionalKey), algorithm);
 
         assertThat(new PemFile("key", pem).key(pair.getPublic())).isEqualTo(pair.getPrivate());
     }
@@ -51,7 +51,7 @@ class Pkcs8Test {
         assertThat(ecdsa.verify(signature)).isTrue();
     }
 
-    private static KeyPair generated(String algorithm, int size) throws GeneralSecurityException {
+    private static KeyPair generateKeyPair(String algorithm, int size) throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
         generator.initialize(size);
         return generator.generateKeyPair();
@@ -61,10 +61,10 @@ class Pkcs8Test {
      * Builds an RSA key from primes that the JDK ships for other algorithms, because generating primes takes seconds.
      */
     private static KeyPair rsa(int size) throws GeneralSecurityException {
-        BigInteger p = ((DSAPublicKey) generated("DSA", size / 2).getPublic())
+        BigInteger p = ((DSAPublicKey) generateKeyPair("DSA", size / 2).getPublic())
                 .getParams()
                 .getP();
-        BigInteger q = ((DHPublicKey) generated("DH", size / 2).getPublic())
+        BigInteger q = ((DHPublicKey) generateKeyPair("DH", size / 2).getPublic())
                 .getParams()
                 .getP();
         BigInteger p1 = p.subtract(BigInteger.ONE);

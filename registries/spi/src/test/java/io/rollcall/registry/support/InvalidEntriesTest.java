@@ -11,23 +11,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InvalidEntriesTest {
-    private final Map<String, Integer> reported = new HashMap<>();
-    private final InvalidEntries entries = new InvalidEntries("test", reported::put);
+    private final Map<String, Integer> reports = new HashMap<>();
+    private final InvalidEntries entries = new InvalidEntries("test", reports::put);
 
     @Test
     @Tag("F37")
     void parserFailureDropsOnlyOneEntry() {
-        InvalidEntries.Entries<Integer> read =
-                entries.read("orders", List.of("1", "x", "3"), InvalidEntriesTest::parsed, Function.identity());
+        InvalidEntries.Entries<Integer> result =
+                entries.read("orders", List.of("1", "x", "3"), InvalidEntriesTest::parse, Function.identity());
 
-        assertThat(read.legal()).containsExactly(1, 3);
-        assertThat(read.invalid())
+        assertThat(result.valid()).containsExactly(1, 3);
+        assertThat(result.invalid())
                 .containsExactly(
                         new InvalidEntry("x", "entry: cannot be read: java.lang.IllegalStateException: on purpose"));
-        assertThat(reported).containsExactly(Map.entry("orders", 1));
+        assertThat(reports).containsExactly(Map.entry("orders", 1));
     }
 
-    private static Integer parsed(String text) {
+    private static Integer parse(String text) {
         if (text.equals("x")) {
             throw new IllegalStateException("on purpose");
         }

@@ -19,9 +19,9 @@ class RepeatedSecretsTest {
         return new RegistryFailures("eureka://10.0.0.5", new RegistryFailures.Advice("", "", ""), credentials);
     }
 
-    private static String message(Credentials credentials, String said) {
+    private static String message(Credentials credentials, String reason) {
         return String.valueOf(failures(credentials)
-                .failed(Kind.UNAUTHORIZED, "fetching orders", said, "Ask.")
+                .failed(Kind.UNAUTHORIZED, "fetching orders", reason, "Ask.")
                 .getMessage());
     }
 
@@ -33,16 +33,16 @@ class RepeatedSecretsTest {
                 "sesame%20%26%20lily", // URL-encoded
                 "YWxpOnNlc2FtZSAmIGxpbHk" // Base64, as in a header
             })
-    void passwordIsHiddenInEachForm(String repeated) {
-        assertThat(message(ALI, "bad login (" + repeated + ")"))
+    void passwordIsHiddenInEachForm(String echoedSecret) {
+        assertThat(message(ALI, "bad login (" + echoedSecret + ")"))
                 .isEqualTo("eureka://10.0.0.5: fetching orders failed: bad login (…). Next: Ask.");
     }
 
     @Test
     void passwordIsHiddenInJson() {
-        Credentials quoted = Credentials.basic("ali", "ses\"ame\\lily");
+        Credentials credentials = Credentials.basic("ali", "ses\"ame\\lily");
 
-        assertThat(message(quoted, "unexpected {\"name\":\"ali\",\"password\":\"ses\\\"ame\\\\lily\"}"))
+        assertThat(message(credentials, "unexpected {\"name\":\"ali\",\"password\":\"ses\\\"ame\\\\lily\"}"))
                 .contains("{\"name\":\"ali\",\"password\":\"…\"}");
     }
 
@@ -70,9 +70,9 @@ class RepeatedSecretsTest {
 
     @Test
     void redactsSecretPrefixInTruncatedText() {
-        String cut = Untrusted.line("x".repeat(293) + "sesame & lily");
+        String truncatedText = Untrusted.line("x".repeat(293) + "sesame & lily");
 
-        assertThat(message(ALI, cut)).contains("xx…").doesNotContain("sesam");
+        assertThat(message(ALI, truncatedText)).contains("xx…").doesNotContain("sesam");
     }
 
     @Test
@@ -88,11 +88,11 @@ class RepeatedSecretsTest {
 
     @Test
     void causeThatRepeatsASecretIsLeftOut() {
-        IOException said = new IOException("unexpected: sesame & lily");
+        IOException cause = new IOException("unexpected: sesame & lily");
 
-        assertThat(failures(ALI).broken("fetching orders", new IOException("no JSON", said)))
+        assertThat(failures(ALI).transportFailure("fetching orders", new IOException("no JSON", cause)))
                 .hasNoCause();
-        assertThat(failures(ALI).broken("fetching orders", new IOException("no JSON")))
+        assertThat(failures(ALI).transportFailure("fetching orders", new IOException("no JSON")))
                 .hasCauseInstanceOf(IOException.class);
     }
 }

@@ -19,19 +19,19 @@ class ResponseWaiterTest {
      * A response that arrives at {@code arrival} in a throttled process, which resumes only at the start of each
      * period.
      */
-    private final class Late extends CompletableFuture<String> {
+    private final class DelayedResponse extends CompletableFuture<String> {
         private final Duration arrival;
-        private final boolean standsStill;
+        private final boolean throttled;
 
-        Late(Duration arrival, boolean standsStill) {
+        DelayedResponse(Duration arrival, boolean throttled) {
             this.arrival = arrival;
-            this.standsStill = standsStill;
+            this.throttled = throttled;
         }
 
         @Override
         public String get(long timeout, TimeUnit unit) throws TimeoutException {
             Duration wait = Duration.of(timeout, unit.toChronoUnit());
-            time = time.plus(standsStill && wait.compareTo(PERIOD) < 0 ? PERIOD : wait);
+            time = time.plus(throttled && wait.compareTo(PERIOD) < 0 ? PERIOD : wait);
             if (time.compareTo(arrival) < 0) {
                 throw new TimeoutException();
             }
@@ -40,17 +40,18 @@ class ResponseWaiterTest {
     }
 
     @Test
-    void timeInWhichThisProcessStandsStillHardlyCounts() throws Exception {
-        assertThat(ResponseWaiter.await(new Late(TIMEOUT.multipliedBy(5), true), TIMEOUT))
+    void excludesProcessPausesFromTimeout() throws Exception {
+        assertThat(ResponseWaiter.await(new DelayedResponse(TIMEOUT.multipliedBy(5), true), TIMEOUT))
                 .isEqualTo("answer");
     }
 
     @Test
     void timesOutAfterExactDuration() throws Exception {
-        assertThat(ResponseWaiter.await(new Late(TIMEOUT, false), TIMEOUT)).isEqualTo("answer");
+        assertThat(ResponseWaiter.await(new DelayedResponse(TIMEOUT, false), TIMEOUT))
+                .isEqualTo("answer");
 
         time = Duration.ZERO;
-        assertThatThrownBy(() -> ResponseWaiter.await(new Late(TIMEOUT.plusNanos(1), false), TIMEOUT))
+        assertThatThrownBy(() -> ResponseWaiter.await(new DelayedResponse(TIMEOUT.plusNanos(1), false), TIMEOUT))
                 .isInstanceOf(TimeoutException.class);
         assertThat(time).isEqualTo(TIMEOUT);
     }

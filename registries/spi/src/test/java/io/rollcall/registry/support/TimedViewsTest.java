@@ -25,75 +25,79 @@ class TimedViewsTest {
     @Test
     void infersExpiryIfBackendSeesDrains() {
         views = new TimedViews(TimeSource.system(), true);
-        listed("one", "other");
+        buildView("one", "other");
 
-        assertThat(listed("one").departures()).containsExactly(Map.entry("other", Departure.EXPIRED));
+        assertThat(buildView("one").departures()).containsExactly(Map.entry("other", Departure.EXPIRED));
     }
 
     @Test
     void infersNoExpiryIfBackendCanMissDrain() {
-        ServiceView before = listed("one", "other");
+        ServiceView initialView = buildView("one", "other");
 
-        ServiceView after = listed("one");
+        ServiceView nextView = buildView("one");
 
-        assertThat(after.incarnation()).isEqualTo(before.incarnation());
-        assertThat(after.departures()).containsExactly(Map.entry("other", Departure.UNKNOWN));
+        assertThat(nextView.incarnation()).isEqualTo(initialView.incarnation());
+        assertThat(nextView.departures()).containsExactly(Map.entry("other", Departure.UNKNOWN));
     }
 
     @Test
     @Tag("F12")
     void infersRestartIfInstanceIsMissingAfterFailure() {
-        ServiceView before = listed("one", "other");
-        fail(RegistryException.Kind.UNAVAILABLE);
+        ServiceView initialView = buildView("one", "other");
+        failRequest(RegistryException.Kind.UNAVAILABLE);
 
-        ServiceView after = listed("one");
+        ServiceView nextView = buildView("one");
 
-        assertThat(after.incarnation()).isNotEqualTo(before.incarnation());
-        assertThat(after.departures()).isEmpty();
+        assertThat(nextView.incarnation()).isNotEqualTo(initialView.incarnation());
+        assertThat(nextView.departures()).isEmpty();
     }
 
     @Test
     void failureCountsOnce() {
-        listed("one", "other", "third");
-        fail(RegistryException.Kind.UNAVAILABLE);
-        ServiceView restarted = listed("one", "other");
+        buildView("one", "other", "third");
+        failRequest(RegistryException.Kind.UNAVAILABLE);
+        ServiceView restartedView = buildView("one", "other");
 
-        ServiceView after = listed("one");
+        ServiceView nextView = buildView("one");
 
-        assertThat(after.incarnation()).isEqualTo(restarted.incarnation());
-        assertThat(after.departures()).containsExactly(Map.entry("other", Departure.UNKNOWN));
+        assertThat(nextView.incarnation()).isEqualTo(restartedView.incarnation());
+        assertThat(nextView.departures()).containsExactly(Map.entry("other", Departure.UNKNOWN));
     }
 
     @Test
     void failureBeforeACompleteListIsNoRestart() {
-        ServiceView known = listed("one", "other");
-        fail(RegistryException.Kind.UNAVAILABLE);
-        assertThat(views.isOutdated(known)).isTrue();
-        assertThat(listed(known, "one", "other").differsFrom(known)).isFalse();
-        assertThat(views.isOutdated(known)).isFalse();
+        ServiceView knownView = buildView("one", "other");
+        failRequest(RegistryException.Kind.UNAVAILABLE);
+        assertThat(views.isOutdated(knownView)).isTrue();
+        assertThat(buildView(knownView, "one", "other").differsFrom(knownView)).isFalse();
+        assertThat(views.isOutdated(knownView)).isFalse();
 
-        ServiceView after = listed(known, "one");
+        ServiceView nextView = buildView(knownView, "one");
 
-        assertThat(after.incarnation()).isEqualTo(known.incarnation());
-        assertThat(after.departures()).containsExactly(Map.entry("other", Departure.UNKNOWN));
+        assertThat(nextView.incarnation()).isEqualTo(knownView.incarnation());
+        assertThat(nextView.departures()).containsExactly(Map.entry("other", Departure.UNKNOWN));
     }
 
     @Test
     void lateResponseDoesNotAnnounceRestart() {
-        ServiceView before = listed("one", "other");
-        long requested = views.revision();
-        fail(RegistryException.Kind.UNAVAILABLE);
+        ServiceView initialView = buildView("one", "other");
+        long requestRevision = views.revision();
+        failRequest(RegistryException.Kind.UNAVAILABLE);
         // Another service reveals the restart.
         ServiceView users =
-                ServiceView.builder("users").instances(before.instances()).build();
+                ServiceView.builder("users").instances(initialView.instances()).build();
         views.view("users", views.revision(), new InvalidEntries.Entries<>(List.of(), List.of()), Set.of(), users);
 
-        ServiceView late = views.view(
-                "orders", requested, new InvalidEntries.Entries<>(before.instances(), List.of()), Set.of(), before);
+        ServiceView lateView = views.view(
+                "orders",
+                requestRevision,
+                new InvalidEntries.Entries<>(initialView.instances(), List.of()),
+                Set.of(),
+                initialView);
 
-        assertThat(late.incarnation()).isEqualTo(before.incarnation());
-        assertThat(views.isOutdated(late)).isTrue();
-        assertThat(listed("one").incarnation()).isNotEqualTo(before.incarnation());
+        assertThat(lateView.incarnation()).isEqualTo(initialView.incarnation());
+        assertThat(views.isOutdated(lateView)).isTrue();
+        assertThat(buildView("one").incarnation()).isNotEqualTo(initialView.incarnation());
     }
 
     @Test
@@ -102,52 +106,52 @@ class TimedViewsTest {
                 BackendContext.of(TimeSource.system(), Duration.ofSeconds(1)).withScope(new RegistryScope());
         TimedViews failedNode = TimedViews.of(context);
         views = failedNode;
-        ServiceView before = listed("one", "other");
-        fail(RegistryException.Kind.UNAVAILABLE);
+        ServiceView initialView = buildView("one", "other");
+        failRequest(RegistryException.Kind.UNAVAILABLE);
         views = TimedViews.of(context);
-        assertThat(listed("one", "other").incarnation()).isEqualTo(before.incarnation());
+        assertThat(buildView("one", "other").incarnation()).isEqualTo(initialView.incarnation());
 
         views = failedNode;
 
-        assertThat(listed("one").incarnation()).isNotEqualTo(before.incarnation());
+        assertThat(buildView("one").incarnation()).isNotEqualTo(initialView.incarnation());
     }
 
     @Test
     void lateResponseRemovesNoInstanceThatWasListedSince() {
-        ServiceView cached = listed("one");
-        long requested = views.revision();
-        listed(cached, "one");
+        ServiceView cachedView = buildView("one");
+        long requestRevision = views.revision();
+        buildView(cachedView, "one");
 
-        ServiceView late =
-                views.view("orders", requested, new InvalidEntries.Entries<>(List.of(), List.of()), Set.of(), null);
+        ServiceView lateView = views.view(
+                "orders", requestRevision, new InvalidEntries.Entries<>(List.of(), List.of()), Set.of(), null);
 
-        assertThat(late.supersedes(cached)).isFalse();
+        assertThat(lateView.supersedes(cachedView)).isFalse();
     }
 
     @Test
     void interruptedRequestIsNoRestart() {
-        ServiceView before = listed("one", "other");
+        ServiceView initialView = buildView("one", "other");
         Thread.currentThread().interrupt();
-        fail(RegistryException.Kind.TIMEOUT);
+        failRequest(RegistryException.Kind.TIMEOUT);
         assertThat(Thread.interrupted()).isTrue();
 
-        assertThat(listed("one").incarnation()).isEqualTo(before.incarnation());
+        assertThat(buildView("one").incarnation()).isEqualTo(initialView.incarnation());
     }
 
     @Test
     void registryThatRefusesARequestHasNotRestarted() {
-        ServiceView before = listed("one", "other");
-        fail(RegistryException.Kind.UNAUTHORIZED);
+        ServiceView initialView = buildView("one", "other");
+        failRequest(RegistryException.Kind.UNAUTHORIZED);
 
-        assertThat(listed("one").incarnation()).isEqualTo(before.incarnation());
+        assertThat(buildView("one").incarnation()).isEqualTo(initialView.incarnation());
     }
 
     /** Builds a view without a previous view, as a new watch does. */
-    private ServiceView listed(String... ids) {
-        return listed(null, ids);
+    private ServiceView buildView(String... ids) {
+        return buildView(null, ids);
     }
 
-    private ServiceView listed(@Nullable ServiceView known, String... ids) {
+    private ServiceView buildView(@Nullable ServiceView knownView, String... ids) {
         List<ServiceInstance> instances = Stream.of(ids)
                 .map(id -> ServiceInstance.named("orders")
                         .id(id)
@@ -157,10 +161,10 @@ class TimedViewsTest {
                         .build())
                 .toList();
         return views.view(
-                "orders", views.revision(), new InvalidEntries.Entries<>(instances, List.of()), Set.of(), known);
+                "orders", views.revision(), new InvalidEntries.Entries<>(instances, List.of()), Set.of(), knownView);
     }
 
-    private void fail(RegistryException.Kind kind) {
+    private void failRequest(RegistryException.Kind kind) {
         assertThatExceptionOfType(RegistryException.class)
                 .isThrownBy(() -> views.request(() -> {
                     throw new RegistryException(kind, "on purpose");

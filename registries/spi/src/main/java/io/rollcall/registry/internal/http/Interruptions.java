@@ -24,14 +24,14 @@ public final class Interruptions implements Interceptor {
     /**
      * Converts an {@link InterruptedException} and restores the thread's interrupt flag.
      *
-     * @throws InterruptedIOException if {@code thrown} is an {@code InterruptedException}
+     * @throws InterruptedIOException if {@code failure} is an {@code InterruptedException}
      */
-    public static void check(Throwable thrown) throws InterruptedIOException {
-        if (thrown instanceof InterruptedException) {
+    public static void check(Throwable failure) throws InterruptedIOException {
+        if (failure instanceof InterruptedException) {
             Thread.currentThread().interrupt();
-            InterruptedIOException declared = new InterruptedIOException("interrupted");
-            declared.initCause(thrown);
-            throw declared;
+            InterruptedIOException ioException = new InterruptedIOException("interrupted");
+            ioException.initCause(failure);
+            throw ioException;
         }
     }
 }

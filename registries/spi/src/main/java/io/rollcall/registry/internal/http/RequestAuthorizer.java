@@ -29,7 +29,7 @@ public final class RequestAuthorizer implements Authenticator {
      *
      * @throws io.rollcall.registry.RegistryException of kind UNAUTHORIZED if the credentials are unavailable
      */
-    public Request on(Request request) {
+    public Request authorize(Request request) {
         String authorization = RegistryFailures.readCredentials(credentials::authorization);
         return authorization == null
                 ? request
@@ -37,12 +37,12 @@ public final class RequestAuthorizer implements Authenticator {
     }
 
     @Override
-    public @Nullable Request authenticate(@Nullable Route route, Response rejected) {
-        Response prior = rejected.priorResponse();
-        boolean second = prior != null && prior.code() == UNAUTHORIZED;
-        String sent = rejected.request().header(HEADER);
-        return !second && RegistryFailures.readCredentials(() -> credentials.renewedAfter(sent))
-                ? on(rejected.request())
+    public @Nullable Request authenticate(@Nullable Route route, Response response) {
+        Response priorResponse = response.priorResponse();
+        boolean isRetry = priorResponse != null && priorResponse.code() == UNAUTHORIZED;
+        String sentHeader = response.request().header(HEADER);
+        return !isRetry && RegistryFailures.readCredentials(() -> credentials.renewedAfter(sentHeader))
+                ? authorize(response.request())
                 : null;
     }
 }

@@ -19,8 +19,9 @@ public abstract class UnconnectedSockets extends SocketFactory {
     }
 
     @Override
-    public final Socket createSocket(String host, int port, InetAddress local, int localPort) throws IOException {
-        return new Socket(host, port, local, localPort);
+    public final Socket createSocket(String host, int port, InetAddress localAddress, int localPort)
+            throws IOException {
+        return new Socket(host, port, localAddress, localPort);
     }
 
     @Override
@@ -29,7 +30,8 @@ public abstract class UnconnectedSockets extends SocketFactory {
     }
 
     @Override
-    public final Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) throws IOException {
-        return new Socket(host, port, local, localPort);
+    public final Socket createSocket(InetAddress host, int port, InetAddress localAddress, int localPort)
+            throws IOException {
+        return new Socket(host, port, localAddress, localPort);
     }
 }

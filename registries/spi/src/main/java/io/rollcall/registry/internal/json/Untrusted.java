@@ -13,7 +13,7 @@ public final class Untrusted {
     /** The maximum size of a response body, in bytes. */
     public static final int MAX_BODY = 32 << 20;
 
-    private static final int MAX_LINE = 300;
+    private static final int MAX_LINE_LENGTH = 300;
 
     private Untrusted() {}
 
@@ -55,6 +55,6 @@ public final class Untrusted {
      */
     public static String line(String text) {
         String line = text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]+", " ").strip();
-        return line.length() <= MAX_LINE ? line : line.substring(0, MAX_LINE) + "…";
+        return line.length() <= MAX_LINE_LENGTH ? line : line.substring(0, MAX_LINE_LENGTH) + "…";
     }
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ClockRevisions {
     private final TimeSource time;
     private final long epochNanos;
-    private final AtomicLong last = new AtomicLong(Long.MIN_VALUE);
+    private final AtomicLong lastRevision = new AtomicLong(Long.MIN_VALUE);
 
     /** Returns the generator that all endpoints of the backend's registry share. */
     public static ClockRevisions of(BackendContext context) {
@@ -30,6 +30,6 @@ public final class ClockRevisions {
     /** Returns the revision for a request that starts now. Revisions increase even if the clock is coarse. */
     public long next() {
         long now = epochNanos + time.nanoTime();
-        return last.updateAndGet(previous -> Math.max(previous + 1, now));
+        return lastRevision.updateAndGet(previous -> Math.max(previous + 1, now));
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe. It tracks the 10,000 most recently queried services.
  */
 public final class Incarnations {
-    private final Map<String, HighestIndex> marks = new RecentlyUsed<>();
+    private final Map<String, HighestIndex> highestIndexes = new RecentlyUsed<>();
 
     /**
      * The highest index seen for a service since the registry last lost its data.
@@ -31,28 +31,28 @@ public final class Incarnations {
             return Integer.toString(incarnation);
         }
 
-        private HighestIndex raisedTo(long other) {
-            return new HighestIndex(incarnation, Math.max(index, other));
+        private HighestIndex raisedTo(long newIndex) {
+            return new HighestIndex(incarnation, Math.max(index, newIndex));
         }
     }
 
     /** Returns the highest index seen for {@code service}. Call this method before sending a query. */
     public synchronized HighestIndex of(String service) {
-        return marks.getOrDefault(service, HighestIndex.NONE);
+        return highestIndexes.getOrDefault(service, HighestIndex.NONE);
     }
 
     /**
-     * Records the revision of {@code known}, and returns the highest index seen for {@code service}. The {@code known}
-     * view may come from another endpoint of the registry.
+     * Records the revision of {@code knownView}, and returns the highest index seen for {@code service}. That view may
+     * come from another endpoint of the registry.
      */
-    public synchronized HighestIndex of(String service, @Nullable ServiceView known) {
-        if (known != null) {
-            int incarnation = numberOf(known.incarnation());
-            HighestIndex mark = marks.get(service);
-            if (mark == null || incarnation > mark.incarnation) {
-                marks.put(service, new HighestIndex(incarnation, known.revision()));
-            } else if (incarnation == mark.incarnation) {
-                marks.put(service, mark.raisedTo(known.revision()));
+    public synchronized HighestIndex of(String service, @Nullable ServiceView knownView) {
+        if (knownView != null) {
+            int incarnation = parseIncarnation(knownView.incarnation());
+            HighestIndex highestIndex = highestIndexes.get(service);
+            if (highestIndex == null || incarnation > highestIndex.incarnation) {
+                highestIndexes.put(service, new HighestIndex(incarnation, knownView.revision()));
+            } else if (incarnation == highestIndex.incarnation) {
+                highestIndexes.put(service, highestIndex.raisedTo(knownView.revision()));
             }
         }
         return of(service);
@@ -63,36 +63,37 @@ public final class Incarnations {
      * inferred without an index, as in {@link io.rollcall.registry.support.TimedViews}.
      */
     public synchronized void recordRestart(String service) {
-        HighestIndex mark = of(service);
-        marks.put(service, new HighestIndex(mark.incarnation + 1, mark.index));
+        HighestIndex highestIndex = of(service);
+        highestIndexes.put(service, new HighestIndex(highestIndex.incarnation + 1, highestIndex.index));
     }
 
-    private static int numberOf(@Nullable String incarnation) {
+    private static int parseIncarnation(@Nullable String incarnation) {
         return incarnation != null && incarnation.matches("[0-9]{1,9}") ? Integer.parseInt(incarnation) : 0;
     }
 
     /**
      * Checks the index of a response for a data loss, and returns the value for {@link ServiceView#incarnation()}.
      *
-     * @param before the highest index seen before the query was sent
+     * @param baseline the highest index seen before the query was sent
      * @param consistent whether the query was a consistent read
      * @return the number of data losses before this response, or null if the caller must repeat the query as a
      *     consistent read
      */
     public synchronized @Nullable String incarnation(
-            String service, long index, HighestIndex before, boolean consistent) {
-        HighestIndex now = of(service);
-        boolean fell = index < before.index;
-        if (fell && !consistent) {
+            String service, long index, HighestIndex baseline, boolean consistent) {
+        HighestIndex latestIndex = of(service);
+        boolean decreased = index < baseline.index;
+        if (decreased && !consistent) {
             return null;
         }
-        if (now.incarnation != before.incarnation) {
+        if (latestIndex.incarnation != baseline.incarnation) {
             // Another thread detected a data loss while this query was running. If this response still has the old,
             // high index, it shows the data from before the loss.
-            return fell ? now.id() : before.id();
+            return decreased ? latestIndex.id() : baseline.id();
         }
-        HighestIndex after = fell ? new HighestIndex(now.incarnation + 1, index) : now.raisedTo(index);
-        marks.put(service, after);
-        return after.id();
+        HighestIndex updatedIndex =
+                decreased ? new HighestIndex(latestIndex.incarnation + 1, index) : latestIndex.raisedTo(index);
+        highestIndexes.put(service, updatedIndex);
+        return updatedIndex.id();
     }
 }

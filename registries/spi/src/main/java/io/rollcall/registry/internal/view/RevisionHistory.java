@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe.
  */
 public final class RevisionHistory {
-    private static final String ALL = "";
+    private static final String ALL_SERVICES = "";
 
     private final Incarnations incarnations = new Incarnations();
     private final InferredDepartures departures = new InferredDepartures(/* seesDrains= */ true);
@@ -32,14 +32,14 @@ public final class RevisionHistory {
     /**
      * Runs a read, and checks its response for a data loss.
      *
-     * @param known the caller's last view, or null
+     * @param knownView the caller's last view, or null
      * @param revision returns the revision of a response
      */
-    public <T> Read<T> read(@Nullable ServiceView known, Supplier<T> request, ToLongFunction<T> revision) {
-        HighestIndex before = incarnations.of(ALL, known);
+    public <T> Read<T> read(@Nullable ServiceView knownView, Supplier<T> request, ToLongFunction<T> revision) {
+        HighestIndex baseline = incarnations.of(ALL_SERVICES, knownView);
         T response = request.get();
-        String incarnation =
-                incarnations.incarnation(ALL, revision.applyAsLong(response), before, /* consistent= */ true);
+        String incarnation = incarnations.incarnation(
+                ALL_SERVICES, revision.applyAsLong(response), baseline, /* consistent= */ true);
         return new Read<>(response, Objects.requireNonNull(incarnation));
     }
 
@@ -47,15 +47,15 @@ public final class RevisionHistory {
      * Records a view, and returns a copy with the inferred departure reasons. A view that is built from watch events
      * must have the incarnation of the read that started the watch.
      *
-     * @param before the previous view, or null to use the latest view
+     * @param previousView the previous view, or null to use the latest view
      */
-    public ServiceView recordView(ServiceView view, @Nullable ServiceView before) {
-        incarnations.of(ALL, view);
-        return departures.complete(view, before);
+    public ServiceView recordView(ServiceView view, @Nullable ServiceView previousView) {
+        incarnations.of(ALL_SERVICES, view);
+        return departures.complete(view, previousView);
     }
 
     /** Returns whether a data loss was detected after {@code view} was read. */
     public boolean isOutdated(ServiceView view) {
-        return !incarnations.of(ALL).id().equals(view.incarnation());
+        return !incarnations.of(ALL_SERVICES).id().equals(view.incarnation());
     }
 }

@@ -18,25 +18,25 @@ public abstract class HttpStream implements WatchTask {
     protected final WatchEvents events;
 
     private volatile @Nullable Call call;
-    private volatile @Nullable Thread paused;
+    private volatile @Nullable Thread pausedThread;
 
     protected HttpStream(WatchEvents events) {
         this.events = events;
     }
 
     /** Registers an HTTP call so that it can be canceled. Call this method before executing each call. */
-    protected final void trackCall(Call stream) {
-        call = stream;
-        if (events.isOver()) {
-            stream.cancel();
+    protected final void trackCall(Call newCall) {
+        call = newCall;
+        if (events.isClosed()) {
+            newCall.cancel();
         }
     }
 
     /** Waits before the next call. Returns early if the watch is closed or interrupted. */
-    protected final void pause(Duration atMost) {
-        paused = Thread.currentThread();
-        if (!events.isOver()) {
-            LockSupport.parkNanos(this, atMost.toNanos());
+    protected final void pause(Duration delay) {
+        pausedThread = Thread.currentThread();
+        if (!events.isClosed()) {
+            LockSupport.parkNanos(this, delay.toNanos());
         }
     }
 
@@ -53,14 +53,14 @@ public abstract class HttpStream implements WatchTask {
 
     private void interrupt() {
         cancelCall();
-        LockSupport.unpark(paused);
+        LockSupport.unpark(pausedThread);
     }
 
     /** Cancels the call in progress without closing the watch. Any thread may call this method. */
     protected final void cancelCall() {
-        Call open = call;
-        if (open != null) {
-            open.cancel();
+        Call currentCall = call;
+        if (currentCall != null) {
+            currentCall.cancel();
         }
     }
 }

@@ -33,7 +33,7 @@ class HttpClientsTest {
     }
 
     @Test
-    void theRegistrysSilenceIsTimedAndNotTheWorkOfThisProcess() {
+    void derivesTimeoutsFromRequestTimeout() {
         OkHttpClient client = client(HttpUrl.get("https://registry/"), Duration.ofSeconds(2));
 
         assertThat(client.connectTimeoutMillis()).isEqualTo(2_000);
@@ -43,7 +43,7 @@ class HttpClientsTest {
     }
 
     @Test
-    void aResponseOfWhichAByteComesNowAndThenHasAnEnd() throws IOException {
+    void timesOutIfResponseTrickles() throws IOException {
         try (ServerSocket registry = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture.runAsync(() -> trickle(registry));
             HttpUrl url = HttpUrl.get("http://127.0.0.1:" + registry.getLocalPort());

@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LoginTokenTest {
-    private static final Request PLAIN =
+    private static final Request REQUEST =
             new Request.Builder().url("http://registry/").build();
     private static final Credentials ANN = Credentials.basic("ann", "s3cret");
     private static final Duration TTL = Duration.ofMinutes(5);
 
     private long nanos;
-    private Duration spread = Duration.ZERO;
+    private Duration maxLoginJitter = Duration.ZERO;
 
-    private final class Time implements TimeSource {
+    private final class FakeClock implements TimeSource {
         @Override
         public long nanoTime() {
             return nanos;
@@ -45,36 +45,37 @@ class LoginTokenTest {
         }
     }
 
-    private LoginToken token(Credentials credentials, String prefix, Duration fresh) {
-        return token(credentials, prefix, fresh, Duration.ofSeconds(30));
+    private LoginToken token(Credentials credentials, String prefix, Duration minLoginInterval) {
+        return token(credentials, prefix, minLoginInterval, Duration.ofSeconds(30));
     }
 
-    private LoginToken token(Credentials credentials, String prefix, Duration fresh, Duration timeout) {
-        BackendContext context = BackendContext.of(new Time(), timeout).withCredentials(credentials);
+    private LoginToken token(Credentials credentials, String prefix, Duration minLoginInterval, Duration timeout) {
+        BackendContext context = BackendContext.of(new FakeClock(), timeout).withCredentials(credentials);
         RegistryFailures failures =
                 new RegistryFailures("etcd://10.0.0.5", new RegistryFailures.Advice("", "", ""), credentials);
-        return new LoginToken(context, new ReadTimeout("etcd", context), failures, prefix, fresh, spread);
+        return new LoginToken(
+                context, new ReadTimeout("etcd", context), failures, prefix, minLoginInterval, maxLoginJitter);
     }
 
     /**
-     * Logs in if necessary, issuing the token {@code next}. Returns the credentials that were used, or null if there
-     * was no login.
+     * Logs in if necessary, issuing the token {@code newToken}. Returns the credentials that were used, or null if
+     * there was no login.
      */
-    private static @Nullable Login logIn(LoginToken token, String next) {
-        AtomicReference<Login> used = new AtomicReference<>();
+    private static @Nullable Login logIn(LoginToken token, String newToken) {
+        AtomicReference<Login> usedLogin = new AtomicReference<>();
         token.await(login -> {
-            token.storeToken(next, TTL);
-            used.set(login);
+            token.storeToken(newToken, TTL);
+            usedLogin.set(login);
         });
-        return used.get();
+        return usedLogin.get();
     }
 
     private static @Nullable String header(LoginToken token) {
-        return token.addTo(PLAIN).header("Authorization");
+        return token.addTo(REQUEST).header("Authorization");
     }
 
     @Test
-    void aUserLogsInBeforeTheFirstRequest() {
+    void logsInBeforeFirstRequest() {
         LoginToken token = token(ANN, "Bearer ", Duration.ZERO);
         assertThat(header(token)).isNull();
 
@@ -88,77 +89,77 @@ class LoginTokenTest {
         LoginToken token = token(ANN, "Bearer ", Duration.ZERO);
         logIn(token, "t1");
         nanos += TTL.multipliedBy(4).dividedBy(5).toNanos();
-        CountDownLatch answered = new CountDownLatch(1);
-        CountDownLatch renewed = new CountDownLatch(1);
+        CountDownLatch responseLatch = new CountDownLatch(1);
+        CountDownLatch renewalLatch = new CountDownLatch(1);
 
         token.await(login -> {
-            awaitQuietly(answered);
+            awaitQuietly(responseLatch);
             token.storeToken("t2", TTL);
-            renewed.countDown();
+            renewalLatch.countDown();
         });
 
         assertThat(header(token)).isEqualTo("Bearer t1");
-        answered.countDown();
-        awaitQuietly(renewed);
+        responseLatch.countDown();
+        awaitQuietly(renewalLatch);
         assertThat(header(token)).isEqualTo("Bearer t2");
     }
 
     @Test
-    void slowLoginGoesOnAndAllRequestsWaitForTheSameOne() {
+    void sharesSlowLoginBetweenRequests() {
         LoginToken token = token(ANN, "", Duration.ZERO, Duration.ofMillis(20));
-        CountDownLatch answered = new CountDownLatch(1);
-        CountDownLatch issued = new CountDownLatch(1);
+        CountDownLatch responseLatch = new CountDownLatch(1);
+        CountDownLatch tokenLatch = new CountDownLatch(1);
         AtomicInteger logins = new AtomicInteger();
-        Consumer<Login> slow = login -> {
+        Consumer<Login> slowLogin = login -> {
             logins.incrementAndGet();
-            awaitQuietly(answered);
+            awaitQuietly(responseLatch);
             token.storeToken("t1", TTL);
-            issued.countDown();
+            tokenLatch.countDown();
         };
 
         for (int request = 0; request < 3; request++) {
-            assertThatThrownBy(() -> token.await(slow))
+            assertThatThrownBy(() -> token.await(slowLogin))
                     .hasMessageStartingWith("etcd://10.0.0.5: login failed: no response within 20 ms")
                     .isInstanceOfSatisfying(
                             RegistryException.class, e -> assertThat(e.kind()).isEqualTo(Kind.TIMEOUT));
         }
-        answered.countDown();
-        awaitQuietly(issued);
+        responseLatch.countDown();
+        awaitQuietly(tokenLatch);
 
-        token.await(slow);
+        token.await(slowLogin);
         assertThat(header(token)).isEqualTo("t1");
         assertThat(logins).hasValue(1);
     }
 
     @Test
     void spreadsLoginsAfterRegistryLosesTokens() throws InterruptedException {
-        spread = Duration.ofDays(100_000);
+        maxLoginJitter = Duration.ofDays(100_000);
         LoginToken token = token(ANN, "", Duration.ZERO, Duration.ofSeconds(1));
-        BlockingQueue<Thread> first = new ArrayBlockingQueue<>(1);
-        Throwable slow = catchThrowable(() -> token.await(login -> {
+        BlockingQueue<Thread> loginThreads = new ArrayBlockingQueue<>(1);
+        Throwable failure = catchThrowable(() -> token.await(login -> {
             token.storeToken("t1", TTL);
-            first.add(Thread.currentThread());
+            loginThreads.add(Thread.currentThread());
         }));
-        first.take().join();
-        assertThat(String.valueOf(slow))
+        loginThreads.take().join();
+        assertThat(String.valueOf(failure))
                 .as("a login may take longer than a request")
                 .matches("null|.*no response.*");
 
-        assertThat(token.isRenewedAfter(token.addTo(PLAIN))).isTrue();
+        assertThat(token.isRenewedAfter(token.addTo(REQUEST))).isTrue();
 
         assertThatThrownBy(() -> logIn(token, "t2")).hasMessageContaining("no response");
         assertThat(header(token)).isNull();
     }
 
     @Test
-    void refusedLoginIsTheFailureOfEachRequestThatNeedsItAndTheNextOneTriesAgain() {
+    void retriesRejectedLoginOnNextRequest() {
         LoginToken token = token(ANN, "", Duration.ZERO);
-        RegistryException refusal = new RegistryException(Kind.UNAUTHORIZED, "login failed: wrong password");
+        RegistryException rejection = new RegistryException(Kind.UNAUTHORIZED, "login failed: wrong password");
 
         assertThatThrownBy(() -> token.await(login -> {
-                    throw refusal;
+                    throw rejection;
                 }))
-                .isSameAs(refusal);
+                .isSameAs(rejection);
         assertThat(logIn(token, "t1")).isNotNull();
     }
 
@@ -171,61 +172,61 @@ class LoginTokenTest {
     }
 
     @Test
-    void aUserLogsInAgainAfterARefusalUnlessAnotherThreadHasDoneSo() {
+    void logsInOncePerRejectedToken() {
         LoginToken token = token(ANN, "", Duration.ZERO);
         logIn(token, "t1");
-        Request first = token.addTo(PLAIN);
+        Request firstRequest = token.addTo(REQUEST);
 
-        assertThat(token.isRenewedAfter(first)).isTrue();
+        assertThat(token.isRenewedAfter(firstRequest)).isTrue();
         assertThat(logIn(token, "t2")).isNotNull();
 
-        assertThat(token.isRenewedAfter(first)).isTrue();
+        assertThat(token.isRenewedAfter(firstRequest)).isTrue();
         assertThat(logIn(token, "t3")).isNull();
         assertThat(header(token)).isEqualTo("t2");
     }
 
     @Test
-    void aFreshTokenThatIsRefusedLacksThePermission() {
+    void skipsLoginIfFreshTokenIsRejected() {
         LoginToken token = token(ANN, "Bearer ", Duration.ofSeconds(30));
         token.storeToken("t1", TTL);
-        Request refused = token.addTo(PLAIN);
+        Request rejectedRequest = token.addTo(REQUEST);
 
-        assertThat(token.isRenewedAfter(refused)).isFalse();
+        assertThat(token.isRenewedAfter(rejectedRequest)).isFalse();
 
         nanos += Duration.ofSeconds(30).toNanos();
-        assertThat(token.isRenewedAfter(refused)).isTrue();
+        assertThat(token.isRenewedAfter(rejectedRequest)).isTrue();
     }
 
     @Test
-    void aConfiguredTokenNeedsNoLoginAndIsRenewedWhereItHasRotated() {
+    void rotatesConfiguredTokenWithoutLogin() {
         AtomicReference<String> source = new AtomicReference<>("t1");
         LoginToken token = token(Credentials.token(source::get), "", Duration.ZERO);
         assertThat(logIn(token, "t3")).isNull();
-        Request refused = token.addTo(PLAIN);
-        assertThat(refused.header("Authorization")).isEqualTo("t1");
-        assertThat(token.isRenewedAfter(refused)).isFalse();
+        Request rejectedRequest = token.addTo(REQUEST);
+        assertThat(rejectedRequest.header("Authorization")).isEqualTo("t1");
+        assertThat(token.isRenewedAfter(rejectedRequest)).isFalse();
 
         source.set("t2");
-        assertThat(token.isRenewedAfter(refused)).isTrue();
+        assertThat(token.isRenewedAfter(rejectedRequest)).isTrue();
         assertThat(header(token)).isEqualTo("t2");
     }
 
     @Test
-    void aConfiguredTokenThatIsGoneAfterARefusalIsAFailureOfTheRequest() {
+    void failsIfConfiguredTokenIsMissingAfterRejection() {
         AtomicReference<String> source = new AtomicReference<>("t1");
         LoginToken token = token(Credentials.token(source::get), "", Duration.ZERO);
-        Request refused = token.addTo(PLAIN);
+        Request rejectedRequest = token.addTo(REQUEST);
         source.set("");
 
-        assertThatThrownBy(() -> token.isRenewedAfter(refused)).isInstanceOf(RegistryException.class);
+        assertThatThrownBy(() -> token.isRenewedAfter(rejectedRequest)).isInstanceOf(RegistryException.class);
     }
 
     @Test
-    void withoutCredentialsRequestsStayAsTheyAre() {
+    void leavesRequestUnchangedWithoutCredentials() {
         LoginToken token = token(Credentials.none(), "Bearer ", Duration.ZERO);
 
         assertThat(logIn(token, "t3")).isNull();
-        assertThat(token.addTo(PLAIN)).isSameAs(PLAIN);
-        assertThat(token.isRenewedAfter(PLAIN)).isFalse();
+        assertThat(token.addTo(REQUEST)).isSameAs(REQUEST);
+        assertThat(token.isRenewedAfter(REQUEST)).isFalse();
     }
 }

@@ -83,10 +83,10 @@ class RenewablePoolTest {
     @ValueSource(strings = {"/no-headers", "/no-body"})
     void closesBusyConnectionAtEndOfItsCallAfterTimeout(String path) throws IOException {
         Response openResponse = sendRequest(CLIENT, "/status?200");
-        OkHttpClient impatientClient =
+        OkHttpClient shortTimeoutClient =
                 CLIENT.newBuilder().readTimeout(Duration.ofMillis(100)).build();
 
-        assertThatThrownBy(() -> sendRequest(impatientClient, path).body().string())
+        assertThatThrownBy(() -> sendRequest(shortTimeoutClient, path).body().string())
                 .isInstanceOf(InterruptedIOException.class);
 
         assertThat(openResponse.body().string()).isEqualTo("x");

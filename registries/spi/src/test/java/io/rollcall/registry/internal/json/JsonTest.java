@@ -29,7 +29,7 @@ class JsonTest {
     }
 
     private String describeFailure(String json) {
-        return failures.broken("watching", catchThrowable(() -> Json.array(json.getBytes(UTF_8))))
+        return failures.transportFailure("watching", catchThrowable(() -> Json.array(json.getBytes(UTF_8))))
                 .getMessage();
     }
 }

@@ -18,14 +18,14 @@ class JointHeartbeatsTest {
     private static final Duration PERIOD = Duration.ofSeconds(10);
 
     private long nanos;
-    private final List<List<String>> sent = new ArrayList<>();
-    private @Nullable Set<String> refused = Set.of();
-    private final JointHeartbeats heartbeats = new JointHeartbeats(new Time(), instances -> {
-        sent.add(instances.stream().map(ServiceInstance::id).toList());
-        return refused;
+    private final List<List<String>> batches = new ArrayList<>();
+    private @Nullable Set<String> rejectedKeys = Set.of();
+    private final JointHeartbeats heartbeats = new JointHeartbeats(new FakeClock(), instances -> {
+        batches.add(instances.stream().map(ServiceInstance::id).toList());
+        return rejectedKeys;
     });
 
-    private final class Time implements TimeSource {
+    private final class FakeClock implements TimeSource {
         @Override
         public long nanoTime() {
             return nanos;
@@ -37,107 +37,109 @@ class JointHeartbeatsTest {
         }
     }
 
-    private ServiceInstance registered(String id) {
+    private ServiceInstance register(String id) {
         ServiceInstance instance =
                 ServiceInstance.named("users").id(id).host("h").port(1).build();
         heartbeats.register(instance, () -> new Lease(PERIOD.multipliedBy(3), PERIOD));
         return instance;
     }
 
-    private void pass(Duration duration) {
+    private void advance(Duration duration) {
         nanos += duration.toNanos();
     }
 
     @Test
     void firstThatIsDueRenewsAllOthers() {
-        ServiceInstance a = registered("a");
-        ServiceInstance b = registered("b");
-        pass(PERIOD);
+        ServiceInstance a = register("a");
+        ServiceInstance b = register("b");
+        advance(PERIOD);
 
         assertThat(heartbeats.renew(a)).isTrue();
-        pass(Duration.ofSeconds(1));
+        advance(Duration.ofSeconds(1));
         assertThat(heartbeats.renew(b)).isTrue();
 
-        assertThat(sent).containsExactly(List.of("a", "b"));
-        pass(PERIOD);
+        assertThat(batches).containsExactly(List.of("a", "b"));
+        advance(PERIOD);
         assertThat(heartbeats.renew(b)).isTrue();
-        assertThat(sent).hasSize(2);
+        assertThat(batches).hasSize(2);
     }
 
     @Test
     void singleOrChangedInstanceSendsSeparateHeartbeat() {
-        ServiceInstance a = registered("a");
+        ServiceInstance a = register("a");
         assertThat(heartbeats.renew(a)).isFalse();
-        registered("b");
-        ServiceInstance draining = a.toBuilder().status(InstanceStatus.DRAINING).build();
+        register("b");
+        ServiceInstance drainingInstance =
+                a.toBuilder().status(InstanceStatus.DRAINING).build();
 
-        assertThat(heartbeats.renew(draining)).isFalse();
-        heartbeats.renewAlone(draining, () -> {});
-        pass(PERIOD);
+        assertThat(heartbeats.renew(drainingInstance)).isFalse();
+        heartbeats.renewAlone(drainingInstance, () -> {});
+        advance(PERIOD);
 
-        assertThat(heartbeats.renew(draining)).isTrue();
+        assertThat(heartbeats.renew(drainingInstance)).isTrue();
     }
 
     @Test
-    void instanceThatNobodyRenewsAnyMoreIsNotKeptAliveByOthers() {
-        registered("abandoned");
-        ServiceInstance b = registered("b");
-        ServiceInstance c = registered("c");
+    void dropsAbandonedInstanceFromBatch() {
+        register("abandoned");
+        ServiceInstance b = register("b");
+        ServiceInstance c = register("c");
         for (int i = 0; i < 3; i++) {
-            pass(PERIOD);
+            advance(PERIOD);
             heartbeats.renew(b);
             heartbeats.renew(c);
         }
 
-        assertThat(sent.get(1)).contains("abandoned");
-        assertThat(sent.get(2)).doesNotContain("abandoned");
+        assertThat(batches.get(1)).contains("abandoned");
+        assertThat(batches.get(2)).doesNotContain("abandoned");
     }
 
     @Test
-    void instanceWhoseOwnHeartbeatFailedIsRenewedByOthersAndTriesAgain() {
-        ServiceInstance a = registered("a");
-        ServiceInstance b = registered("b");
-        ServiceInstance draining = a.toBuilder().status(InstanceStatus.DRAINING).build();
-        pass(PERIOD);
+    void keepsInstanceInBatchIfSeparateHeartbeatFails() {
+        ServiceInstance a = register("a");
+        ServiceInstance b = register("b");
+        ServiceInstance drainingInstance =
+                a.toBuilder().status(InstanceStatus.DRAINING).build();
+        advance(PERIOD);
 
-        assertThatThrownBy(() -> heartbeats.renewAlone(draining, () -> {
+        assertThatThrownBy(() -> heartbeats.renewAlone(drainingInstance, () -> {
                     throw new IllegalStateException("The registry does not answer.");
                 }))
                 .isInstanceOf(IllegalStateException.class);
 
         assertThat(heartbeats.renew(b)).isTrue();
-        assertThat(sent).containsExactly(List.of("a", "b"));
-        assertThat(heartbeats.renew(draining)).isFalse();
+        assertThat(batches).containsExactly(List.of("a", "b"));
+        assertThat(heartbeats.renew(drainingInstance)).isFalse();
     }
 
     @Test
     void rejectedInstanceSendsSeparateHeartbeat() {
-        ServiceInstance a = registered("a");
-        ServiceInstance b = registered("b");
-        pass(PERIOD);
-        refused = Set.of("users/a");
+        ServiceInstance a = register("a");
+        ServiceInstance b = register("b");
+        advance(PERIOD);
+        rejectedKeys = Set.of("users/a");
 
         assertThat(heartbeats.renew(a)).isFalse();
         assertThat(heartbeats.renew(a)).isFalse();
-        assertThat(sent).hasSize(1);
+        assertThat(batches).hasSize(1);
         assertThat(heartbeats.renew(b)).isFalse(); // Only one instance is left.
     }
 
     @Test
     void retriesBatchingLaterIfUnsupported() {
-        ServiceInstance a = registered("a");
-        registered("b");
-        pass(PERIOD);
-        refused = null;
+        ServiceInstance a = register("a");
+        register("b");
+        advance(PERIOD);
+        rejectedKeys = null;
         assertThat(heartbeats.renew(a)).isFalse();
-        pass(PERIOD);
+        advance(PERIOD);
         assertThat(heartbeats.renew(a)).isFalse();
-        assertThat(sent).hasSize(1);
+        assertThat(batches).hasSize(1);
 
-        pass(Duration.ofMinutes(10));
-        refused = Set.of();
+        advance(Duration.ofMinutes(10));
+        rejectedKeys = Set.of();
 
         assertThat(heartbeats.renew(a)).isTrue();
-        assertThat(sent).hasSize(2);
+        assertThat(batches).hasSize(2);
     }
 }

@@ -10,54 +10,54 @@ import org.junit.jupiter.api.Test;
 class IncarnationsTest {
     private final Incarnations incarnations = new Incarnations();
 
-    private String told(long index, boolean consistent) {
+    private String recordIndex(long index, boolean consistent) {
         return String.valueOf(incarnations.incarnation("s", index, incarnations.of("s"), consistent));
     }
 
     @Test
     void higherIndexKeepsIncarnation() {
-        assertThat(told(1, false)).isEqualTo("0");
-        assertThat(told(5, false)).isEqualTo("0");
-        assertThat(told(5, false)).isEqualTo("0");
+        assertThat(recordIndex(1, false)).isEqualTo("0");
+        assertThat(recordIndex(5, false)).isEqualTo("0");
+        assertThat(recordIndex(5, false)).isEqualTo("0");
     }
 
     @Test
     void lowerIndexNeedsConfirmationByConsistentRead() {
-        told(5, false);
+        recordIndex(5, false);
 
-        assertThat(told(4, false)).isEqualTo("null");
-        assertThat(told(5, true)).isEqualTo("0");
-        assertThat(told(4, true)).isEqualTo("1");
-        assertThat(told(9, false)).isEqualTo("1");
-        assertThat(told(3, true)).isEqualTo("2");
+        assertThat(recordIndex(4, false)).isEqualTo("null");
+        assertThat(recordIndex(5, true)).isEqualTo("0");
+        assertThat(recordIndex(4, true)).isEqualTo("1");
+        assertThat(recordIndex(9, false)).isEqualTo("1");
+        assertThat(recordIndex(3, true)).isEqualTo("2");
     }
 
     @Test
     void concurrentDetectionsStartOneIncarnation() {
-        told(500, false);
-        Incarnations.HighestIndex before = incarnations.of("s");
+        recordIndex(500, false);
+        Incarnations.HighestIndex baseline = incarnations.of("s");
 
-        assertThat(incarnations.incarnation("s", 12, before, true)).isEqualTo("1");
-        assertThat(incarnations.incarnation("s", 13, before, true)).isEqualTo("1");
+        assertThat(incarnations.incarnation("s", 12, baseline, true)).isEqualTo("1");
+        assertThat(incarnations.incarnation("s", 13, baseline, true)).isEqualTo("1");
     }
 
     @Test
     void overtakenConsistentResponseKeepsIncarnation() {
-        told(100, false);
-        Incarnations.HighestIndex before = incarnations.of("s");
-        told(105, false);
+        recordIndex(100, false);
+        Incarnations.HighestIndex baseline = incarnations.of("s");
+        recordIndex(105, false);
 
-        assertThat(incarnations.incarnation("s", 103, before, true)).isEqualTo("0");
+        assertThat(incarnations.incarnation("s", 103, baseline, true)).isEqualTo("0");
         assertThat(incarnations.of("s").index()).isEqualTo(105);
     }
 
     @Test
     void lateResponseDoesNotRaiseIndexOfNewIncarnation() {
-        told(500, false);
-        Incarnations.HighestIndex before = incarnations.of("s");
-        told(12, true);
+        recordIndex(500, false);
+        Incarnations.HighestIndex baseline = incarnations.of("s");
+        recordIndex(12, true);
 
-        assertThat(incarnations.incarnation("s", 600, before, false)).isEqualTo("0");
+        assertThat(incarnations.incarnation("s", 600, baseline, false)).isEqualTo("0");
         assertThat(incarnations.of("s").index()).isEqualTo(12);
     }
 
@@ -65,15 +65,15 @@ class IncarnationsTest {
     void learnsFromViewsOfAnotherAgent() {
         incarnations.of(
                 "s", ServiceView.builder("s").incarnation("2").revision(40).build());
-        assertThat(told(41, false)).isEqualTo("2");
+        assertThat(recordIndex(41, false)).isEqualTo("2");
 
         incarnations.of(
                 "s", ServiceView.builder("s").incarnation("1").revision(900).build());
-        assertThat(told(42, false)).isEqualTo("2");
+        assertThat(recordIndex(42, false)).isEqualTo("2");
 
         incarnations.of(
                 "s", ServiceView.builder("s").incarnation("2").revision(60).build());
-        assertThat(told(50, false)).isEqualTo("null");
+        assertThat(recordIndex(50, false)).isEqualTo("null");
     }
 
     @Test

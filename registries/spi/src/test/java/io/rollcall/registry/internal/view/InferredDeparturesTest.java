@@ -14,23 +14,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InferredDeparturesTest {
-    private final ServiceInstance one = instance("one").build();
-    private final ServiceInstance other = instance("other").build();
-    private final ServiceInstance drained =
+    private final ServiceInstance firstInstance = instance("one").build();
+    private final ServiceInstance secondInstance = instance("other").build();
+    private final ServiceInstance drainingInstance =
             instance("drained").status(InstanceStatus.DRAINING).build();
-    private final ServiceView before = ServiceView.builder("orders")
+    private final ServiceView initialView = ServiceView.builder("orders")
             .incarnation("first")
-            .instances(List.of(one, other, drained))
+            .instances(List.of(firstInstance, secondInstance, drainingInstance))
             .build();
 
     private final InferredDepartures departures = new InferredDepartures(/* seesDrains= */ true);
 
-    private Map<String, Departure> after(@Nullable ServiceView before, String incarnation, ServiceInstance... now) {
+    private Map<String, Departure> inferDepartures(
+            @Nullable ServiceView previousView, String incarnation, ServiceInstance... instances) {
         ServiceView view = ServiceView.builder("orders")
                 .incarnation(incarnation)
-                .instances(List.of(now))
+                .instances(List.of(instances))
                 .build();
-        return departures.complete(view, before).departures();
+        return departures.complete(view, previousView).departures();
     }
 
     private static ServiceInstance.Builder instance(String id) {
@@ -43,38 +44,41 @@ class InferredDeparturesTest {
 
     @Test
     void infersExpiryIfInstanceDidNotDrain() {
-        assertThat(after(before, "first", one))
+        assertThat(inferDepartures(initialView, "first", firstInstance))
                 .containsOnly(Map.entry("other", Departure.EXPIRED), Map.entry("drained", Departure.DRAINED));
     }
 
     @Test
     void infersNoExpiryForInstanceOfAnotherClient() {
-        after(null, "first", one, instance("foreign").generation(0).build());
+        inferDepartures(
+                null, "first", firstInstance, instance("foreign").generation(0).build());
 
-        assertThat(after(null, "first", one)).containsOnly(Map.entry("foreign", Departure.UNKNOWN));
+        assertThat(inferDepartures(null, "first", firstInstance)).containsOnly(Map.entry("foreign", Departure.UNKNOWN));
     }
 
     @Test
     void infersExpiryForAnyInstanceThatWasOverdue() {
-        ServiceView overdue = before.toBuilder()
-                .instances(List.of(one, instance("foreign").generation(0).build()))
+        ServiceView overdueView = initialView.toBuilder()
+                .instances(
+                        List.of(firstInstance, instance("foreign").generation(0).build()))
                 .suspects(Set.of("foreign"))
                 .build();
 
-        assertThat(after(overdue, "first", one)).containsOnly(Map.entry("foreign", Departure.EXPIRED));
+        assertThat(inferDepartures(overdueView, "first", firstInstance))
+                .containsOnly(Map.entry("foreign", Departure.EXPIRED));
     }
 
     @Test
     @Tag("F12")
     void infersNoExpiryIfAllInstancesDisappear() {
-        assertThat(after(before, "first")).containsOnlyKeys("drained");
-        assertThat(after(before, "second")).isEmpty();
+        assertThat(inferDepartures(initialView, "first")).containsOnlyKeys("drained");
+        assertThat(inferDepartures(initialView, "second")).isEmpty();
     }
 
     @Test
     void newWatchReportsDeparturesSincePreviousWatch() {
-        after(null, "first", one, other);
+        inferDepartures(null, "first", firstInstance, secondInstance);
 
-        assertThat(after(null, "first", one)).containsOnly(Map.entry("other", Departure.EXPIRED));
+        assertThat(inferDepartures(null, "first", firstInstance)).containsOnly(Map.entry("other", Departure.EXPIRED));
     }
 }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Tests responses from a server that is not Nacos. */
 @Tag("extended")
-class NacosForeignAnswersTest extends ForeignResponsesContract {
+class NacosForeignResponsesTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {
         return URI.create("nacos://" + authority);

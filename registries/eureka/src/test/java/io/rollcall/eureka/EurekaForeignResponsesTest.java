@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Tests responses from a server that is not Eureka. */
 @Tag("extended")
-class EurekaForeignAnswersTest extends ForeignResponsesContract {
+class EurekaForeignResponsesTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {
         return URI.create("eureka://" + authority);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("measures memory")
-class KnowledgeOfOthersTest {
+class MemberFootprintTest {
     private static final int MEMBERS = 10_000;
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
 
@@ -51,12 +51,12 @@ class KnowledgeOfOthersTest {
         }
     }
 
-    private static void tell(int port) throws IOException {
+    private static void sendState(int port) throws IOException {
         byte[] state = new Streams(new Keyring(List.of()))
                 .write(new PushPull(
                         true,
                         IntStream.range(0, MEMBERS)
-                                .mapToObj(KnowledgeOfOthersTest::member)
+                                .mapToObj(MemberFootprintTest::member)
                                 .toList(),
                         new byte[0]));
         try (Socket socket = new Socket("127.0.0.1", port)) {
@@ -75,9 +75,9 @@ class KnowledgeOfOthersTest {
 
     /** Returns the heap usage after the garbage of earlier tests has been collected. */
     private static long settledHeap() {
-        AtomicLong last = new AtomicLong(heap());
-        await().until(() -> Math.abs(last.getAndSet(heap()) - last.get()) < 10L * MEMBERS);
-        return last.get();
+        AtomicLong lastHeap = new AtomicLong(heap());
+        await().until(() -> Math.abs(lastHeap.getAndSet(heap()) - lastHeap.get()) < 10L * MEMBERS);
+        return lastHeap.get();
     }
 
     @Test
@@ -85,16 +85,16 @@ class KnowledgeOfOthersTest {
         int port = ServerProcess.freePort();
         URI url = URI.create("gossip://127.0.0.1:" + port + "?port=" + port);
         LocalMember member = LocalMember.start(GossipUrl.of(url), CONTEXT);
-        member.joined().join();
-        long before = settledHeap();
+        member.joinResult().join();
+        long initialHeap = settledHeap();
 
-        tell(port);
+        sendState(port);
         int services = member.call(() -> member.directory().services()).join().size();
 
         assertThat(services).isEqualTo(100);
         // The message itself is released shortly afterwards.
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat((heap() - before) / MEMBERS)
+                .untilAsserted(() -> assertThat((heap() - initialHeap) / MEMBERS)
                         .as("bytes for each other member")
                         .isBetween(100L, 1_024L));
         member.leave(new RegistryException(Kind.UNAVAILABLE, "the test is over"));

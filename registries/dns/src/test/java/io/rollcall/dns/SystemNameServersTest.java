@@ -25,7 +25,7 @@ import org.xbill.DNS.ResolverConfig;
  */
 @Tag("process")
 @Isolated
-class MachineNameServersTest {
+class SystemNameServersTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(30));
 
     @RegisterExtension
@@ -68,15 +68,15 @@ class MachineNameServersTest {
             assertThat(fetch("orders", "shop.test", FIRST.port(), SECOND.port()))
                     .hasSize(1);
         } finally {
-            FIRST.mend();
+            FIRST.repair();
         }
     }
 
     @Test
     void asksTheSecondServerAfterRefused() throws Exception {
-        try (PlayedNameServer refusing =
-                PlayedNameServer.start(query -> PlayedNameServer.failure(query, Rcode.REFUSED))) {
-            assertThat(fetch("orders", "shop.test", refusing.uri("").getPort(), SECOND.port()))
+        try (FakeNameServer refusingServer =
+                FakeNameServer.start(query -> FakeNameServer.failure(query, Rcode.REFUSED))) {
+            assertThat(fetch("orders", "shop.test", refusingServer.uri("").getPort(), SECOND.port()))
                     .hasSize(1);
         }
     }
@@ -89,8 +89,8 @@ class MachineNameServersTest {
 
     @Test
     void serviceIsNotEmptyIfAQueryOfTheSearchFailed() throws Exception {
-        try (PlayedNameServer server = PlayedNameServer.start(query -> PlayedNameServer.failure(
-                query, PlayedNameServer.nameOf(query).contains("broken") ? Rcode.SERVFAIL : Rcode.NXDOMAIN))) {
+        try (FakeNameServer server = FakeNameServer.start(query -> FakeNameServer.failure(
+                query, FakeNameServer.nameOf(query).contains("broken") ? Rcode.SERVFAIL : Rcode.NXDOMAIN))) {
             int port = server.uri("").getPort();
 
             assertThat(fetch("orders", "shop.test", port)).isEmpty();

@@ -4,7 +4,7 @@ import io.rollcall.registry.test.ForeignResponsesContract;
 import java.net.URI;
 
 /** Tests responses from a server that is not etcd. */
-class EtcdForeignAnswersTest extends ForeignResponsesContract {
+class EtcdForeignResponsesTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {
         return URI.create("etcd://" + authority);

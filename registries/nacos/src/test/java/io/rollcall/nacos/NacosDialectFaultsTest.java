@@ -12,25 +12,25 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 
 /** Runs the common fault tests against a simulated Nacos server, which starts fast enough for every build. */
-class PlayedFaultsTest extends RegistryFaultsContract {
+class NacosDialectFaultsTest extends RegistryFaultsContract {
     @Override
     protected RegistryServer launch() {
-        return new Played();
+        return new DialectServer();
     }
 
     /** A simulated server that is unreachable while it is killed. */
-    private static final class Played implements RegistryServer {
+    private static final class DialectServer implements RegistryServer {
         private final MockRegistry registry = MockRegistry.start();
-        private final TcpProxy way = TcpProxy.to(registry.uri());
+        private final TcpProxy proxy = TcpProxy.to(registry.uri());
 
         @Override
         public URI uri() {
-            return URI.create("nacos://127.0.0.1:" + way.address().getPort() + "?ttl=3s&poll=1s");
+            return URI.create("nacos://127.0.0.1:" + proxy.address().getPort() + "?ttl=3s&poll=1s");
         }
 
         @Override
         public void kill() {
-            way.refuse();
+            proxy.refuse();
         }
 
         @Override
@@ -41,7 +41,7 @@ class PlayedFaultsTest extends RegistryFaultsContract {
         @Override
         public void restartEmpty() {
             registry.restartEmpty();
-            way.heal();
+            proxy.heal();
         }
 
         @Override
@@ -71,7 +71,7 @@ class PlayedFaultsTest extends RegistryFaultsContract {
 
         @Override
         public void close() {
-            way.close();
+            proxy.close();
             registry.close();
         }
     }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Tests responses from a server that is not Consul. */
 @Tag("extended")
-class ConsulForeignAnswersTest extends ForeignResponsesContract {
+class ConsulForeignResponsesTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {
         return URI.create("consul://" + authority);

@@ -41,66 +41,66 @@ import tools.jackson.databind.node.ObjectNode;
  * A stub API server for EndpointSlices that follows "Kubernetes API Concepts". It supports selectors, pagination,
  * watches with bookmarks, and expired versions. As a static extension, it is reset for each test.
  */
-final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, AutoCloseable {
+final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoCloseable {
     private static final Pattern PATH = Pattern.compile("/apis/discovery.k8s.io/v1/namespaces/([a-z]+)/endpointslices");
 
     /** The ways in which the server can end a stream. */
-    enum Habit {
+    enum StreamMode {
         /** The stream ends at its timeout, with a bookmark if anything has changed. */
-        USUAL,
+        NORMAL,
         /** The stream ends at its timeout without a bookmark. */
         WITHOUT_BOOKMARK,
         /** The stream ends at its timeout without any event. */
-        SILENT,
+        WITHOUT_EVENTS,
         /** The stream ends immediately. */
-        BRIEF
+        CLOSE_IMMEDIATELY
     }
 
     private final HttpServer http;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final SliceStore store = new SliceStore();
     private final List<HttpUrl> requests = new CopyOnWriteArrayList<>();
-    private final Map<String, Integer> refusals = new ConcurrentHashMap<>();
+    private final Map<String, Integer> rejections = new ConcurrentHashMap<>();
     private volatile @Nullable String token;
-    private volatile Habit habit = Habit.USUAL;
-    private volatile boolean saysGoneInStream = true;
+    private volatile StreamMode streamMode = StreamMode.NORMAL;
+    private volatile boolean reportsGoneInStream = true;
     private volatile boolean hasEtcd = true;
 
-    private PlayedApiServer(HttpServer http) {
+    private FakeApiServer(HttpServer http) {
         this.http = http;
         http.createContext("/", this::serve);
         http.setExecutor(threads);
         http.start();
     }
 
-    static PlayedApiServer start() {
+    static FakeApiServer start() {
         try {
-            return new PlayedApiServer(HttpServer.create(loopback(), 0));
+            return new FakeApiServer(HttpServer.create(loopback(), 0));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    static PlayedApiServer secure(SSLContext context) throws IOException {
+    static FakeApiServer secure(SSLContext context) throws IOException {
         return secure(new HttpsConfigurator(context));
     }
 
     /** Returns a server that requires a client certificate that {@code context} trusts. */
-    static PlayedApiServer mutual(SSLContext context) throws IOException {
+    static FakeApiServer mutual(SSLContext context) throws IOException {
         return secure(new HttpsConfigurator(context) {
             @Override
             public void configure(HttpsParameters parameters) {
-                SSLParameters required = context.getDefaultSSLParameters();
-                required.setNeedClientAuth(true);
-                parameters.setSSLParameters(required);
+                SSLParameters sslParameters = context.getDefaultSSLParameters();
+                sslParameters.setNeedClientAuth(true);
+                parameters.setSSLParameters(sslParameters);
             }
         });
     }
 
-    private static PlayedApiServer secure(HttpsConfigurator configurator) throws IOException {
+    private static FakeApiServer secure(HttpsConfigurator configurator) throws IOException {
         HttpsServer https = HttpsServer.create(loopback(), 0);
         https.setHttpsConfigurator(configurator);
-        return new PlayedApiServer(https);
+        return new FakeApiServer(https);
     }
 
     private static InetSocketAddress loopback() {
@@ -129,13 +129,13 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
     }
 
     /** Rejects matching requests with {@code status}. Pass 0 to restore normal responses. */
-    void refuse(String verbOrNamespace, int status) {
-        refusals.put(verbOrNamespace, status);
+    void reject(String verbOrNamespace, int status) {
+        rejections.put(verbOrNamespace, status);
     }
 
     /** Sets the only token that the server accepts. */
-    void authenticate(String valid) {
-        token = valid;
+    void authenticate(String validToken) {
+        token = validToken;
     }
 
     /** Sets whether etcd is reachable. Without etcd, consistent lists get no response. */
@@ -143,13 +143,13 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         hasEtcd = reachable;
     }
 
-    void streamsAre(Habit now) {
-        habit = now;
+    void setStreamMode(StreamMode mode) {
+        streamMode = mode;
     }
 
     /** Sets whether an expired version is reported as a stream event or as an HTTP status. */
-    void sayGoneInStream(boolean now) {
-        saysGoneInStream = now;
+    void reportGoneInStream(boolean inStream) {
+        reportsGoneInStream = inStream;
     }
 
     /** Returns the requests received so far for {@code verb}, which is list or watch. */
@@ -172,16 +172,16 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         if (!hasEtcd && url.queryParameter("resourceVersion") == null) {
             return;
         }
-        int refused = refusals.getOrDefault(verbOf(url), refusals.getOrDefault(namespaceOf(url), 0));
-        String sent = exchange.getRequestHeaders().getFirst("Authorization");
+        int errorStatus = rejections.getOrDefault(verbOf(url), rejections.getOrDefault(namespaceOf(url), 0));
+        String authorization = exchange.getRequestHeaders().getFirst("Authorization");
         try (exchange) {
-            if (token != null && !("Bearer " + token).equals(sent)) {
-                answer(exchange, 401, status(401, "Unauthorized"));
-            } else if (refused != 0) {
+            if (token != null && !("Bearer " + token).equals(authorization)) {
+                respond(exchange, 401, status(401, "Unauthorized"));
+            } else if (errorStatus != 0) {
                 exchange.getResponseHeaders().set("Retry-After", "2");
-                answer(exchange, refused, status(refused, "endpointslices.discovery.k8s.io is forbidden"));
+                respond(exchange, errorStatus, status(errorStatus, "endpointslices.discovery.k8s.io is forbidden"));
             } else if (namespaceOf(url).isEmpty()) {
-                answer(exchange, 404, status(404, "the server could not find the requested resource"));
+                respond(exchange, 404, status(404, "the server could not find the requested resource"));
             } else if (verbOf(url).equals("watch")) {
                 watch(exchange, url);
             } else {
@@ -192,7 +192,7 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         }
     }
 
-    private static void answer(HttpExchange exchange, int status, ObjectNode body) throws IOException {
+    private static void respond(HttpExchange exchange, int status, ObjectNode body) throws IOException {
         byte[] bytes = Json.write(body);
         exchange.getResponseHeaders().set("Content-Type", "application/json");
         exchange.sendResponseHeaders(status, bytes.length);
@@ -213,7 +213,7 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         String labels = String.valueOf(url.queryParameter("labelSelector"));
         String namespace = namespaceOf(url);
         return Arrays.stream(labels.split(",(?![^(]*\\))"))
-                .map(PlayedApiServer::requirement)
+                .map(FakeApiServer::requirement)
                 .reduce(slice -> slice.at("/metadata/namespace").asString().equals(namespace), Predicate::and);
     }
 
@@ -228,76 +228,79 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
         };
     }
 
-    private static long number(HttpUrl url, String parameter, long absent) {
+    private static long number(HttpUrl url, String parameter, long defaultValue) {
         String value = url.queryParameter(parameter);
-        return value == null ? absent : Long.parseLong(value);
+        return value == null ? defaultValue : Long.parseLong(value);
     }
 
     private void list(HttpExchange exchange, HttpUrl url) throws IOException {
-        SliceStore.Listed listed = store.list(selector(url));
+        SliceStore.Snapshot snapshot = store.list(selector(url));
         int from = (int) number(url, "continue", 0);
         int limit = (int) number(url, "limit", 100_000);
-        int to = Math.min(listed.slices().size(), from + limit);
+        int to = Math.min(snapshot.slices().size(), from + limit);
         ObjectNode page = Json.newObject().put("kind", "EndpointSliceList").put("apiVersion", "discovery.k8s.io/v1");
-        ObjectNode metadata = page.putObject("metadata").put("resourceVersion", Long.toString(listed.version()));
-        if (to < listed.slices().size()) {
+        ObjectNode metadata = page.putObject("metadata").put("resourceVersion", Long.toString(snapshot.version()));
+        if (to < snapshot.slices().size()) {
             metadata.put("continue", Integer.toString(to));
         }
         ArrayNode items = page.putArray("items");
-        listed.slices().subList(from, to).forEach(items::add);
-        answer(exchange, 200, page);
+        snapshot.slices().subList(from, to).forEach(items::add);
+        respond(exchange, 200, page);
     }
 
     private void watch(HttpExchange exchange, HttpUrl url) throws IOException, InterruptedException {
-        long seen = number(url, "resourceVersion", store.version());
-        boolean gone = !store.knowsWhatFollowed(seen);
-        if (gone && !saysGoneInStream) {
-            answer(exchange, 410, status(410, "The resourceVersion for the provided watch is too old."));
+        long version = number(url, "resourceVersion", store.version());
+        boolean expired = !store.hasHistorySince(version);
+        if (expired && !reportsGoneInStream) {
+            respond(exchange, 410, status(410, "The resourceVersion for the provided watch is too old."));
             return;
         }
         exchange.sendResponseHeaders(200, 0);
         OutputStream out = exchange.getResponseBody();
-        if (gone) {
-            write(out, "ERROR", status(410, "too old resource version: " + seen));
-        } else if (habit != Habit.BRIEF) {
-            follow(out, seen, url);
+        if (expired) {
+            write(out, "ERROR", status(410, "too old resource version: " + version));
+        } else if (streamMode != StreamMode.CLOSE_IMMEDIATELY) {
+            streamChanges(out, version, url);
         }
     }
 
-    private void follow(OutputStream out, long since, HttpUrl url) throws IOException, InterruptedException {
+    private void streamChanges(OutputStream out, long startVersion, HttpUrl url)
+            throws IOException, InterruptedException {
         Predicate<ObjectNode> selector = selector(url);
-        long seen = since;
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(number(url, "timeoutSeconds", 1_800));
-        while (end - System.nanoTime() > 0) {
-            seen = write(out, selector, seen, store.awaitAfter(seen, (end - System.nanoTime()) / 1_000_000));
+        long version = startVersion;
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(number(url, "timeoutSeconds", 1_800));
+        while (deadlineNanos - System.nanoTime() > 0) {
+            version = write(
+                    out, selector, version, store.awaitAfter(version, (deadlineNanos - System.nanoTime()) / 1_000_000));
         }
-        if (habit == Habit.USUAL && "true".equals(url.queryParameter("allowWatchBookmarks"))) {
-            long reached = store.version();
-            seen = Math.max(reached, write(out, selector, seen, store.after(seen)));
-            if (seen > since) {
+        if (streamMode == StreamMode.NORMAL && "true".equals(url.queryParameter("allowWatchBookmarks"))) {
+            long storeVersion = store.version();
+            version = Math.max(storeVersion, write(out, selector, version, store.after(version)));
+            if (version > startVersion) {
                 ObjectNode bookmark = Json.newObject().put("kind", "EndpointSlice");
-                bookmark.putObject("metadata").put("resourceVersion", Long.toString(seen));
+                bookmark.putObject("metadata").put("resourceVersion", Long.toString(version));
                 write(out, "BOOKMARK", bookmark.putNull("endpoints").putNull("ports"));
             }
         }
     }
 
     /** Writes the changes and returns the last version that was reached. */
-    private long write(OutputStream out, Predicate<ObjectNode> selector, long since, List<SliceStore.Change> changes)
+    private long write(
+            OutputStream out, Predicate<ObjectNode> selector, long startVersion, List<SliceStore.Change> changes)
             throws IOException {
-        long seen = since;
+        long version = startVersion;
         for (SliceStore.Change change : changes) {
-            seen = change.version();
+            version = change.version();
             String type = change.type(selector);
-            if (type != null && habit != Habit.SILENT) {
-                write(out, type, versioned(change));
+            if (type != null && streamMode != StreamMode.WITHOUT_EVENTS) {
+                write(out, type, sliceOf(change));
             }
         }
-        return seen;
+        return version;
     }
 
     /** Returns the slice of a change. A deleted slice has its last content and the version of the deletion. */
-    private static ObjectNode versioned(SliceStore.Change change) {
+    private static ObjectNode sliceOf(SliceStore.Change change) {
         ObjectNode slice = change.after();
         if (slice == null && change.before() != null) {
             slice = change.before().deepCopy();
@@ -317,10 +320,10 @@ final class PlayedApiServer implements BeforeEachCallback, AfterAllCallback, Aut
     public void beforeEach(ExtensionContext context) {
         store.clear();
         requests.clear();
-        refusals.clear();
+        rejections.clear();
         token = null;
-        habit = Habit.USUAL;
-        saysGoneInStream = true;
+        streamMode = StreamMode.NORMAL;
+        reportsGoneInStream = true;
         hasEtcd = true;
     }
 

@@ -15,36 +15,36 @@ import io.rollcall.registry.BackendContext;
 import java.net.URI;
 
 /** A stub Nacos server that sends scripted responses or lacks one API version. */
-final class PlayedServer implements AutoCloseable {
+final class FakeServer implements AutoCloseable {
     private final WireMockServer server =
             new WireMockServer(WireMockConfiguration.options().dynamicPort().gzipDisabled(true));
 
-    static PlayedServer start() {
-        PlayedServer played = new PlayedServer();
-        played.server.start();
-        return played;
+    static FakeServer start() {
+        FakeServer fakeServer = new FakeServer();
+        fakeServer.server.start();
+        return fakeServer;
     }
 
     /**
      * Returns a proxy for {@code registry} that lacks the API under {@code /nacos/VERSION}, which is {@code v1} or
      * {@code v3}.
      */
-    static PlayedServer without(String version, MockRegistry registry) {
-        PlayedServer played = start();
-        played.server.stubFor(
+    static FakeServer withoutApi(String version, MockRegistry registry) {
+        FakeServer fakeServer = start();
+        fakeServer.server.stubFor(
                 any(anyUrl()).willReturn(aResponse().proxiedFrom(registry.uri().toString())));
-        played.answer("/nacos/" + version + "/.*", aResponse().withStatus(404));
-        return played;
+        fakeServer.stub("/nacos/" + version + "/.*", aResponse().withStatus(404));
+        return fakeServer;
     }
 
     /** Sets the response for requests that match {@code path}. The latest stub takes precedence. */
-    void answer(String path, ResponseDefinitionBuilder answer) {
-        server.stubFor(any(urlPathMatching(path)).willReturn(answer));
+    void stub(String path, ResponseDefinitionBuilder response) {
+        server.stubFor(any(urlPathMatching(path)).willReturn(response));
     }
 
     /** Sets the instances for every list response. */
-    void list(String instances) {
-        answer("/nacos/v3/client/ns/instance/list", ok("{\"code\":0,\"data\":[" + instances + "]}"));
+    void stubList(String instances) {
+        stub("/nacos/v3/client/ns/instance/list", ok("{\"code\":0,\"data\":[" + instances + "]}"));
     }
 
     static ResponseDefinitionBuilder ok(String body) {

@@ -7,13 +7,13 @@ import java.net.URI;
 import java.time.Duration;
 
 /** Common setup for tests that use the public API. */
-final class Connected {
+final class TestClients {
     static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(20);
 
-    private Connected() {}
+    private TestClients() {}
 
     /** Returns a builder with a short drain time. */
-    static RollcallBuilder to(URI uri) {
+    static RollcallBuilder builder(URI uri) {
         return Rollcall.builder().registry(uri.toString()).drainDelay(Duration.ofMillis(200));
     }
 

@@ -18,36 +18,36 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 
 /** Creates Consul backends for tests that do not need the SDK. */
-final class Backend {
+final class TestBackends {
     static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
 
-    private Backend() {}
+    private TestBackends() {}
 
     static ConsulRegistry of(ConsulAgent agent, String query) {
         return of(agent.uri(query), WatchConfig.of(50));
     }
 
-    static ConsulRegistry of(URI uri, WatchConfig terms) {
-        return new ConsulRegistry(ConsulUrl.of(uri), CONTEXT, terms);
+    static ConsulRegistry of(URI uri, WatchConfig watchConfig) {
+        return new ConsulRegistry(ConsulUrl.of(uri), CONTEXT, watchConfig);
     }
 
-    static ConsulRegistry with(URI uri, Credentials credentials, @Nullable Tls tls) {
+    static ConsulRegistry withSecurity(URI uri, Credentials credentials, @Nullable Tls tls) {
         BackendContext context = CONTEXT.withCredentials(credentials).withTls(tls);
         return new ConsulRegistry(ConsulUrl.of(uri), context, WatchConfig.of(50));
     }
 
-    /** Returns a backend that adds the number of dropped entries to {@code refused}. */
-    static ConsulRegistry counting(URI uri, AtomicInteger refused) {
-        BackendContext context = CONTEXT.withInvalidEntries((service, count) -> refused.addAndGet(count));
+    /** Returns a backend that adds the number of dropped entries to {@code invalidCount}. */
+    static ConsulRegistry countingInvalidEntries(URI uri, AtomicInteger invalidCount) {
+        BackendContext context = CONTEXT.withInvalidEntries((service, count) -> invalidCount.addAndGet(count));
         return new ConsulRegistry(ConsulUrl.of(uri), context, WatchConfig.of(50));
     }
 
-    static ConsulRegistry within(URI uri, Duration requestTimeout) {
+    static ConsulRegistry withTimeout(URI uri, Duration requestTimeout) {
         return new ConsulRegistry(
                 ConsulUrl.of(uri), BackendContext.of(TimeSource.system(), requestTimeout), WatchConfig.of(50));
     }
 
-    static ConsulRegistry at(TimeSource clock, URI uri) {
+    static ConsulRegistry withClock(TimeSource clock, URI uri) {
         return new ConsulRegistry(
                 ConsulUrl.of(uri), BackendContext.of(clock, CONTEXT.requestTimeout()), WatchConfig.of(50));
     }

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * A stub agent with scripted responses. As a static extension, it is reset for each test and stopped after the last
  * test.
  */
-final class PlayedAgent implements BeforeEachCallback, AfterAllCallback, AutoCloseable {
+final class FakeAgent implements BeforeEachCallback, AfterAllCallback, AutoCloseable {
     /** Disable gzip, because compression would buffer slow bodies. */
     private final WireMockServer server = new WireMockServer(
             WireMockConfiguration.options().dynamicPort().dynamicHttpsPort().gzipDisabled(true));
 
-    static PlayedAgent start() {
-        PlayedAgent agent = new PlayedAgent();
+    static FakeAgent start() {
+        FakeAgent agent = new FakeAgent();
         agent.server.start();
         return agent;
     }
@@ -41,12 +41,12 @@ final class PlayedAgent implements BeforeEachCallback, AfterAllCallback, AutoClo
 
     /** Returns a backend whose queries block for 3 seconds. */
     ConsulRegistry connect(String query) {
-        return Backend.of(uri(query), new WatchConfig(10, Duration.ofSeconds(3), Duration.ofSeconds(1)));
+        return TestBackends.of(uri(query), new WatchConfig(10, Duration.ofSeconds(3), Duration.ofSeconds(1)));
     }
 
-    /** Responds to every request with {@code answer}. */
-    void every(ResponseDefinitionBuilder answer) {
-        server.stubFor(any(anyUrl()).willReturn(answer));
+    /** Responds to every request with {@code response}. */
+    void stubAll(ResponseDefinitionBuilder response) {
+        server.stubFor(any(anyUrl()).willReturn(response));
     }
 
     static MappingBuilder listOf(String service) {

@@ -4,7 +4,7 @@ import io.rollcall.registry.test.ForeignResponsesContract;
 import java.net.URI;
 
 /** Tests responses from a server that is not a Kubernetes API server. */
-class KubernetesForeignAnswersTest extends ForeignResponsesContract {
+class KubernetesForeignResponsesTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {
         return URI.create("kubernetes://" + authority + "?namespace=shop");

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * The cluster that {@code in-cluster.sh} starts for the build. Tests are skipped if there is no cluster. This class is
  * thread-safe.
  */
-final class WholeCluster implements BeforeAllCallback {
+final class RealCluster implements BeforeAllCallback {
     private static final Path FOLDER = Path.of("/run/rollcall-cluster");
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        Prerequisite.present(
+        Prerequisite.requireFile(
                 FOLDER,
                 "registries/kubernetes/in-cluster.sh mvn -o -Pslow verify -Dgroups=cluster -pl registries/kubernetes -am");
     }

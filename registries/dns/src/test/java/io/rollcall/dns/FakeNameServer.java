@@ -22,25 +22,25 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** A single-threaded UDP name server stub that produces faults on demand. */
-final class PlayedNameServer implements AutoCloseable {
+final class FakeNameServer implements AutoCloseable {
     private static final int MAX_DATAGRAM = 4_096;
 
     /** Returns the bytes of a response, or null to send no response. */
     interface Script {
-        byte @Nullable [] answer(Message query) throws IOException;
+        byte @Nullable [] respond(Message query) throws IOException;
     }
 
     private final DatagramSocket socket;
     private final Script script;
 
-    private PlayedNameServer(DatagramSocket socket, Script script) {
+    private FakeNameServer(DatagramSocket socket, Script script) {
         this.socket = socket;
         this.script = script;
     }
 
-    static PlayedNameServer start(Script script) throws IOException {
-        PlayedNameServer server = new PlayedNameServer(new DatagramSocket(0, InetAddress.getLoopbackAddress()), script);
-        Thread thread = new Thread(server::run, "played name server");
+    static FakeNameServer start(Script script) throws IOException {
+        FakeNameServer server = new FakeNameServer(new DatagramSocket(0, InetAddress.getLoopbackAddress()), script);
+        Thread thread = new Thread(server::run, "fake name server");
         thread.setDaemon(true);
         thread.start();
         return server;
@@ -51,9 +51,9 @@ final class PlayedNameServer implements AutoCloseable {
         while (!socket.isClosed()) {
             try {
                 socket.receive(packet);
-                byte[] answer = script.answer(new Message(Arrays.copyOf(packet.getData(), packet.getLength())));
-                if (answer != null) {
-                    socket.send(new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
+                byte[] response = script.respond(new Message(Arrays.copyOf(packet.getData(), packet.getLength())));
+                if (response != null) {
+                    socket.send(new DatagramPacket(response, response.length, packet.getSocketAddress()));
                 }
                 packet.setLength(MAX_DATAGRAM);
             } catch (IOException e) {
@@ -72,9 +72,9 @@ final class PlayedNameServer implements AutoCloseable {
 
     /** Responds to an A query with {@code address}, and to other queries with no records. */
     static byte[] address(Message query, String address) throws IOException {
-        InetAddress parsed = InetAddress.getByName(address);
+        InetAddress ipAddress = InetAddress.getByName(address);
         return query.getQuestion().getType() == Type.A
-                ? response(query, 0, name -> new ARecord(name, DClass.IN, 1, parsed))
+                ? response(query, 0, name -> new ARecord(name, DClass.IN, 1, ipAddress))
                 : response(query, 0, name -> null);
     }
 
@@ -84,8 +84,8 @@ final class PlayedNameServer implements AutoCloseable {
 
     /** Responds with a CNAME that points to a longer name. */
     static byte[] nextAlias(Message query) throws IOException {
-        Name next = Name.concatenate(Name.fromString("a"), query.getQuestion().getName());
-        return response(query, 0, name -> new CNAMERecord(name, DClass.IN, 1, next));
+        Name alias = Name.concatenate(Name.fromString("a"), query.getQuestion().getName());
+        return response(query, 0, name -> new CNAMERecord(name, DClass.IN, 1, alias));
     }
 
     /** Responds with two conflicting CNAME records. */
@@ -110,8 +110,8 @@ final class PlayedNameServer implements AutoCloseable {
     }
 
     private static byte[] response(Message query, int code, Function<Name, @Nullable Record> record) {
-        Record only = record.apply(query.getQuestion().getName());
-        return response(query, code, only == null ? List.of() : List.of(only));
+        Record answerRecord = record.apply(query.getQuestion().getName());
+        return response(query, code, answerRecord == null ? List.of() : List.of(answerRecord));
     }
 
     private static byte[] response(Message query, int code, List<Record> records) {
