@@ -44,14 +44,15 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 public final class AnthropicHttpClient implements HttpClient {
-    private static final Set<HttpMethod> BODILESS = EnumSet.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.DELETE);
+    private static final Set<HttpMethod> METHODS_WITHOUT_BODY =
+            EnumSet.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.DELETE);
 
     private final OkHttpClient client;
-    private final HttpClient replaced;
+    private final HttpClient originalTransport;
 
-    private AnthropicHttpClient(OkHttpClient client, HttpClient replaced) {
+    private AnthropicHttpClient(OkHttpClient client, HttpClient originalTransport) {
         this.client = client;
-        this.replaced = replaced;
+        this.originalTransport = originalTransport;
     }
 
     /**
@@ -62,13 +63,13 @@ public final class AnthropicHttpClient implements HttpClient {
      */
     public static Interceptor over(Rollcall rollcall) {
         OkHttpClient client = Models.httpClient(rollcall);
-        return replaced -> new AnthropicHttpClient(client, replaced);
+        return originalTransport -> new AnthropicHttpClient(client, originalTransport);
     }
 
     @Override
     public HttpResponse execute(HttpRequest request, RequestOptions options) {
         try {
-            return new OkHttpResponse(call(request, options).execute());
+            return new OkHttpResponse(newCall(request, options).execute());
         } catch (IOException e) {
             throw new AnthropicIoException("Request failed", e);
         } finally {
@@ -79,7 +80,7 @@ public final class AnthropicHttpClient implements HttpClient {
     @Override
     public CompletableFuture<HttpResponse> executeAsync(HttpRequest request, RequestOptions options) {
         CompletableFuture<HttpResponse> future = new CompletableFuture<>();
-        Call call = call(request, options);
+        Call call = newCall(request, options);
         call.enqueue(new Callback() {
             @Override
             public void onResponse(Call call, Response response) {
@@ -105,27 +106,29 @@ public final class AnthropicHttpClient implements HttpClient {
     /** Closes the original transport. The balanced client stays open until its {@link Rollcall} is closed. */
     @Override
     public void close() {
-        replaced.close();
+        originalTransport.close();
     }
 
-    private Call call(HttpRequest request, RequestOptions options) {
-        OkHttpClient.Builder timed = client.newBuilder();
+    private Call newCall(HttpRequest request, RequestOptions options) {
+        OkHttpClient.Builder clientBuilder = client.newBuilder();
         options.timeout()
-                .ifPresent(timeout -> timed.readTimeout(timeout.read())
+                .ifPresent(timeout -> clientBuilder
+                        .readTimeout(timeout.read())
                         .writeTimeout(timeout.write())
                         .callTimeout(timeout.request()));
         HttpRequestBody body = request.body().orElse(null);
-        Request.Builder sent = new Request.Builder()
+        Request.Builder requestBuilder = new Request.Builder()
                 .url(request.url())
                 .method(request.method().name(), body != null ? new Body(body) : emptyBodyFor(request));
         request.headers()
                 .names()
-                .forEach(name -> request.headers().values(name).forEach(value -> sent.addHeader(name, value)));
-        return timed.build().newCall(sent.build());
+                .forEach(
+                        name -> request.headers().values(name).forEach(value -> requestBuilder.addHeader(name, value)));
+        return clientBuilder.build().newCall(requestBuilder.build());
     }
 
     private static @Nullable RequestBody emptyBodyFor(HttpRequest request) {
-        return BODILESS.contains(request.method()) ? null : RequestBody.EMPTY;
+        return METHODS_WITHOUT_BODY.contains(request.method()) ? null : RequestBody.EMPTY;
     }
 
     private static final class Body extends RequestBody {

@@ -22,39 +22,39 @@ import org.jspecify.annotations.Nullable;
  * embedded image can be several megabytes long. Not thread-safe.
  */
 final class ConversationKey extends OutputStream {
-    private static final int DIGITS = 16;
+    private static final int KEY_LENGTH = 16;
     /**
      * Only this many bytes of each JSON string are buffered. All relevant field names and cache keys are shorter than
      * this limit.
      */
     private static final int MAX_STRING_BYTES = 1_024;
 
-    private static final Set<String> CONSTANT = Set.of("model", "system", "instructions", "tools");
-    private static final Set<String> MESSAGES = Set.of("messages", "input", "prompt");
+    private static final Set<String> CONSTANT_FIELDS = Set.of("model", "system", "instructions", "tools");
+    private static final Set<String> MESSAGE_FIELDS = Set.of("messages", "input", "prompt");
     /**
      * The JSON fields that are not hashed. These fields occur in {@code cache_control}. Clients move
      * {@code cache_control} to the newest message on each turn, so hashing these fields would change the key.
      */
-    private static final Set<String> LABELS = Set.of("type", "ttl");
+    private static final Set<String> IGNORED_FIELDS = Set.of("type", "ttl");
 
     private final HashingSink hash = HashingSink.sha256(Okio.blackhole());
-    private final BufferedSink texts = Okio.buffer(hash);
+    private final BufferedSink hashInput = Okio.buffer(hash);
     /** The first bytes of the JSON string that is being read. */
-    private final Buffer word = new Buffer();
+    private final Buffer stringPrefix = new Buffer();
     /** Has one bit per nesting depth. The bit is set inside a JSON object, and clear inside a JSON array. */
-    private final BitSet objects = new BitSet();
+    private final BitSet objectDepths = new BitSet();
 
     private int depth;
-    private boolean isText;
+    private boolean inString;
     private boolean isEscaped;
-    private boolean isName;
-    private String field = "";
-    private String name = "";
+    private boolean inFieldName;
+    private String topLevelField = "";
+    private String fieldName = "";
     private boolean hasModel;
     private boolean hasMessages;
-    private boolean isUsers;
-    private boolean isAsked;
-    private @Nullable String given;
+    private boolean sawUserRole;
+    private boolean pastFirstUserMessage;
+    private @Nullable String promptCacheKey;
 
     private ConversationKey() {}
 
@@ -64,17 +64,18 @@ final class ConversationKey extends OutputStream {
         try (BufferedSink sink = Okio.buffer(Okio.sink(key))) {
             body.writeTo(sink);
         }
-        return key.value();
+        return key.computeKey();
     }
 
-    private @Nullable String value() throws IOException {
+    private @Nullable String computeKey() throws IOException {
         if (!hasModel || !hasMessages) {
             return null;
         }
-        texts.flush();
-        ByteString value =
-                given == null ? hash.hash() : ByteString.encodeUtf8(given).sha256();
-        return value.hex().substring(0, DIGITS);
+        hashInput.flush();
+        ByteString digest = promptCacheKey == null
+                ? hash.hash()
+                : ByteString.encodeUtf8(promptCacheKey).sha256();
+        return digest.hex().substring(0, KEY_LENGTH);
     }
 
     @Override
@@ -86,72 +87,73 @@ final class ConversationKey extends OutputStream {
     public void write(byte[] bytes, int offset, int length) throws IOException {
         int end = offset + length;
         for (int i = offset; i < end; i++) {
-            if (isText) {
-                i = text(bytes, i, end);
+            if (inString) {
+                i = readString(bytes, i, end);
             } else {
-                structure(bytes[i]);
+                readStructuralByte(bytes[i]);
             }
         }
     }
 
-    private void structure(byte character) {
+    private void readStructuralByte(byte character) {
         switch (character) {
             case '{', '[' -> {
-                isName = character == '{';
-                objects.set(++depth, isName);
+                inFieldName = character == '{';
+                objectDepths.set(++depth, inFieldName);
             }
             case '}', ']' -> {
                 depth = Math.max(0, depth - 1);
-                isAsked |= isUsers && depth == 2;
+                pastFirstUserMessage |= sawUserRole && depth == 2;
             }
-            case ',' -> isName = objects.get(depth);
-            case ':' -> isName = false;
-            case '"' -> isText = true;
+            case ',' -> inFieldName = objectDepths.get(depth);
+            case ':' -> inFieldName = false;
+            case '"' -> inString = true;
             default -> {}
         }
     }
 
     /** Consumes part of a string. Returns the index of the closing quote, or {@code end} if the string continues. */
-    private int text(byte[] bytes, int begin, int end) throws IOException {
-        int i = begin;
+    private int readString(byte[] bytes, int start, int end) throws IOException {
+        int i = start;
         while (i < end && (isEscaped || bytes[i] != '"')) {
             isEscaped = !isEscaped && bytes[i] == '\\';
             i++;
         }
-        word.write(bytes, begin, (int) Math.min(i - begin, MAX_STRING_BYTES - word.size()));
-        if (isCounted()) {
-            texts.write(bytes, begin, i - begin);
+        stringPrefix.write(bytes, start, (int) Math.min(i - start, MAX_STRING_BYTES - stringPrefix.size()));
+        if (shouldHash()) {
+            hashInput.write(bytes, start, i - start);
         }
         if (i < end) {
-            isText = false;
-            onStringEnd(word.readUtf8());
+            inString = false;
+            onStringEnd(stringPrefix.readUtf8());
         }
         return i;
     }
 
-    private boolean isCounted() {
-        return !isName
+    private boolean shouldHash() {
+        return !inFieldName
                 && !isRole()
-                && !LABELS.contains(name)
-                && (CONSTANT.contains(field) || (MESSAGES.contains(field) && !isAsked));
+                && !IGNORED_FIELDS.contains(fieldName)
+                && (CONSTANT_FIELDS.contains(topLevelField)
+                        || (MESSAGE_FIELDS.contains(topLevelField) && !pastFirstUserMessage));
     }
 
     private boolean isRole() {
-        return depth == 3 && name.equals("role") && MESSAGES.contains(field);
+        return depth == 3 && fieldName.equals("role") && MESSAGE_FIELDS.contains(topLevelField);
     }
 
     private void onStringEnd(String text) throws IOException {
-        if (isName) {
-            name = text;
-            field = depth == 1 ? name : field;
-            hasModel |= field.equals("model");
-            hasMessages |= MESSAGES.contains(field);
+        if (inFieldName) {
+            fieldName = text;
+            topLevelField = depth == 1 ? fieldName : topLevelField;
+            hasModel |= topLevelField.equals("model");
+            hasMessages |= MESSAGE_FIELDS.contains(topLevelField);
         } else if (isRole()) {
-            isUsers |= text.equals("user");
-        } else if (field.equals("prompt_cache_key")) {
-            given = text;
-        } else if (isCounted()) {
-            texts.writeByte(0);
+            sawUserRole |= text.equals("user");
+        } else if (topLevelField.equals("prompt_cache_key")) {
+            promptCacheKey = text;
+        } else if (shouldHash()) {
+            hashInput.writeByte(0);
         }
     }
 }

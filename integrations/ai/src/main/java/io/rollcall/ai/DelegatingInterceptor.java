@@ -21,23 +21,23 @@ record DelegatingInterceptor(Rollcall rollcall, OkHttpClient client) implements 
         if (rollcall.serviceOf(chain.request().url().uri()).isEmpty()) {
             return chain.proceed(chain.request());
         }
-        Call balanced = client.newBuilder()
+        Call balancedCall = client.newBuilder()
                 .readTimeout(Duration.ofMillis(chain.readTimeoutMillis()))
                 .writeTimeout(Duration.ofMillis(chain.writeTimeoutMillis()))
                 .build()
                 .newCall(chain.request());
         // Copy the call timeout, so that it also applies while the response body is read. OkHttp stops timing the
         // original call when this interceptor returns.
-        balanced.timeout().timeout(chain.call().timeout().timeoutNanos(), TimeUnit.NANOSECONDS);
+        balancedCall.timeout().timeout(chain.call().timeout().timeoutNanos(), TimeUnit.NANOSECONDS);
         chain.call().addEventListener(new EventListener() {
             @Override
             public void canceled(Call call) {
-                balanced.cancel();
+                balancedCall.cancel();
             }
         });
         if (chain.call().isCanceled()) {
-            balanced.cancel();
+            balancedCall.cancel();
         }
-        return balanced.execute();
+        return balancedCall.execute();
     }
 }

@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
  * <p>After a 502 or 504 response, the interceptor adds a header that tells the SDK not to retry. After a 429 or 503
  * response, the header is added only if {@code Retry-After} is long. A long delay indicates an exhausted quota.
  */
-record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> loads) implements Interceptor {
+record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> pollers) implements Interceptor {
     /** The header in which the OpenAI and Anthropic SDKs send their retry count. */
-    private static final String RETRY_COUNT = "X-Stainless-Retry-Count";
+    private static final String RETRY_COUNT_HEADER = "X-Stainless-Retry-Count";
     /** The response header that tells the OpenAI and Anthropic SDKs whether to retry. */
-    private static final String SHOULD_RETRY = "X-Should-Retry";
+    private static final String SHOULD_RETRY_HEADER = "X-Should-Retry";
 
     /**
      * If {@code Retry-After} exceeds this value, the AI SDK is told not to retry. With such a delay, openai-java would
@@ -56,33 +56,33 @@ record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> 
     @Override
     public Response intercept(Chain chain) throws IOException {
         Request request = chain.request();
-        String conversation = conversation(request);
-        if (conversation == null) {
+        String conversationKey = computeConversationKey(request);
+        if (conversationKey == null) {
             return chain.proceed(request);
         }
-        HttpRequestContext routed = withoutBody(request, chain.getCookieJar());
+        HttpRequestContext context = withoutBody(request, chain.getCookieJar());
         rollcall.serviceOf(request.url().uri())
-                .ifPresent(service -> awaitLoads(service, routed, Cancellation.futureOf(chain.call())));
-        Request.Builder inference = request.newBuilder().tag(InferenceInterceptor.class, this);
+                .ifPresent(service -> awaitLoads(service, context, Cancellation.futureOf(chain.call())));
+        Request.Builder builder = request.newBuilder().tag(InferenceInterceptor.class, this);
         if (request.tag(RequestContext.class) == null) {
-            inference.tag(RequestContext.class, RequestContext.keyed(conversation));
+            builder.tag(RequestContext.class, RequestContext.keyed(conversationKey));
         }
-        if (request.header(RollcallHeaders.IDEMPOTENCY_KEY) == null && isFirst(request)) {
-            inference.header(RollcallHeaders.IDEMPOTENCY_KEY, UUID.randomUUID().toString());
+        if (request.header(RollcallHeaders.IDEMPOTENCY_KEY) == null && isFirstAttempt(request)) {
+            builder.header(RollcallHeaders.IDEMPOTENCY_KEY, UUID.randomUUID().toString());
         }
-        Response response = chain.proceed(inference.build());
+        Response response = chain.proceed(builder.build());
         return isFinal(response)
-                ? response.newBuilder().header(SHOULD_RETRY, "false").build()
+                ? response.newBuilder().header(SHOULD_RETRY_HEADER, "false").build()
                 : response;
     }
 
     /** Returns the routing attributes of the request without retaining its body, which may be large. */
     private static HttpRequestContext withoutBody(Request request, CookieJar cookies) throws IOException {
         RequestBody body = Objects.requireNonNull(request.body());
-        Request dropped = request.newBuilder()
+        Request strippedRequest = request.newBuilder()
                 .method(request.method(), new DroppedBody(body.contentType(), body.contentLength()))
                 .build();
-        return HttpRequestContext.of(dropped, cookies);
+        return HttpRequestContext.of(strippedRequest, cookies);
     }
 
     /**
@@ -90,58 +90,61 @@ record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> 
      * period. An overloaded server may never report. After the first server has reported, this method therefore waits
      * at most 300 ms more.
      *
-     * @param end completes when this caller should stop waiting
+     * @param stopSignal completes when this caller should stop waiting
      */
-    private void awaitLoads(DiscoveredService service, HttpRequestContext inference, CompletableFuture<?> end) {
+    private void awaitLoads(DiscoveredService service, HttpRequestContext context, CompletableFuture<?> stopSignal) {
         service.ready()
-                .thenCompose(known -> {
-                    CompletableFuture<?>[] reports = LoadPoller.recipients(service, inference)
+                .thenCompose(snapshot -> {
+                    CompletableFuture<?>[] reports = LoadPoller.eligibleServers(service, context)
                             .limit(MAX_POLLED_SERVERS)
-                            .map(server -> load(service, server, inference).onRequest(inference))
+                            .map(server ->
+                                    getOrCreatePoller(service, server, context).onRequest(context))
                             .toArray(CompletableFuture<?>[]::new);
                     CompletableFuture.anyOf(reports)
-                            .thenRun(() -> CallTimer.completeAfter(end, Duration.ofMillis(300)));
+                            .thenRun(() -> CallTimer.completeAfter(stopSignal, Duration.ofMillis(300)));
                     return CompletableFuture.allOf(reports);
                 })
-                .whenComplete((all, failure) -> end.complete(null));
-        CallTimer.completeAfter(end, Duration.ofSeconds(2));
-        end.join();
+                .whenComplete((ignored, failure) -> stopSignal.complete(null));
+        CallTimer.completeAfter(stopSignal, Duration.ofSeconds(2));
+        stopSignal.join();
     }
 
-    private LoadPoller load(DiscoveredService service, ServiceInstance server, HttpRequestContext inference) {
-        return loads.computeIfAbsent(
+    private LoadPoller getOrCreatePoller(
+            DiscoveredService service, ServiceInstance server, HttpRequestContext context) {
+        return pollers.computeIfAbsent(
                 server,
-                added -> new LoadPoller(service, added, inference, rollcall.httpClient(), () -> loads.remove(added)));
+                instance -> new LoadPoller(
+                        service, instance, context, rollcall.httpClient(), () -> pollers.remove(instance)));
     }
 
     /**
      * Adds a header to a 429 or 503 response, which tells Rollcall that the server did not process the inference
      * request. Model servers send these statuses when they are overloaded or still loading the model.
      */
-    static Response markRejection(Chain attempt) throws IOException {
-        Response response = attempt.proceed(attempt.request());
+    static Response markRejection(Chain chain) throws IOException {
+        Response response = chain.proceed(chain.request());
         return (response.code() == UNAVAILABLE || response.code() == TOO_MANY_REQUESTS)
-                        && attempt.request().tag(InferenceInterceptor.class) != null
+                        && chain.request().tag(InferenceInterceptor.class) != null
                 ? response.newBuilder().header(RollcallHeaders.REFUSED, "true").build()
                 : response;
     }
 
     private static boolean isFinal(Response response) {
-        String wait = String.valueOf(response.header("Retry-After"));
+        String retryAfter = String.valueOf(response.header("Retry-After"));
         return switch (response.code()) {
             case TOO_MANY_REQUESTS, UNAVAILABLE ->
-                wait.matches("[0-9]{1,9}") && Integer.parseInt(wait) > MAX_RETRY_AFTER_SECONDS;
+                retryAfter.matches("[0-9]{1,9}") && Integer.parseInt(retryAfter) > MAX_RETRY_AFTER_SECONDS;
             case BAD_GATEWAY, GATEWAY_TIMEOUT -> true;
             default -> false;
         };
     }
 
-    private static boolean isFirst(Request request) {
-        String retries = request.header(RETRY_COUNT);
+    private static boolean isFirstAttempt(Request request) {
+        String retries = request.header(RETRY_COUNT_HEADER);
         return retries == null || retries.equals("0");
     }
 
-    private @Nullable String conversation(Request request) throws IOException {
+    private @Nullable String computeConversationKey(Request request) throws IOException {
         RequestBody body = request.body();
         if (body == null || body.contentLength() < 0 || body.isOneShot() || !isJson(request, body)) {
             return null;
@@ -150,8 +153,8 @@ record InferenceInterceptor(Rollcall rollcall, Map<ServiceInstance, LoadPoller> 
     }
 
     private static boolean isJson(Request request, RequestBody body) {
-        String stated = request.header("Content-Type");
-        MediaType type = body.contentType() != null || stated == null ? body.contentType() : MediaType.parse(stated);
+        String header = request.header("Content-Type");
+        MediaType type = body.contentType() != null || header == null ? body.contentType() : MediaType.parse(header);
         return type != null && type.subtype().equals("json");
     }
 

@@ -42,85 +42,86 @@ final class LoadPoller implements Runnable, Callback {
      */
     private static final long ROUND_MILLIS = 250;
 
-    private static final int ROUNDS = 240;
+    private static final int MAX_IDLE_ROUNDS = 240;
     private static final int ROUNDS_PER_POLL = 2;
     private static final int ROUNDS_PER_RARE_POLL = 40;
 
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
     private static final int MAX_LOAD = 1_000_000;
-    private static final int UNKNOWN = -1;
+    private static final int UNKNOWN_LOAD = -1;
     /**
      * Some servers do not expose their queue length, so their load is estimated. The estimate never exceeds this value.
      */
     private static final int MAX_ESTIMATED_LOAD = 100;
 
     private static final Pattern SLOT = Pattern.compile("\"is_processing\":(true|false)");
-    private static final Pattern RUNNING = metric("llamacpp:requests_processing|vllm:num_requests_running");
-    private static final Pattern WAITING = metric("llamacpp:requests_deferred|vllm:num_requests_waiting");
+    private static final Pattern RUNNING_METRIC =
+            metricPattern("llamacpp:requests_processing|vllm:num_requests_running");
+    private static final Pattern WAITING_METRIC = metricPattern("llamacpp:requests_deferred|vllm:num_requests_waiting");
 
     private final DiscoveredService service;
     private final OnlyInstance server;
     private final OkHttpClient client;
-    private final Runnable end;
-    private final AtomicInteger rounds = new AtomicInteger();
+    private final Runnable onIdle;
+    private final AtomicInteger remainingRounds = new AtomicInteger();
     private final AtomicInteger roundsUntilPoll = new AtomicInteger(1);
-    private final CompletableFuture<?> known = new CompletableFuture<>();
-    private volatile String page = "/metrics";
+    private final CompletableFuture<?> firstPoll = new CompletableFuture<>();
+    private volatile String path = "/metrics";
     /** The server is assumed to be fully loaded until it reports its load. */
     private volatile int load = MAX_ESTIMATED_LOAD;
 
-    private volatile HttpRequestContext inference;
+    private volatile HttpRequestContext latestContext;
 
     /**
      * Creates a poller.
      *
-     * @param end runs when there has been no inference request for one minute
+     * @param onIdle runs when there has been no inference request for one minute
      */
     LoadPoller(
             DiscoveredService service,
             ServiceInstance instance,
-            HttpRequestContext inference,
+            HttpRequestContext context,
             OkHttpClient client,
-            Runnable end) {
+            Runnable onIdle) {
         this.service = service;
         this.server = new OnlyInstance(instance);
-        this.inference = inference;
+        this.latestContext = context;
         this.client = client.newBuilder().followRedirects(false).build();
-        this.end = end;
+        this.onIdle = onIdle;
     }
 
     /** Returns the servers that are currently eligible for the request. */
-    static Stream<ServiceInstance> recipients(DiscoveredService service, HttpRequestContext inference) {
-        return service.eligibleInstances(inference).stream().filter(server -> server.secure() || !inference.isSecure());
+    static Stream<ServiceInstance> eligibleServers(DiscoveredService service, HttpRequestContext context) {
+        return service.eligibleInstances(context).stream().filter(server -> server.secure() || !context.isSecure());
     }
 
-    private static Pattern metric(String names) {
+    private static Pattern metricPattern(String names) {
         return Pattern.compile("(?m)^(?:" + names + ")(?:\\{.*})? ([0-9]{1,6})");
     }
 
     /**
      * Records an inference request, and starts polling if necessary. Later polls use the credentials of this request.
      *
-     * @param latest the request without its body
+     * @param context the request without its body
      * @return a future that completes when the first poll succeeds or fails
      */
-    CompletableFuture<?> onRequest(HttpRequestContext latest) {
-        inference = latest;
-        if (rounds.getAndSet(ROUNDS) == 0) {
+    CompletableFuture<?> onRequest(HttpRequestContext context) {
+        latestContext = context;
+        if (remainingRounds.getAndSet(MAX_IDLE_ROUNDS) == 0) {
             run();
         }
-        return known;
+        return firstPoll;
     }
 
     @Override
     public void run() {
-        if (rounds.decrementAndGet() == 0) {
-            end.run();
+        if (remainingRounds.decrementAndGet() == 0) {
+            onIdle.run();
             return;
         }
         CallTimer.schedule(Duration.ofMillis(ROUND_MILLIS), client.dispatcher().executorService(), this);
-        if (load != UNKNOWN) { // Reporting an unknown load would overwrite any load from response headers.
-            report();
+        if (load != UNKNOWN_LOAD) { // Reporting an unknown load would overwrite any load from response headers.
+            reportLoad();
         }
         if (roundsUntilPoll.decrementAndGet() == 0) {
             roundsUntilPoll.set(ROUNDS_PER_POLL);
@@ -128,18 +129,18 @@ final class LoadPoller implements Runnable, Callback {
         }
     }
 
-    private void report() {
+    private void reportLoad() {
         service.reportLoad(server.instance(), Math.max(0, load));
     }
 
     private void sendPoll() {
-        HttpRequestContext latest = inference;
-        if (recipients(service, latest).noneMatch(server.instance()::equals)) {
-            load = UNKNOWN;
-            known.complete(null);
+        HttpRequestContext context = latestContext;
+        if (eligibleServers(service, context).noneMatch(server.instance()::equals)) {
+            load = UNKNOWN_LOAD;
+            firstPoll.complete(null);
             return;
         }
-        Call call = client.newCall(poll(latest.request()));
+        Call call = client.newCall(buildPollRequest(context.request()));
         call.timeout().timeout(1, TimeUnit.SECONDS);
         call.enqueue(this);
     }
@@ -148,12 +149,12 @@ final class LoadPoller implements Runnable, Callback {
      * Builds the poll request. The request asks the server to close the connection, because some servers keep a thread
      * per connection.
      */
-    private Request poll(Request inference) {
+    private Request buildPollRequest(Request inferenceRequest) {
         String scheme = server.instance().secure() ? "https://" : "http://";
-        return inference
+        return inferenceRequest
                 .newBuilder()
                 .get()
-                .url(scheme + inference.url().host() + page)
+                .url(scheme + inferenceRequest.url().host() + path)
                 .header("Connection", "close")
                 .tag(OnlyInstance.class, server)
                 .build();
@@ -162,19 +163,20 @@ final class LoadPoller implements Runnable, Callback {
     @Override
     public void onResponse(Call call, Response response) {
         try (response) {
-            int stated = load(response.peekBody(MAX_RESPONSE_BYTES).string(), load);
-            if (stated == UNKNOWN && call.request().url().encodedPath().equals("/metrics")) {
-                page = "/slots";
+            int reportedLoad = parseLoad(response.peekBody(MAX_RESPONSE_BYTES).string(), load);
+            if (reportedLoad == UNKNOWN_LOAD
+                    && call.request().url().encodedPath().equals("/metrics")) {
+                path = "/slots";
                 sendPoll();
                 return;
             }
-            load = stated;
-            if (load == UNKNOWN) {
-                page = "/metrics";
+            load = reportedLoad;
+            if (load == UNKNOWN_LOAD) {
+                path = "/metrics";
                 roundsUntilPoll.set(ROUNDS_PER_RARE_POLL);
             }
-            report();
-            known.complete(null);
+            reportLoad();
+            firstPoll.complete(null);
         } catch (IOException e) {
             onFailure(call, e);
         }
@@ -183,9 +185,9 @@ final class LoadPoller implements Runnable, Callback {
     @Override
     public void onFailure(Call call, IOException e) {
         // After a timeout, assume that all server threads are busy with inference.
-        load = e instanceof InterruptedIOException ? Math.max(load, MAX_ESTIMATED_LOAD) : UNKNOWN;
-        report();
-        known.complete(null);
+        load = e instanceof InterruptedIOException ? Math.max(load, MAX_ESTIMATED_LOAD) : UNKNOWN_LOAD;
+        reportLoad();
+        firstPoll.complete(null);
     }
 
     /**
@@ -197,21 +199,23 @@ final class LoadPoller implements Runnable, Callback {
      * <p>The {@code /slots} endpoint does not report the queue length, so the load is estimated. The estimate grows
      * with each poll that finds all slots busy.
      */
-    static int load(String page, int before) {
+    static int parseLoad(String body, int previousLoad) {
         List<String> slots =
-                SLOT.matcher(page).results().map(slot -> slot.group(1)).toList();
+                SLOT.matcher(body).results().map(slot -> slot.group(1)).toList();
         if (!slots.isEmpty()) {
-            return slots.contains("false") ? 0 : Math.min(MAX_ESTIMATED_LOAD, Math.max(0, before) + 2 * slots.size());
+            return slots.contains("false")
+                    ? 0
+                    : Math.min(MAX_ESTIMATED_LOAD, Math.max(0, previousLoad) + 2 * slots.size());
         }
-        long waiting = sum(WAITING, page);
-        if (waiting > 0) {
-            return (int) Math.min(MAX_LOAD, 2 * sum(RUNNING, page) + waiting);
+        long waitingCount = sumMetric(WAITING_METRIC, body);
+        if (waitingCount > 0) {
+            return (int) Math.min(MAX_LOAD, 2 * sumMetric(RUNNING_METRIC, body) + waitingCount);
         }
-        return RUNNING.matcher(page).find() ? 0 : UNKNOWN;
+        return RUNNING_METRIC.matcher(body).find() ? 0 : UNKNOWN_LOAD;
     }
 
-    private static long sum(Pattern metric, String page) {
-        return metric.matcher(page)
+    private static long sumMetric(Pattern metric, String body) {
+        return metric.matcher(body)
                 .results()
                 .mapToLong(line -> Long.parseLong(line.group(1)))
                 .sum();

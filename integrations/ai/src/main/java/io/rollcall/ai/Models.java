@@ -61,23 +61,23 @@ public final class Models {
     }
 
     /**
-     * Adds the strategy, hash key and retry settings of {@link #policy()} to a copy of {@code stated}, and returns the
-     * copy. A setting that {@code stated} has already changed from its default is not overwritten. The retry policy
+     * Adds the strategy, hash key and retry settings of {@link #policy()} to a copy of {@code base}, and returns the
+     * copy. A setting that {@code base} has already changed from its default is not overwritten. The retry policy
      * counts as one setting, so set {@code onTimeout(false)} in a custom retry policy.
      */
-    public static ServicePolicy policy(ServicePolicy stated) {
+    public static ServicePolicy policy(ServicePolicy base) {
         ServicePolicy defaults = ServicePolicy.defaults();
-        ServicePolicy.Builder policy = stated.toBuilder();
-        if (stated.strategy().equals(defaults.strategy())) {
-            policy.strategy(Strategies.maglev(options -> options.boundedLoad(MAX_LOAD_FACTOR)));
+        ServicePolicy.Builder builder = base.toBuilder();
+        if (base.strategy().equals(defaults.strategy())) {
+            builder.strategy(Strategies.maglev(options -> options.boundedLoad(MAX_LOAD_FACTOR)));
         }
-        if (stated.hashKey() == null) {
-            policy.hashKey(SESSION);
+        if (base.hashKey() == null) {
+            builder.hashKey(SESSION);
         }
-        if (stated.retry().equals(defaults.retry())) {
-            policy.retry(retry -> retry.attempts(MAX_ATTEMPTS).budget(1).onTimeout(false));
+        if (base.retry().equals(defaults.retry())) {
+            builder.retry(retry -> retry.attempts(MAX_ATTEMPTS).budget(1).onTimeout(false));
         }
-        return policy.build();
+        return builder.build();
     }
 
     /**
@@ -116,6 +116,6 @@ public final class Models {
      * @throws IllegalStateException if {@code rollcall} is closed
      */
     public static HttpClient.Builder javaHttpClient(Rollcall rollcall) {
-        return BalancedHttpClient.over(httpClient(rollcall)).asBuilder();
+        return BalancedHttpClient.wrap(httpClient(rollcall)).asBuilder();
     }
 }

@@ -37,19 +37,19 @@ record StreamInterceptor(Rollcall rollcall, Duration checkInterval) implements I
         ForwardingSource stream = new ForwardingSource(body.source()) {
             @Override
             public long read(Buffer sink, long byteCount) throws IOException {
-                CompletableFuture<Boolean> received = new CompletableFuture<>();
-                watch(received, chain);
+                CompletableFuture<Boolean> pendingRead = new CompletableFuture<>();
+                scheduleIdleCheck(pendingRead, chain);
                 try {
                     return super.read(sink, byteCount);
                 } finally {
-                    received.complete(true);
+                    pendingRead.complete(true);
                 }
             }
         };
-        ResponseBody watched = ResponseBody.create(Okio.buffer(stream), body.contentType(), body.contentLength());
+        ResponseBody watchedBody = ResponseBody.create(Okio.buffer(stream), body.contentType(), body.contentLength());
         try {
-            watched.source().request(1);
-            return response.newBuilder().body(watched).build();
+            watchedBody.source().request(1);
+            return response.newBuilder().body(watchedBody).build();
         } catch (IOException e) {
             response.close();
             // OkHttp reports a truncated body as a ProtocolException, which is never retried. Wrap the exception to
@@ -60,19 +60,20 @@ record StreamInterceptor(Rollcall rollcall, Duration checkInterval) implements I
         }
     }
 
-    private void watch(CompletableFuture<Boolean> received, Chain attempt) {
-        CallTimer.scheduleTimeout(received, checkInterval, () -> {
-            cancelIfDeregistered(attempt);
-            watch(received, attempt);
+    private void scheduleIdleCheck(CompletableFuture<Boolean> pendingRead, Chain chain) {
+        CallTimer.scheduleTimeout(pendingRead, checkInterval, () -> {
+            cancelIfDeregistered(chain);
+            scheduleIdleCheck(pendingRead, chain);
         });
     }
 
-    private void cancelIfDeregistered(Chain attempt) {
-        ServiceInstance server = attempt.request().tag(ServiceInstance.class);
+    private void cancelIfDeregistered(Chain chain) {
+        ServiceInstance server = chain.request().tag(ServiceInstance.class);
         if (server != null) {
-            rollcall.service(server.service()).ready().thenAccept(known -> {
-                if (known.instances().stream().noneMatch(up -> up.id().equals(server.id()))) {
-                    attempt.call().cancel();
+            rollcall.service(server.service()).ready().thenAccept(snapshot -> {
+                if (snapshot.instances().stream()
+                        .noneMatch(instance -> instance.id().equals(server.id()))) {
+                    chain.call().cancel();
                 }
             });
         }

@@ -43,14 +43,14 @@ class CancelledStreamsTest {
     enum Client {
         OPENAI {
             @Override
-            void readABit(Rollcall rollcall) {
-                readOf(Chat.client(rollcall).build());
+            void readAndCancel(Rollcall rollcall) {
+                readFirstChunks(Chat.client(rollcall).build());
             }
         },
         OPENAI_BY_INTERCEPTOR {
             @Override
-            void readABit(Rollcall rollcall) {
-                readOf(OpenAIOkHttpClient.builder()
+            void readAndCancel(Rollcall rollcall) {
+                readFirstChunks(OpenAIOkHttpClient.builder()
                         .addInterceptor(Models.interceptor(rollcall))
                         .baseUrl("http://llama/v1")
                         .apiKey("none")
@@ -59,8 +59,8 @@ class CancelledStreamsTest {
         },
         ANTHROPIC {
             @Override
-            void readABit(Rollcall rollcall) {
-                try (StreamResponse<RawMessageStreamEvent> answer = AnthropicOkHttpClient.builder()
+            void readAndCancel(Rollcall rollcall) {
+                try (StreamResponse<RawMessageStreamEvent> response = AnthropicOkHttpClient.builder()
                         .addInterceptor(AnthropicHttpClient.over(rollcall))
                         .baseUrl("http://llama")
                         .apiKey("none")
@@ -71,13 +71,13 @@ class CancelledStreamsTest {
                                 .maxTokens(9)
                                 .addUserMessage("hello")
                                 .build())) {
-                    assertThat(answer.stream().limit(3)).hasSize(3);
+                    assertThat(response.stream().limit(3)).hasSize(3);
                 }
             }
         },
         LANGCHAIN4J {
             @Override
-            void readABit(Rollcall rollcall) {
+            void readAndCancel(Rollcall rollcall) {
                 OpenAiStreamingChatModel.builder()
                         .httpClientBuilder(
                                 new JdkHttpClientBuilder().httpClientBuilder(Models.javaHttpClient(rollcall)))
@@ -87,7 +87,8 @@ class CancelledStreamsTest {
                         .build()
                         .chat("hello", new StreamingChatResponseHandler() {
                             @Override
-                            public void onPartialResponse(PartialResponse words, PartialResponseContext context) {
+                            public void onPartialResponse(
+                                    PartialResponse partialResponse, PartialResponseContext context) {
                                 context.streamingHandle().cancel();
                             }
 
@@ -100,13 +101,13 @@ class CancelledStreamsTest {
             }
         };
 
-        abstract void readABit(Rollcall rollcall);
+        abstract void readAndCancel(Rollcall rollcall);
 
-        private static void readOf(OpenAIClient ai) {
-            try (com.openai.core.http.StreamResponse<ChatCompletionChunk> answer = ai.chat()
+        private static void readFirstChunks(OpenAIClient ai) {
+            try (com.openai.core.http.StreamResponse<ChatCompletionChunk> response = ai.chat()
                     .completions()
-                    .createStreaming(Chat.question("hello").build())) {
-                assertThat(answer.stream().limit(3)).hasSize(3);
+                    .createStreaming(Chat.request("hello").build())) {
+                assertThat(response.stream().limit(3)).hasSize(3);
             }
         }
     }
@@ -116,8 +117,8 @@ class CancelledStreamsTest {
     void closesConnectionWhenStreamIsCancelled(Client client) throws InterruptedException {
         servers.endless = true;
 
-        client.readABit(rollcall);
+        client.readAndCancel(rollcall);
 
-        assertThat(servers.abandoned.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(servers.disconnects.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
     }
 }

@@ -17,18 +17,18 @@ final class Chat {
                 .apiKey("none");
     }
 
-    static ChatCompletionCreateParams.Builder question(String text) {
+    static ChatCompletionCreateParams.Builder request(String text) {
         return ChatCompletionCreateParams.builder().model("m").addUserMessage(text);
     }
 
-    static String ask(OpenAIClient ai, String text) {
-        return ask(ai, question(text).build());
+    static String send(OpenAIClient ai, String text) {
+        return send(ai, request(text).build());
     }
 
-    static String ask(OpenAIClient ai, ChatCompletionCreateParams question) {
+    static String send(OpenAIClient ai, ChatCompletionCreateParams request) {
         return ai.chat()
                 .completions()
-                .create(question)
+                .create(request)
                 .choices()
                 .get(0)
                 .message()

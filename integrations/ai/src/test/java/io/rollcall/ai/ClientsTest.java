@@ -42,8 +42,8 @@ class ClientsTest {
     enum Client {
         OPENAI {
             @Override
-            UnaryOperator<String> over(Rollcall rollcall, Duration timeout) {
-                return asking(OpenAIOkHttpClient.builder()
+            UnaryOperator<String> create(Rollcall rollcall, Duration timeout) {
+                return asFunction(OpenAIOkHttpClient.builder()
                         .okHttpClient(Models.httpClient(rollcall))
                         .baseUrl("http://llama/v1")
                         .apiKey("none")
@@ -54,8 +54,8 @@ class ClientsTest {
         },
         OPENAI_BY_INTERCEPTOR {
             @Override
-            UnaryOperator<String> over(Rollcall rollcall, Duration timeout) {
-                return asking(OpenAIOkHttpClient.builder()
+            UnaryOperator<String> create(Rollcall rollcall, Duration timeout) {
+                return asFunction(OpenAIOkHttpClient.builder()
                         .addInterceptor(Models.interceptor(rollcall))
                         .baseUrl("http://llama/v1")
                         .apiKey("none")
@@ -66,7 +66,7 @@ class ClientsTest {
         },
         ANTHROPIC {
             @Override
-            UnaryOperator<String> over(Rollcall rollcall, Duration timeout) {
+            UnaryOperator<String> create(Rollcall rollcall, Duration timeout) {
                 AnthropicClient ai = AnthropicOkHttpClient.builder()
                         .addInterceptor(AnthropicHttpClient.over(rollcall))
                         .baseUrl("http://llama")
@@ -88,7 +88,7 @@ class ClientsTest {
         },
         LANGCHAIN4J {
             @Override
-            UnaryOperator<String> over(Rollcall rollcall, Duration timeout) {
+            UnaryOperator<String> create(Rollcall rollcall, Duration timeout) {
                 return OpenAiChatModel.builder()
                         .httpClientBuilder(
                                 new JdkHttpClientBuilder().httpClientBuilder(Models.javaHttpClient(rollcall)))
@@ -101,9 +101,9 @@ class ClientsTest {
             }
         };
 
-        abstract UnaryOperator<String> over(Rollcall rollcall, Duration timeout);
+        abstract UnaryOperator<String> create(Rollcall rollcall, Duration timeout);
 
-        private static UnaryOperator<String> asking(OpenAIClient ai) {
+        private static UnaryOperator<String> asFunction(OpenAIClient ai) {
             return text -> ai.chat()
                     .completions()
                     .create(ChatCompletionCreateParams.builder()
@@ -123,36 +123,36 @@ class ClientsTest {
     void retriesRequestThatFailsBeforeFirstByte(Client client) {
         servers.failures.add(ModelServers.CRASH);
 
-        String answer = client.over(rollcall, Duration.ofMinutes(1)).apply("hello");
+        String response = client.create(rollcall, Duration.ofMinutes(1)).apply("hello");
 
-        assertThat(servers.questions)
+        assertThat(servers.requests)
                 .hasSize(2)
-                .extracting(ModelServers.Question::server)
+                .extracting(ModelServers.RecordedRequest::server)
                 .doesNotHaveDuplicates()
                 .last()
-                .hasToString(answer);
+                .hasToString(response);
     }
 
     /** Ollama on a loopback address rejects requests for any other host name. */
     @ParameterizedTest
     @EnumSource
-    void serverIsCalledByItsOwnAddress(Client client) {
-        String answer = client.over(rollcall, Duration.ofMinutes(1)).apply("hello");
+    void sendsServerAddressAsHostHeader(Client client) {
+        String response = client.create(rollcall, Duration.ofMinutes(1)).apply("hello");
 
-        assertThat(servers.questions)
-                .extracting(sent -> sent.header("Host"))
-                .containsExactly(servers.authority(Integer.parseInt(answer)));
+        assertThat(servers.requests)
+                .extracting(request -> request.header("Host"))
+                .containsExactly(servers.authority(Integer.parseInt(response)));
     }
 
     @ParameterizedTest
     @EnumSource
     void conversationStaysWithItsServer(Client client) {
-        UnaryOperator<String> ai = client.over(rollcall, Duration.ofMinutes(1));
+        UnaryOperator<String> ai = client.create(rollcall, Duration.ofMinutes(1));
 
-        String home = ai.apply("hello");
+        String firstServer = ai.apply("hello");
 
         for (int i = 0; i < 5; i++) {
-            assertThat(ai.apply("hello")).isEqualTo(home);
+            assertThat(ai.apply("hello")).isEqualTo(firstServer);
         }
     }
 
@@ -160,15 +160,15 @@ class ClientsTest {
     @EnumSource
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void abortsRequestWhenCallerStopsWaiting(Client client) throws InterruptedException {
-        warm(client);
+        warmUp(client);
         servers.endless = true;
 
-        assertThatThrownBy(() -> client.over(rollcall, Duration.ofSeconds(1)).apply("hello"))
+        assertThatThrownBy(() -> client.create(rollcall, Duration.ofSeconds(1)).apply("hello"))
                 .isInstanceOf(RuntimeException.class);
         servers.finish();
 
-        assertThat(servers.abandoned.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
-        assertThat(servers.questions).hasSize(1 + 1);
+        assertThat(servers.disconnects.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(servers.requests).hasSize(1 + 1);
     }
 
     @ParameterizedTest
@@ -177,18 +177,19 @@ class ClientsTest {
             names = "LANGCHAIN4J") // The timeout of the JDK's client does not cover the body.
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void abortsStreamWhenCallerStopsReading(Client client) throws InterruptedException {
-        warm(client);
+        warmUp(client);
         servers.endless = true;
         servers.finish();
 
-        assertThatThrownBy(() -> client.over(rollcall, Duration.ofSeconds(1)).apply("hello"))
+        assertThatThrownBy(() -> client.create(rollcall, Duration.ofSeconds(1)).apply("hello"))
                 .isInstanceOf(RuntimeException.class);
 
-        assertThat(servers.abandoned.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(servers.disconnects.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
     }
 
     /** Warms up the client, whose first request takes seconds on a busy machine. */
-    private void warm(Client client) {
-        assertThat(client.over(rollcall, Duration.ofMinutes(1)).apply("hello")).isNotEmpty();
+    private void warmUp(Client client) {
+        assertThat(client.create(rollcall, Duration.ofMinutes(1)).apply("hello"))
+                .isNotEmpty();
     }
 }

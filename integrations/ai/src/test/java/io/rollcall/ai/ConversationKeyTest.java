@@ -13,45 +13,47 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ConversationKeyTest {
-    private static final String FIRST = "{'role': 'user', 'content': 'hello'}";
-    private static final String REST = ", {'role': 'assistant', 'content': 'hi'}, {'role': 'user', 'content': 'again'}";
+    private static final String FIRST_MESSAGE = "{'role': 'user', 'content': 'hello'}";
+    private static final String LATER_MESSAGES =
+            ", {'role': 'assistant', 'content': 'hi'}, {'role': 'user', 'content': 'again'}";
 
     @Test
-    void staysWhileTheConversationGrows() throws IOException {
+    void keepsKeyWhenConversationGrows() throws IOException {
         String system = "{'role': 'system', 'content': 'be brief'}, ";
 
-        assertThat(key("{'messages': [" + system + FIRST + REST + "], 'model': 'm', 'temperature': 0.5}"))
+        assertThat(key("{'messages': [" + system + FIRST_MESSAGE + LATER_MESSAGES
+                        + "], 'model': 'm', 'temperature': 0.5}"))
                 .isNotNull()
-                .isEqualTo(key("{'messages': [" + system + FIRST + "], 'model': 'm', 'temperature': 0.2}"));
+                .isEqualTo(key("{'messages': [" + system + FIRST_MESSAGE + "], 'model': 'm', 'temperature': 0.2}"));
     }
 
     /** Long conversations benefit most from the prefix cache, and openai-java writes the model field last. */
     @Test
-    void staysWhileTheConversationGrowsBeyondAMegabyte() throws IOException {
-        String more = ", {'role': 'assistant', 'content': '" + "x".repeat(2 << 20) + "'}";
+    void keepsKeyWhenConversationExceedsOneMegabyte() throws IOException {
+        String laterMessage = ", {'role': 'assistant', 'content': '" + "x".repeat(2 << 20) + "'}";
 
-        assertThat(key("{'messages': [" + FIRST + more + "], 'model': 'm', 'tools': [{'name': 't'}]}"))
+        assertThat(key("{'messages': [" + FIRST_MESSAGE + laterMessage + "], 'model': 'm', 'tools': [{'name': 't'}]}"))
                 .isNotNull()
-                .isEqualTo(key("{'messages': [" + FIRST + "], 'model': 'm', 'tools': [{'name': 't'}]}"));
+                .isEqualTo(key("{'messages': [" + FIRST_MESSAGE + "], 'model': 'm', 'tools': [{'name': 't'}]}"));
     }
 
     @Test
-    void staysWhenAnthropicsCacheMarkMovesToTheNewestMessage() throws IOException {
-        String marked = "{'content': [{'type': 'text', 'text': 'hello', 'cache_control':"
+    void keepsKeyWhenCacheControlMovesToNewestMessage() throws IOException {
+        String markedMessage = "{'content': [{'type': 'text', 'text': 'hello', 'cache_control':"
                 + " {'type': 'ephemeral', 'ttl': '1h'}}], 'role': 'user'}";
 
-        assertThat(key("{'messages': [" + FIRST + REST + "], 'model': 'm', 'system': 's'}"))
+        assertThat(key("{'messages': [" + FIRST_MESSAGE + LATER_MESSAGES + "], 'model': 'm', 'system': 's'}"))
                 .isNotNull()
-                .isEqualTo(key("{'messages': [" + marked + "], 'model': 'm', 'system': 's'}"));
+                .isEqualTo(key("{'messages': [" + markedMessage + "], 'model': 'm', 'system': 's'}"));
     }
 
     @Test
     void changesWhenAnyConstantPartDiffers() throws IOException {
         assertThat(new String[] {
-                    key("{'model': 'm', 'system': 's', 'messages': [" + FIRST + "], 'tools': [{'name': 't'}]}"),
-                    key("{'model': 'n', 'system': 's', 'messages': [" + FIRST + "], 'tools': [{'name': 't'}]}"),
-                    key("{'model': 'm', 'system': 'z', 'messages': [" + FIRST + "], 'tools': [{'name': 't'}]}"),
-                    key("{'model': 'm', 'system': 's', 'messages': [" + FIRST + "], 'tools': [{'name': 'u'}]}"),
+                    key("{'model': 'm', 'system': 's', 'messages': [" + FIRST_MESSAGE + "], 'tools': [{'name': 't'}]}"),
+                    key("{'model': 'n', 'system': 's', 'messages': [" + FIRST_MESSAGE + "], 'tools': [{'name': 't'}]}"),
+                    key("{'model': 'm', 'system': 'z', 'messages': [" + FIRST_MESSAGE + "], 'tools': [{'name': 't'}]}"),
+                    key("{'model': 'm', 'system': 's', 'messages': [" + FIRST_MESSAGE + "], 'tools': [{'name': 'u'}]}"),
                     key("{'model': 'm', 'system': 's', 'messages': [{'role': 'user', 'content': 'other'}]}"),
                 })
                 .doesNotHaveDuplicates()
@@ -76,40 +78,41 @@ class ConversationKeyTest {
 
     /** The user's text follows an image, and openai-java writes the model field last. */
     @Test
-    void staysWhenMorePicturesFollow() throws IOException {
-        String shown = "{'messages': [{'role': 'user', 'content': [" + picture(6 << 20) + ", {'text': 'what is it?'}]}";
-        String more = ", {'role': 'user', 'content': [" + picture(3 << 20) + "]}";
+    void keepsKeyWhenMoreImagesFollow() throws IOException {
+        String imageRequest =
+                "{'messages': [{'role': 'user', 'content': [" + image(6 << 20) + ", {'text': 'what is it?'}]}";
+        String laterMessage = ", {'role': 'user', 'content': [" + image(3 << 20) + "]}";
 
-        assertThat(key(shown + more + "], 'model': 'm'}"))
+        assertThat(key(imageRequest + laterMessage + "], 'model': 'm'}"))
                 .isNotNull()
-                .isEqualTo(key(shown + "], 'model': 'm'}"))
-                .isNotEqualTo(key(shown.replace("what", "where") + "], 'model': 'm'}"));
+                .isEqualTo(key(imageRequest + "], 'model': 'm'}"))
+                .isNotEqualTo(key(imageRequest.replace("what", "where") + "], 'model': 'm'}"));
     }
 
     @Test
     void parsesStringsWithQuotesAndBackslashes() throws IOException {
-        String quoting = "{'role': 'user', 'content': 'a ~', ~~'}";
+        String escapedMessage = "{'role': 'user', 'content': 'a ~', ~~'}";
 
-        assertThat(key("{'model': 'm', 'messages': [" + quoting + REST + "]}"))
+        assertThat(key("{'model': 'm', 'messages': [" + escapedMessage + LATER_MESSAGES + "]}"))
                 .isNotNull()
-                .isEqualTo(key("{'model': 'm', 'messages': [" + quoting + "]}"))
-                .isNotEqualTo(key("{'model': 'm', 'messages': [" + FIRST + "]}"));
+                .isEqualTo(key("{'model': 'm', 'messages': [" + escapedMessage + "]}"))
+                .isNotEqualTo(key("{'model': 'm', 'messages': [" + FIRST_MESSAGE + "]}"));
     }
 
     /** Sixteen concurrent requests with images would otherwise exhaust a small heap. */
     @Test
-    void takesLessMemoryThanTheLongestText() throws IOException {
+    void allocatesLessMemoryThanLongestString() throws IOException {
         int length = 7 << 20;
-        String begin = "{'model': 'm', 'messages': [{'role': 'user', 'content': '";
+        String prefix = "{'model': 'm', 'messages': [{'role': 'user', 'content': '";
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long before = threads.getCurrentThreadAllocatedBytes();
+        long initialBytes = threads.getCurrentThreadAllocatedBytes();
 
-        assertThat(key(begin, length, "'}]}")).isNotNull();
+        assertThat(key(prefix, length, "'}]}")).isNotNull();
 
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(length);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - initialBytes).isLessThan(length);
     }
 
-    private static String picture(int length) {
+    private static String image(int length) {
         return "{'type': 'image_url', 'image_url': {'url': 'data:image/png;base64," + "A".repeat(length) + "'}}";
     }
 
@@ -119,9 +122,9 @@ class ConversationKeyTest {
     }
 
     /**
-     * Returns the key of a body that has {@code length} more bytes after {@code begin} and is written in small chunks.
+     * Returns the key of a body that has {@code length} more bytes after {@code prefix} and is written in small chunks.
      */
-    private static @Nullable String key(String begin, int length, String end) throws IOException {
+    private static @Nullable String key(String prefix, int length, String suffix) throws IOException {
         byte[] part = "x".repeat(1 << 10).getBytes(StandardCharsets.US_ASCII);
         return ConversationKey.of(new RequestBody() {
             @Override
@@ -131,11 +134,11 @@ class ConversationKeyTest {
 
             @Override
             public void writeTo(BufferedSink sink) throws IOException {
-                sink.writeUtf8(json(begin));
+                sink.writeUtf8(json(prefix));
                 for (int written = 0; written < length; written += part.length) {
                     sink.write(part);
                 }
-                sink.writeUtf8(json(end));
+                sink.writeUtf8(json(suffix));
             }
         });
     }

@@ -1,5 +1,6 @@
 package io.rollcall.ai;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -30,9 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests calls to servers that die, stop responding, or reject every request. */
 class FailingServersTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final int BEGUN = 20;
-    private static final int WAITING = 10;
+    private static final int STARTED_STREAMS = 20;
+    private static final int WAITING_STREAMS = 10;
 
     private final ExecutorService callers = Executors.newCachedThreadPool();
     private ModelServers servers;
@@ -43,7 +43,7 @@ class FailingServersTest {
     void start() throws IOException {
         servers = ModelServers.start(3);
         rollcall = servers.connect();
-        ai = Chat.client(rollcall).timeout(PATIENCE).build();
+        ai = Chat.client(rollcall).timeout(AWAIT_TIMEOUT).build();
     }
 
     @AfterEach
@@ -54,25 +54,25 @@ class FailingServersTest {
     }
 
     /** A response that keeps streaming until {@link ModelServers#finish} is called. */
-    private record Stream(CompletableFuture<String> first, CompletableFuture<String> last) {}
+    private record Stream(CompletableFuture<String> firstChunk, CompletableFuture<String> completion) {}
 
-    private Stream stream(String text) {
-        return stream(text, ai);
+    private Stream openStream(String text) {
+        return openStream(text, ai);
     }
 
-    private Stream stream(String text, OpenAIClient ai) {
-        CompletableFuture<String> first = new CompletableFuture<>();
+    private Stream openStream(String text, OpenAIClient ai) {
+        CompletableFuture<String> firstChunk = new CompletableFuture<>();
         return new Stream(
-                first,
+                firstChunk,
                 CompletableFuture.supplyAsync(
                         () -> {
-                            try (StreamResponse<ChatCompletionChunk> answer = ai.chat()
+                            try (StreamResponse<ChatCompletionChunk> response = ai.chat()
                                     .completions()
-                                    .createStreaming(Chat.question(text).build())) {
+                                    .createStreaming(Chat.request(text).build())) {
                                 Iterator<ChatCompletionChunk> chunks =
-                                        answer.stream().iterator();
+                                        response.stream().iterator();
                                 String server = Chat.text(chunks.next());
-                                first.complete(server);
+                                firstChunk.complete(server);
                                 chunks.forEachRemaining(chunk -> {});
                                 return server;
                             }
@@ -83,40 +83,42 @@ class FailingServersTest {
     @ParameterizedTest(name = "headers before the first byte: {0}")
     @ValueSource(booleans = {false, true})
     void failsOnlyStartedStreamsWhenServerIsKilled(boolean headersFirst) {
-        servers.places = BEGUN + WAITING;
+        servers.capacity = STARTED_STREAMS + WAITING_STREAMS;
         servers.headersFirst = headersFirst;
-        List<Stream> begun = streams("begun", BEGUN);
-        begun.forEach(stream -> assertThat(stream.first()).succeedsWithin(PATIENCE));
-        servers.late = true;
-        List<Stream> waiting = streams("waiting", WAITING);
-        await().atMost(PATIENCE).until(() -> servers.questions.size() == BEGUN + WAITING);
+        List<Stream> startedStreams = openStreams("begun", STARTED_STREAMS);
+        startedStreams.forEach(stream -> assertThat(stream.firstChunk()).succeedsWithin(AWAIT_TIMEOUT));
+        servers.delayResponses = true;
+        List<Stream> waitingStreams = openStreams("waiting", WAITING_STREAMS);
+        await().atMost(AWAIT_TIMEOUT).until(() -> servers.requests.size() == STARTED_STREAMS + WAITING_STREAMS);
 
-        int killed = servers.questions.get(BEGUN).server();
-        servers.kill(killed);
-        long moved = servers.questions.stream()
-                .skip(BEGUN)
-                .filter(question -> question.server() == killed)
+        int killedServer = servers.requests.get(STARTED_STREAMS).server();
+        servers.kill(killedServer);
+        long retriedCount = servers.requests.stream()
+                .skip(STARTED_STREAMS)
+                .filter(request -> request.server() == killedServer)
                 .count();
-        await().atMost(PATIENCE).until(() -> servers.questions.size() >= BEGUN + WAITING + moved);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> servers.requests.size() >= STARTED_STREAMS + WAITING_STREAMS + retriedCount);
         servers.finish();
 
-        assertThat(waiting)
-                .allSatisfy(stream ->
-                        assertThat(stream.last()).succeedsWithin(PATIENCE).isNotEqualTo(Integer.toString(killed)));
-        assertThat(begun).allSatisfy(stream -> {
-            if (stream.first().join().equals(Integer.toString(killed))) {
-                assertThat(stream.last()).failsWithin(PATIENCE);
+        assertThat(waitingStreams)
+                .allSatisfy(stream -> assertThat(stream.completion())
+                        .succeedsWithin(AWAIT_TIMEOUT)
+                        .isNotEqualTo(Integer.toString(killedServer)));
+        assertThat(startedStreams).allSatisfy(stream -> {
+            if (stream.firstChunk().join().equals(Integer.toString(killedServer))) {
+                assertThat(stream.completion()).failsWithin(AWAIT_TIMEOUT);
             } else {
-                assertThat(stream.last()).succeedsWithin(PATIENCE);
+                assertThat(stream.completion()).succeedsWithin(AWAIT_TIMEOUT);
             }
         });
-        assertThat(servers.questions).hasSize((int) (BEGUN + WAITING + moved));
+        assertThat(servers.requests).hasSize((int) (STARTED_STREAMS + WAITING_STREAMS + retriedCount));
     }
 
-    private List<Stream> streams(String text, int count) {
+    private List<Stream> openStreams(String text, int count) {
         List<Stream> streams = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            streams.add(stream(text + " " + i));
+            streams.add(openStream(text + " " + i));
         }
         return streams;
     }
@@ -124,27 +126,29 @@ class FailingServersTest {
     /** llama.cpp leaves its streams open when it stops, which looks the same as a slow model. */
     @Test
     void cancelsIdleStreamOnlyIfServerDeregistered() {
-        ServiceInstance gone = ServiceInstance.named("llama").id("gone").port(1).build();
-        Stream stays = stream("stays", watching(null));
-        Stream ends = stream("ends", watching(gone));
-        assertThat(stays.first()).succeedsWithin(PATIENCE);
+        ServiceInstance deregisteredServer =
+                ServiceInstance.named("llama").id("gone").port(1).build();
+        Stream registeredStream = openStream("stays", clientWithIdleChecks(null));
+        Stream deregisteredStream = openStream("ends", clientWithIdleChecks(deregisteredServer));
+        assertThat(registeredStream.firstChunk()).succeedsWithin(AWAIT_TIMEOUT);
 
-        assertThat(ends.last()).failsWithin(PATIENCE);
+        assertThat(deregisteredStream.completion()).failsWithin(AWAIT_TIMEOUT);
 
-        assertThat(stays.last()).isNotDone();
+        assertThat(registeredStream.completion()).isNotDone();
         servers.finish();
-        assertThat(stays.last()).succeedsWithin(PATIENCE);
+        assertThat(registeredStream.completion()).succeedsWithin(AWAIT_TIMEOUT);
     }
 
     /**
-     * Returns a client whose idle streams frequently check whether their server, or {@code other}, has deregistered.
+     * Returns a client whose idle streams frequently check whether their server, or {@code serverOverride}, has
+     * deregistered.
      */
-    private OpenAIClient watching(@Nullable ServiceInstance other) {
+    private OpenAIClient clientWithIdleChecks(@Nullable ServiceInstance serverOverride) {
         OkHttpClient.Builder client = Models.httpClient(rollcall).newBuilder();
-        if (other != null) {
+        if (serverOverride != null) {
             client.addNetworkInterceptor(chain -> chain.proceed(chain.request()
                     .newBuilder()
-                    .tag(ServiceInstance.class, other)
+                    .tag(ServiceInstance.class, serverOverride)
                     .build()));
         }
         return Chat.client(rollcall)
@@ -156,18 +160,18 @@ class FailingServersTest {
     /** The vendors' SDKs make three attempts. */
     @Test
     void ejectsUnresponsiveServerAfterTwoTimeouts() {
-        servers.silent = Integer.parseInt(Chat.ask(ai, "hello"));
-        OpenAIClient impatient = Chat.client(rollcall)
+        servers.unresponsiveServer = Integer.parseInt(Chat.send(ai, "hello"));
+        OpenAIClient shortTimeoutClient = Chat.client(rollcall)
                 .timeout(Duration.ofSeconds(1))
                 .maxRetries(0)
                 .build();
 
-        assertThatThrownBy(() -> Chat.ask(impatient, "hello")).isInstanceOf(OpenAIException.class);
-        assertThatThrownBy(() -> Chat.ask(impatient, "hello")).isInstanceOf(OpenAIException.class);
-        await().atMost(PATIENCE)
+        assertThatThrownBy(() -> Chat.send(shortTimeoutClient, "hello")).isInstanceOf(OpenAIException.class);
+        assertThatThrownBy(() -> Chat.send(shortTimeoutClient, "hello")).isInstanceOf(OpenAIException.class);
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> rollcall.service("llama").explain().toString().contains("ejected"));
 
-        assertThat(Chat.ask(ai, "hello")).isNotEqualTo(Integer.toString(servers.silent));
+        assertThat(Chat.send(ai, "hello")).isNotEqualTo(Integer.toString(servers.unresponsiveServer));
     }
 
     /** llama.cpp and Ollama reject requests while they load their model. */
@@ -175,56 +179,56 @@ class FailingServersTest {
     void requestSucceedsOnceServersHaveLoadedModel() {
         servers.failures.addAll(Collections.nCopies(3 + 3, 503));
 
-        assertThat(Chat.ask(ai, "hello")).isNotEmpty();
+        assertThat(Chat.send(ai, "hello")).isNotEmpty();
 
-        assertThat(servers.questions).hasSize(3 + 3 + 1);
+        assertThat(servers.requests).hasSize(3 + 3 + 1);
         assertThat(rollcall.service("llama").explain().toString()).doesNotContain("ejected");
     }
 
     @Test
     void reportsExhaustedQuotaImmediately() {
-        servers.places = 0;
+        servers.capacity = 0;
         servers.retryAfter = "3600";
 
-        assertThatThrownBy(() -> Chat.ask(ai, "hello"))
+        assertThatThrownBy(() -> Chat.send(ai, "hello"))
                 .isInstanceOfSatisfying(
                         RateLimitException.class,
                         e -> assertThat(e.headers().values("Retry-After")).containsExactly("3600"));
 
-        assertThat(servers.questions).hasSize(3);
+        assertThat(servers.requests).hasSize(3);
     }
 
     /** Rollcall detects an exhausted quota after eight consecutive rejections, and checks again every few seconds. */
     @Test
     void exhaustedQuotaCausesNoRetryStorm() {
-        servers.places = 0;
-        OpenAIClient once = Chat.client(rollcall).maxRetries(0).build();
-        int askedOne = 0;
+        servers.capacity = 0;
+        OpenAIClient noRetryClient = Chat.client(rollcall).maxRetries(0).build();
+        int singleAttemptCalls = 0;
 
         for (int i = 0; i < 100; i++) {
-            servers.questions.clear();
+            servers.requests.clear();
             String text = "question " + i;
-            assertThatThrownBy(() -> Chat.ask(once, text)).isInstanceOf(RateLimitException.class);
-            askedOne += servers.questions.size() == 1 ? 1 : 0;
+            assertThatThrownBy(() -> Chat.send(noRetryClient, text)).isInstanceOf(RateLimitException.class);
+            singleAttemptCalls += servers.requests.size() == 1 ? 1 : 0;
         }
 
-        assertThat(askedOne).isGreaterThan(50);
+        assertThat(singleAttemptCalls).isGreaterThan(50);
     }
 
     @Test
-    void conversationsThatBeginAlikeShareTheServers() {
-        servers.places = 50;
+    void spreadsConversationsWithSamePrefixAcrossServers() {
+        servers.capacity = 50;
 
         List<Stream> streams = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            streams.add(stream("everybody begins with this"));
-            assertThat(streams.get(i).first()).succeedsWithin(PATIENCE);
+            streams.add(openStream("everybody begins with this"));
+            assertThat(streams.get(i).firstChunk()).succeedsWithin(AWAIT_TIMEOUT);
         }
 
         for (int server = 0; server < 3; server++) {
             int number = server;
-            assertThat(servers.questions)
-                    .filteredOn(question -> question.server() == number)
+            assertThat(servers.requests)
+                    .filteredOn(request -> request.server() == number)
                     .hasSizeBetween(8, 21);
         }
     }

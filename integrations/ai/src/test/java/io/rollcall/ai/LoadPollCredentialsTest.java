@@ -69,32 +69,32 @@ class LoadPollCredentialsTest {
     void skipsServerThatPolicyExcludes(ServicePolicy policy) throws IOException {
         rollcall.service("llama").setPolicy(policy);
 
-        ask("http");
+        sendPrompt("http");
 
         awaitMorePollsOfProd();
-        assertThat(polls(DEV)).isZero();
+        assertThat(countPolls(DEV)).isZero();
     }
 
     @Test
     void skipsCleartextServersForHttpsRequest() throws IOException {
-        assertThatIOException().isThrownBy(() -> ask("https"));
+        assertThatIOException().isThrownBy(() -> sendPrompt("https"));
 
-        assertThat(servers.pages).isEmpty();
+        assertThat(servers.metricsRequests).isEmpty();
     }
 
     @Test
     void stopsPollingServerThatLeftRegistry() throws IOException {
-        ask("http");
-        await().atMost(TIMEOUT).until(() -> polls(DEV) > 0);
+        sendPrompt("http");
+        await().atMost(TIMEOUT).until(() -> countPolls(DEV) > 0);
 
         registry.deregister("llama", "dev");
         await().atMost(TIMEOUT)
                 .until(() -> rollcall.service("llama").instances().size() == 1);
         awaitMorePollsOfProd();
-        long polls = polls(DEV);
+        long polls = countPolls(DEV);
 
         awaitMorePollsOfProd();
-        assertThat(polls(DEV)).isEqualTo(polls);
+        assertThat(countPolls(DEV)).isEqualTo(polls);
     }
 
     private void register(int server, String env) {
@@ -106,22 +106,24 @@ class LoadPollCredentialsTest {
                 .build());
     }
 
-    private void ask(String scheme) throws IOException {
-        String question = "{\"model\":\"m\",\"messages\":[{\"role\":\"user\",\"content\":\"Hello\"}]}";
+    private void sendPrompt(String scheme) throws IOException {
+        String body = "{\"model\":\"m\",\"messages\":[{\"role\":\"user\",\"content\":\"Hello\"}]}";
         Request request = new Request.Builder()
                 .url(scheme + "://llama/v1/chat/completions")
                 .header("Authorization", "Bearer key")
-                .post(RequestBody.create(question, MediaType.get("application/json")))
+                .post(RequestBody.create(body, MediaType.get("application/json")))
                 .build();
         Models.httpClient(rollcall).newCall(request).execute().close();
     }
 
     private void awaitMorePollsOfProd() {
-        long before = polls(PROD);
-        await().atMost(TIMEOUT).until(() -> polls(PROD) >= before + 2);
+        long initialPolls = countPolls(PROD);
+        await().atMost(TIMEOUT).until(() -> countPolls(PROD) >= initialPolls + 2);
     }
 
-    private long polls(int server) {
-        return servers.pages.stream().filter(page -> page.server() == server).count();
+    private long countPolls(int server) {
+        return servers.metricsRequests.stream()
+                .filter(poll -> poll.server() == server)
+                .count();
     }
 }

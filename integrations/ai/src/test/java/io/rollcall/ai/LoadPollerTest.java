@@ -1,5 +1,6 @@
 package io.rollcall.ai;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +9,6 @@ import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.model.RequestContext;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -21,10 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests with servers that queue requests when they are full and report the queue only through their metrics. */
 class LoadPollerTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final int QUESTIONS = 24;
+    private static final int PROMPTS = 24;
 
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger promptCount = new AtomicInteger();
     private ModelServers servers;
     private Rollcall rollcall;
     private OpenAIClient ai;
@@ -32,7 +31,7 @@ class LoadPollerTest {
     @BeforeEach
     void start() throws IOException {
         servers = ModelServers.start(3);
-        IntStream.range(0, 3).forEach(server -> servers.metrics.put(server, queue(0)));
+        IntStream.range(0, 3).forEach(server -> servers.metrics.put(server, metricsWithQueue(0)));
         rollcall = servers.connect();
         ai = Chat.client(rollcall).build();
     }
@@ -55,31 +54,33 @@ class LoadPollerTest {
             -1, ''
             1000000, 'vllm:num_requests_running 999999\nvllm:num_requests_waiting 999999\n'
             """)
-    void readsQueues(int load, String page) {
-        assertThat(LoadPoller.load(page.replace("\\n", "\n"), -1)).isEqualTo(load);
+    void readsQueues(int load, String body) {
+        assertThat(LoadPoller.parseLoad(body.replace("\\n", "\n"), -1)).isEqualTo(load);
     }
 
     @Test
     void skipsServerWithQueueOfOtherCallers() {
-        String full = Chat.ask(ai, "hello");
-        servers.metrics.put(Integer.parseInt(full), queue(20));
+        String busyServer = Chat.send(ai, "hello");
+        servers.metrics.put(Integer.parseInt(busyServer), metricsWithQueue(20));
 
-        await().atMost(PATIENCE).until(() -> IntStream.range(0, QUESTIONS).noneMatch(i -> askNew().equals(full)));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> IntStream.range(0, PROMPTS)
+                        .noneMatch(i -> sendNewPrompt().equals(busyServer)));
     }
 
     /** On a busy machine, the first poll may time out. The test then tries again with a new client. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void firstRequestSkipsServerWithQueue(boolean isSilent) {
-        String home = Chat.ask(ai, "hello");
-        servers.metrics.put(Integer.parseInt(home), queue(20));
-        if (isSilent) {
-            servers.silentPages.add(Integer.parseInt(home));
+    void firstRequestSkipsServerWithQueue(boolean unresponsive) {
+        String firstServer = Chat.send(ai, "hello");
+        servers.metrics.put(Integer.parseInt(firstServer), metricsWithQueue(20));
+        if (unresponsive) {
+            servers.unresponsiveMetrics.add(Integer.parseInt(firstServer));
         }
 
-        await().atMost(PATIENCE).until(() -> {
-            try (Rollcall begun = servers.connect()) {
-                return !Chat.ask(Chat.client(begun).build(), "hello").equals(home);
+        await().atMost(AWAIT_TIMEOUT).until(() -> {
+            try (Rollcall newRollcall = servers.connect()) {
+                return !Chat.send(Chat.client(newRollcall).build(), "hello").equals(firstServer);
             }
         });
     }
@@ -89,11 +90,11 @@ class LoadPollerTest {
     void concurrentFirstRequestsSkipServerWithoutFreeSlots() {
         servers.metrics.put(0, "[{\"is_processing\":true}]");
 
-        await().atMost(PATIENCE).until(() -> {
-            try (Rollcall begun = servers.connect()) {
-                Chat.ask(Chat.client(begun).build(), "hello");
-                DiscoveredService llama = begun.service("llama");
-                return IntStream.range(0, QUESTIONS)
+        await().atMost(AWAIT_TIMEOUT).until(() -> {
+            try (Rollcall newRollcall = servers.connect()) {
+                Chat.send(Chat.client(newRollcall).build(), "hello");
+                DiscoveredService llama = newRollcall.service("llama");
+                return IntStream.range(0, PROMPTS)
                         .mapToObj(i -> llama.select(RequestContext.keyed("question " + i)))
                         .noneMatch(call -> call.instance().authority().equals(servers.authority(0)));
             }
@@ -102,44 +103,44 @@ class LoadPollerTest {
 
     @Test
     void conversationReturnsWhenItsServerHasNoQueue() {
-        String home = Chat.ask(ai, "hello");
-        servers.metrics.put(Integer.parseInt(home), queue(1));
-        await().atMost(PATIENCE).until(() -> !Chat.ask(ai, "hello").equals(home));
+        String firstServer = Chat.send(ai, "hello");
+        servers.metrics.put(Integer.parseInt(firstServer), metricsWithQueue(1));
+        await().atMost(AWAIT_TIMEOUT).until(() -> !Chat.send(ai, "hello").equals(firstServer));
 
-        servers.metrics.put(Integer.parseInt(home), queue(0));
+        servers.metrics.put(Integer.parseInt(firstServer), metricsWithQueue(0));
 
-        await().atMost(PATIENCE).until(() -> Chat.ask(ai, "hello").equals(home));
+        await().atMost(AWAIT_TIMEOUT).until(() -> Chat.send(ai, "hello").equals(firstServer));
     }
 
     /** Some servers use one thread per connection, and all threads may be busy. */
     @Test
     void requestsDoNotWaitForUnresponsiveMetricsEndpoint() {
-        Chat.ask(ai, "hello");
-        await().atMost(PATIENCE).until(() -> servers.pages.size() > 3);
-        servers.silentPages.addAll(List.of(0, 1, 2));
+        Chat.send(ai, "hello");
+        await().atMost(AWAIT_TIMEOUT).until(() -> servers.metricsRequests.size() > 3);
+        servers.unresponsiveMetrics.addAll(List.of(0, 1, 2));
 
-        await().atMost(PATIENCE).until(() -> servers.pages.size() > 3 * 3);
+        await().atMost(AWAIT_TIMEOUT).until(() -> servers.metricsRequests.size() > 3 * 3);
 
-        assertThat(Chat.ask(ai, "hello")).isNotEmpty();
+        assertThat(Chat.send(ai, "hello")).isNotEmpty();
     }
 
     @Test
     void pollsOnlyAfterFirstRequestAndWithItsCredentials() {
-        assertThat(servers.pages).isEmpty();
+        assertThat(servers.metricsRequests).isEmpty();
 
-        Chat.ask(ai, "hello");
+        Chat.send(ai, "hello");
 
-        await().atMost(PATIENCE).until(() -> servers.pages.size() >= 3);
-        assertThat(servers.pages)
-                .extracting(page -> page.header("Authorization"))
+        await().atMost(AWAIT_TIMEOUT).until(() -> servers.metricsRequests.size() >= 3);
+        assertThat(servers.metricsRequests)
+                .extracting(poll -> poll.header("Authorization"))
                 .containsOnly("Bearer none");
     }
 
-    private String askNew() {
-        return Chat.ask(ai, "question " + asked.incrementAndGet());
+    private String sendNewPrompt() {
+        return Chat.send(ai, "question " + promptCount.incrementAndGet());
     }
 
-    private static String queue(int waiting) {
-        return "llamacpp:requests_processing 2\nllamacpp:requests_deferred " + waiting + "\n";
+    private static String metricsWithQueue(int queueLength) {
+        return "llamacpp:requests_processing 2\nllamacpp:requests_deferred " + queueLength + "\n";
     }
 }

@@ -7,7 +7,7 @@ package io.rollcall.ai;
 enum ModelFormat {
     OPENAI {
         @Override
-        String answer(int number) {
+        String response(int number) {
             return """
                     {"id": "1", "object": "chat.completion", "created": 1, "model": "m", "choices": [{"index": 0,
                     "finish_reason": "stop", "logprobs": null,
@@ -15,17 +15,17 @@ enum ModelFormat {
         }
 
         @Override
-        String begin(int number) {
-            return more(number);
+        String firstEvents(int number) {
+            return nextEvent(number);
         }
 
         @Override
-        String more(int number) {
+        String nextEvent(int number) {
             return chunk("{\"role\":\"assistant\",\"content\":\"" + number + "\"}", "null");
         }
 
         @Override
-        String end() {
+        String lastEvents() {
             return chunk("{}", "\"stop\"") + "data: [DONE]\n\n";
         }
 
@@ -36,26 +36,26 @@ enum ModelFormat {
     },
     ANTHROPIC {
         @Override
-        String answer(int number) {
+        String response(int number) {
             return message("{\"type\": \"text\", \"text\": \"" + number + "\", \"citations\": null}", "\"end_turn\"");
         }
 
         @Override
-        String begin(int number) {
+        String firstEvents(int number) {
             return event("message_start", "\"message\":" + message("", "null"))
                     + event("content_block_start", "\"index\":0,\"content_block\":{\"type\":\"text\",\"text\":\"\"}")
-                    + more(number);
+                    + nextEvent(number);
         }
 
         @Override
-        String more(int number) {
+        String nextEvent(int number) {
             return event(
                     "content_block_delta",
                     "\"index\":0,\"delta\":{\"type\":\"text_delta\",\"text\":\"" + number + "\"}");
         }
 
         @Override
-        String end() {
+        String lastEvents() {
             String reason = "{\"stop_reason\":\"end_turn\",\"stop_sequence\":null}";
             return event("content_block_stop", "\"index\":0")
                     + event("message_delta", "\"delta\":" + reason + ",\"usage\":{\"output_tokens\":1}")
@@ -78,14 +78,11 @@ enum ModelFormat {
     }
 
     /** Returns a complete response. */
-    abstract String answer(int number);
+    abstract String response(int number);
 
-    /** Returns the first events of a stream. */
-    abstract String begin(int number);
+    abstract String firstEvents(int number);
 
-    /** Returns one further event. */
-    abstract String more(int number);
+    abstract String nextEvent(int number);
 
-    /** Returns the last events of a stream. */
-    abstract String end();
+    abstract String lastEvents();
 }

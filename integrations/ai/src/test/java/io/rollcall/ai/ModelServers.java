@@ -33,46 +33,46 @@ import org.jspecify.annotations.Nullable;
  * called.
  */
 public final class ModelServers implements AutoCloseable {
-    static final int PLACES = 2;
+    static final int DEFAULT_CAPACITY = 2;
     /** A failure in which the connection closes before the first byte of the response. */
     public static final int CRASH = 0;
 
     /** A request that a server received. */
-    public record Question(int server, Headers headers, String body) {
+    public record RecordedRequest(int server, Headers headers, String body) {
 
         String header(String name) {
             return String.valueOf(headers.getFirst(name));
         }
     }
 
-    public final List<Question> questions = new CopyOnWriteArrayList<>();
+    public final List<RecordedRequest> requests = new CopyOnWriteArrayList<>();
     /** The failures of the next requests, each a status or {@link #CRASH}. */
     public final Queue<Integer> failures = new ConcurrentLinkedQueue<>();
     /** The number of upcoming streams whose connection closes after the first bytes. */
-    public final AtomicInteger breaks = new AtomicInteger();
+    public final AtomicInteger streamsToTruncate = new AtomicInteger();
     /** Released when the client of an endless response disconnects. */
-    public final Semaphore abandoned = new Semaphore(0);
+    public final Semaphore disconnects = new Semaphore(0);
 
     /** The number of concurrent requests that a server accepts. */
-    public volatile int places = PLACES;
+    public volatile int capacity = DEFAULT_CAPACITY;
 
     /** The {@code Retry-After} header of rejections. */
     volatile @Nullable String retryAfter;
     /** Whether responses start only after {@link #finish}. */
-    volatile boolean late;
+    volatile boolean delayResponses;
     /** Whether the headers of a late response are sent immediately, as vLLM does. */
     volatile boolean headersFirst;
     /** Whether responses never end. */
     public volatile boolean endless;
     /** The number of the server that accepts requests but never responds. */
-    volatile int silent = -1;
+    volatile int unresponsiveServer = -1;
 
     /** The load report of each server. A JSON array is served at {@code /slots}, and other text at {@code /metrics}. */
     final Map<Integer, String> metrics = new ConcurrentHashMap<>();
     /** The servers whose metrics endpoints never respond. */
-    final Set<Integer> silentPages = ConcurrentHashMap.newKeySet();
+    final Set<Integer> unresponsiveMetrics = ConcurrentHashMap.newKeySet();
     /** The requests to the metrics endpoints. */
-    final List<Question> pages = new CopyOnWriteArrayList<>();
+    final List<RecordedRequest> metricsRequests = new CopyOnWriteArrayList<>();
 
     private final CountDownLatch finished = new CountDownLatch(1);
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -80,24 +80,24 @@ public final class ModelServers implements AutoCloseable {
     private final List<HttpServer> servers = new ArrayList<>();
 
     public static ModelServers start(int count) throws IOException {
-        ModelServers started = new ModelServers();
+        ModelServers result = new ModelServers();
         for (int i = 0; i < count; i++) {
-            started.add(i);
+            result.addServer(i);
         }
-        return started;
+        return result;
     }
 
-    private void add(int number) throws IOException {
+    private void addServer(int number) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        AtomicInteger busy = new AtomicInteger();
+        AtomicInteger activeRequests = new AtomicInteger();
         server.setExecutor(threads);
-        server.createContext("/metrics", exchange -> page(exchange, number));
-        server.createContext("/slots", exchange -> page(exchange, number));
+        server.createContext("/metrics", exchange -> serveMetrics(exchange, number));
+        server.createContext("/slots", exchange -> serveMetrics(exchange, number));
         server.createContext("/", exchange -> {
             try (exchange) {
-                respond(exchange, number, busy.incrementAndGet());
+                respond(exchange, number, activeRequests.incrementAndGet());
             } finally {
-                busy.decrementAndGet();
+                activeRequests.decrementAndGet();
             }
         });
         server.start();
@@ -128,42 +128,42 @@ public final class ModelServers implements AutoCloseable {
         finished.countDown();
     }
 
-    private void page(HttpExchange exchange, int number) throws IOException {
+    private void serveMetrics(HttpExchange exchange, int number) throws IOException {
         String path = exchange.getRequestURI().getPath();
-        pages.add(new Question(number, exchange.getRequestHeaders(), path));
-        if (silentPages.contains(number)) {
+        metricsRequests.add(new RecordedRequest(number, exchange.getRequestHeaders(), path));
+        if (unresponsiveMetrics.contains(number)) {
             await(closed);
         }
-        String page = metrics.get(number);
-        if (page != null && page.startsWith("[") != path.equals("/slots")) {
-            page = null;
+        String report = metrics.get(number);
+        if (report != null && report.startsWith("[") != path.equals("/slots")) {
+            report = null;
         }
-        try (OutputStream out = begin(exchange, page == null ? 404 : 200, "text/plain", 0)) {
-            write(out, page == null ? "" : page);
+        try (OutputStream out = sendHeaders(exchange, report == null ? 404 : 200, "text/plain", 0)) {
+            write(out, report == null ? "" : report);
         }
     }
 
-    private void respond(HttpExchange exchange, int number, int busy) throws IOException {
+    private void respond(HttpExchange exchange, int number, int activeRequests) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-        questions.add(new Question(number, exchange.getRequestHeaders(), body));
+        requests.add(new RecordedRequest(number, exchange.getRequestHeaders(), body));
         String path = exchange.getRequestURI().getPath();
         if (path.endsWith("/")) {
             redirect(exchange, path.substring(0, path.length() - 1));
             return;
         }
-        if (number == silent) {
+        if (number == unresponsiveServer) {
             await(closed);
         }
         ModelFormat format = ModelFormat.of(path);
-        Integer failure = busy > places ? Integer.valueOf(429) : failures.poll();
+        Integer failure = activeRequests > capacity ? Integer.valueOf(429) : failures.poll();
         if (failure != null && failure != CRASH) {
-            refuse(exchange, failure);
+            reject(exchange, failure);
         } else if (failure != null) {
             exchange.close();
         } else if (body.replace(" ", "").contains("\"stream\":true")) {
-            stream(exchange, format, number);
+            sendStream(exchange, format, number);
         } else {
-            answer(exchange, format.answer(number));
+            sendResponse(exchange, format.response(number));
         }
     }
 
@@ -179,48 +179,49 @@ public final class ModelServers implements AutoCloseable {
         return "127.0.0.1:" + servers.get(server).getAddress().getPort();
     }
 
-    private void refuse(HttpExchange exchange, int refusal) throws IOException {
+    private void reject(HttpExchange exchange, int status) throws IOException {
         if (retryAfter != null) {
             exchange.getResponseHeaders().set("Retry-After", retryAfter);
         }
-        try (OutputStream out = begin(exchange, refusal, "application/json", 0)) {
+        try (OutputStream out = sendHeaders(exchange, status, "application/json", 0)) {
             write(out, "{\"error\":{\"message\":\"full\"}}");
         }
     }
 
-    private void stream(HttpExchange exchange, ModelFormat format, int number) throws IOException {
-        if (late && !headersFirst) {
+    private void sendStream(HttpExchange exchange, ModelFormat format, int number) throws IOException {
+        if (delayResponses && !headersFirst) {
             await(finished);
         }
-        boolean breaks = this.breaks.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
+        boolean truncate = this.streamsToTruncate.getAndUpdate(count -> Math.max(0, count - 1)) > 0;
         // The connection closes because the body is shorter than its declared length.
-        try (OutputStream out = begin(exchange, 200, "text/event-stream", breaks ? Long.MAX_VALUE : 0)) {
-            if (late && headersFirst) {
+        try (OutputStream out = sendHeaders(exchange, 200, "text/event-stream", truncate ? Long.MAX_VALUE : 0)) {
+            if (delayResponses && headersFirst) {
                 await(finished);
             }
-            write(out, format.begin(number));
+            write(out, format.firstEvents(number));
             if (endless) {
-                writeUntilNobodyReads(out, format.more(number));
-            } else if (!breaks) {
+                writeUntilDisconnected(out, format.nextEvent(number));
+            } else if (!truncate) {
                 await(finished);
-                write(out, format.end());
+                write(out, format.lastEvents());
             }
         }
     }
 
-    private void answer(HttpExchange exchange, String answer) throws IOException {
-        if (late || endless) {
+    private void sendResponse(HttpExchange exchange, String body) throws IOException {
+        if (delayResponses || endless) {
             await(finished);
         }
-        try (OutputStream out = begin(exchange, 200, "application/json", 0)) {
+        try (OutputStream out = sendHeaders(exchange, 200, "application/json", 0)) {
             if (endless) {
-                writeUntilNobodyReads(out, " ");
+                writeUntilDisconnected(out, " ");
             }
-            write(out, answer);
+            write(out, body);
         }
     }
 
-    private static OutputStream begin(HttpExchange exchange, int status, String type, long length) throws IOException {
+    private static OutputStream sendHeaders(HttpExchange exchange, int status, String type, long length)
+            throws IOException {
         exchange.getResponseHeaders().set("Content-Type", type);
         exchange.sendResponseHeaders(status, length);
         OutputStream body = exchange.getResponseBody();
@@ -236,13 +237,13 @@ public final class ModelServers implements AutoCloseable {
         }
     }
 
-    private void writeUntilNobodyReads(OutputStream out, String text) throws IOException {
+    private void writeUntilDisconnected(OutputStream out, String text) throws IOException {
         try {
             while (true) {
                 write(out, text.repeat(100));
             }
         } finally {
-            abandoned.release();
+            disconnects.release();
         }
     }
 

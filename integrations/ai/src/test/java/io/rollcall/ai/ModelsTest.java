@@ -45,21 +45,21 @@ class ModelsTest {
 
     @Test
     void conversationStaysWithItsServer() {
-        Set<String> answers = new HashSet<>();
-        ChatCompletionCreateParams.Builder talk = Chat.question("hello");
+        Set<String> responses = new HashSet<>();
+        ChatCompletionCreateParams.Builder conversation = Chat.request("hello");
         for (int turn = 0; turn < 10; turn++) {
-            String answer = Chat.ask(ai, talk.build());
-            answers.add(answer);
-            talk.addSystemMessage(answer).addUserMessage("turn " + turn);
+            String response = Chat.send(ai, conversation.build());
+            responses.add(response);
+            conversation.addSystemMessage(response).addUserMessage("turn " + turn);
         }
 
-        assertThat(answers).hasSize(1);
+        assertThat(responses).hasSize(1);
     }
 
     @Test
     void doesNotReadStreamedBodyForKey() throws IOException {
         Buffer stream = new Buffer().writeUtf8("{'model': 'm', 'messages': []}".replace('\'', '"'));
-        Request question = new Request.Builder()
+        Request request = new Request.Builder()
                 .url("http://llama/v1/chat/completions")
                 .post(new RequestBody() {
                     @Override
@@ -74,92 +74,93 @@ class ModelsTest {
                 })
                 .build();
 
-        Models.httpClient(rollcall).newCall(question).execute().close();
+        Models.httpClient(rollcall).newCall(request).execute().close();
 
-        assertThat(servers.questions)
+        assertThat(servers.requests)
                 .singleElement()
-                .satisfies(sent -> assertThat(sent.body()).contains("messages"));
+                .satisfies(recordedRequest -> assertThat(recordedRequest.body()).contains("messages"));
     }
 
     @Test
     void conversationsUseAllServers() {
-        Set<String> answers = new HashSet<>();
-        for (int talk = 0; talk < 50; talk++) {
-            answers.add(Chat.ask(ai, "talk " + talk));
+        Set<String> responses = new HashSet<>();
+        for (int conversation = 0; conversation < 50; conversation++) {
+            responses.add(Chat.send(ai, "talk " + conversation));
         }
 
-        assertThat(answers).hasSize(3);
+        assertThat(responses).hasSize(3);
     }
 
     @Test
     void noRequestFailsWhileAServerHasCapacity() {
-        assertThat(streamsAtOnce(3 * ModelServers.PLACES)).isEqualTo(3 * ModelServers.PLACES);
+        assertThat(openConcurrentStreams(3 * ModelServers.DEFAULT_CAPACITY))
+                .isEqualTo(3 * ModelServers.DEFAULT_CAPACITY);
     }
 
-    /** Opens {@code wanted} concurrent streams with identical requests, and returns how many of them succeed. */
-    private int streamsAtOnce(int wanted) {
-        if (wanted == 0) {
+    /** Opens {@code count} concurrent streams with identical requests, and returns how many of them succeed. */
+    private int openConcurrentStreams(int count) {
+        if (count == 0) {
             return 0;
         }
-        try (StreamResponse<ChatCompletionChunk> answer = ai.chat()
+        try (StreamResponse<ChatCompletionChunk> response = ai.chat()
                 .completions()
-                .createStreaming(Chat.question("everybody asks this").build())) {
-            return (int) answer.stream().limit(1).count() + streamsAtOnce(wanted - 1);
+                .createStreaming(Chat.request("everybody asks this").build())) {
+            return (int) response.stream().limit(1).count() + openConcurrentStreams(count - 1);
         }
     }
 
     @Test
-    void streamIsBusyUntilItsLastByte() {
-        String home = Chat.ask(ai, "hello");
-        try (StreamResponse<ChatCompletionChunk> answer =
-                ai.chat().completions().createStreaming(Chat.question("hello").build())) {
-            Iterator<ChatCompletionChunk> chunks = answer.stream().iterator();
-            assertThat(Chat.text(chunks.next())).isEqualTo(home);
-            assertThat(Chat.ask(ai, "hello")).isNotEqualTo(home);
+    void countsStreamAsInFlightUntilLastByte() {
+        String firstServer = Chat.send(ai, "hello");
+        try (StreamResponse<ChatCompletionChunk> response =
+                ai.chat().completions().createStreaming(Chat.request("hello").build())) {
+            Iterator<ChatCompletionChunk> chunks = response.stream().iterator();
+            assertThat(Chat.text(chunks.next())).isEqualTo(firstServer);
+            assertThat(Chat.send(ai, "hello")).isNotEqualTo(firstServer);
             servers.finish();
             chunks.forEachRemaining(chunk -> {});
         }
-        assertThat(Chat.ask(ai, "hello")).isEqualTo(home);
+        assertThat(Chat.send(ai, "hello")).isEqualTo(firstServer);
     }
 
     @Test
     void retriesRequestThatFailsBeforeFirstByte() {
         servers.failures.add(ModelServers.CRASH);
 
-        Chat.ask(Chat.client(rollcall).maxRetries(0).build(), "hello");
+        Chat.send(Chat.client(rollcall).maxRetries(0).build(), "hello");
 
-        assertThat(servers.questions)
+        assertThat(servers.requests)
                 .hasSize(2)
-                .extracting(ModelServers.Question::server)
+                .extracting(ModelServers.RecordedRequest::server)
                 .doesNotHaveDuplicates();
     }
 
     @Test
-    void attemptsOfTheSdkDoNotMultiplyThoseOfRollcall() {
+    void doesNotMultiplyRetriesWithVendorSdk() {
         servers.failures.addAll(Collections.nCopies(100, 502));
 
-        assertThatThrownBy(() -> Chat.ask(ai, "hello")).isInstanceOf(OpenAIException.class);
+        assertThatThrownBy(() -> Chat.send(ai, "hello")).isInstanceOf(OpenAIException.class);
 
-        assertThat(servers.questions).hasSize(3);
+        assertThat(servers.requests).hasSize(3);
     }
 
     @Test
     void doesNotRetryRetriesOfVendorSdk() {
         servers.failures.addAll(Collections.nCopies(100, ModelServers.CRASH));
 
-        assertThatThrownBy(() -> Chat.ask(Chat.client(rollcall).maxRetries(1).build(), "hello"))
+        assertThatThrownBy(() -> Chat.send(Chat.client(rollcall).maxRetries(1).build(), "hello"))
                 .isInstanceOf(OpenAIException.class);
 
-        assertThat(servers.questions).hasSize(5 + 1); // Rollcall's attempts, and one retry of the SDK.
+        assertThat(servers.requests).hasSize(5 + 1); // Rollcall's attempts, and one retry of the SDK.
     }
 
     @Test
     void appliesTimeoutOfVendorSdk() {
-        Chat.ask(ai, "hello");
-        Chat.ask(Chat.client(rollcall).timeout(Duration.ofMinutes(1)).build(), "hello");
+        Chat.send(ai, "hello");
+        Chat.send(Chat.client(rollcall).timeout(Duration.ofMinutes(1)).build(), "hello");
 
-        assertThat(servers.questions)
-                .extracting(question -> question.header("X-Stainless-Read-Timeout"))
+        assertThat(servers.requests)
+                .extracting(request -> request.header("X-Stainless-Read-Timeout"))
                 .containsExactly("600", "60");
     }
 
@@ -167,26 +168,27 @@ class ModelsTest {
     void keepsHostHeaderThatCallerSet() throws IOException {
         post("http://llama/v1/chat/completions", "Host", "models.example.org");
 
-        assertThat(servers.questions)
+        assertThat(servers.requests)
                 .singleElement()
-                .satisfies(sent -> assertThat(sent.header("Host")).isEqualTo("models.example.org"));
+                .satisfies(recordedRequest ->
+                        assertThat(recordedRequest.header("Host")).isEqualTo("models.example.org"));
     }
 
     @Test
     void keepsApiKeyWhenServerRedirectsToItself() throws IOException {
         post("http://llama/v1/chat/completions/", "Authorization", "Bearer key");
 
-        assertThat(servers.questions)
-                .extracting(sent -> sent.header("Authorization"))
+        assertThat(servers.requests)
+                .extracting(recordedRequest -> recordedRequest.header("Authorization"))
                 .containsExactly("Bearer key", "Bearer key");
     }
 
     private void post(String url, String header, String value) throws IOException {
-        String question = "{'model': 'm', 'messages': []}".replace('\'', '"');
+        String body = "{'model': 'm', 'messages': []}".replace('\'', '"');
         Request request = new Request.Builder()
                 .url(url)
                 .header(header, value)
-                .post(RequestBody.create(question, MediaType.get("application/json")))
+                .post(RequestBody.create(body, MediaType.get("application/json")))
                 .build();
         Models.httpClient(rollcall).newCall(request).execute().close();
     }

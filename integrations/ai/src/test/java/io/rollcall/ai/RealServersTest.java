@@ -1,5 +1,6 @@
 package io.rollcall.ai;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,7 +19,6 @@ import io.rollcall.testing.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,26 +46,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class RealServersTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final OkHttpClient DIRECT =
-            new OkHttpClient.Builder().readTimeout(PATIENCE).build();
+    private static final OkHttpClient DIRECT_CLIENT =
+            new OkHttpClient.Builder().readTimeout(AWAIT_TIMEOUT).build();
 
     @TempDir
     private Path folder;
 
     private final List<ServerProcess> processes = new ArrayList<>();
     private final List<String> addresses = new ArrayList<>();
-    private final List<String> asked = new CopyOnWriteArrayList<>();
+    private final List<String> calledServers = new CopyOnWriteArrayList<>();
     private final ExecutorService callers = Executors.newCachedThreadPool();
-    private volatile boolean isOver;
-    private @Nullable Rollcall open;
+    private volatile boolean stopped;
+    private @Nullable Rollcall openRollcall;
 
     @AfterEach
     void stop() {
-        isOver = true;
+        stopped = true;
         callers.shutdownNow();
-        if (open != null) {
-            open.close();
+        if (openRollcall != null) {
+            openRollcall.close();
         }
         processes.forEach(ServerProcess::close);
     }
@@ -89,7 +88,7 @@ class RealServersTest {
         }
         for (int i = 0; i < 3; i++) {
             String address = addresses.get(i);
-            processes.get(i).awaitReady(() -> answers(address, "/health"));
+            processes.get(i).awaitReady(() -> responds(address, "/health"));
         }
     }
 
@@ -98,77 +97,77 @@ class RealServersTest {
         process.launch();
     }
 
-    private static boolean answers(String address, String path) throws IOException {
+    private static boolean responds(String address, String path) throws IOException {
         Request request = new Request.Builder().url("http://" + address + path).build();
-        try (Response response = DIRECT.newCall(request).execute()) {
+        try (Response response = DIRECT_CLIENT.newCall(request).execute()) {
             return response.isSuccessful();
         }
     }
 
     private Rollcall connect() {
-        Rollcall connected = Rollcall.builder()
+        Rollcall rollcall = Rollcall.builder()
                 .registry("static:llama=" + String.join(",", addresses))
                 .service("llama", Models.policy())
                 .listener(new RollcallListener() {
                     @Override
                     public void onCallAttempt(CallAttemptEvent event) {
-                        asked.add(event.instance().authority());
+                        calledServers.add(event.instance().authority());
                     }
                 })
                 .build();
-        open = connected;
-        return connected;
+        openRollcall = rollcall;
+        return rollcall;
     }
 
     /** Sends the given number of different requests concurrently, and waits for the responses. */
-    private void ask(OpenAIClient ai, int questions) {
-        List<CompletableFuture<Void>> answers = IntStream.range(0, questions)
+    private void sendPrompts(OpenAIClient ai, int count) {
+        List<CompletableFuture<Void>> responses = IntStream.range(0, count)
                 .mapToObj(i ->
-                        Chat.question("question " + i).maxCompletionTokens(20).build())
-                .map(question ->
-                        CompletableFuture.runAsync(() -> ai.chat().completions().create(question), callers))
+                        Chat.request("question " + i).maxCompletionTokens(20).build())
+                .map(request ->
+                        CompletableFuture.runAsync(() -> ai.chat().completions().create(request), callers))
                 .toList();
-        assertThat(answers).allSatisfy(answer -> assertThat(answer).succeedsWithin(PATIENCE));
+        assertThat(responses).allSatisfy(response -> assertThat(response).succeedsWithin(AWAIT_TIMEOUT));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"--metrics", "--slots"})
-    void skipsServerWithQueueOfOtherCallers(String page) throws IOException {
-        startLlamas(page);
+    void skipsServerWithQueueOfOtherCallers(String endpointOption) throws IOException {
+        startLlamas(endpointOption);
         Rollcall rollcall = connect();
         OpenAIClient ai = Chat.client(rollcall).build();
-        ask(ai, 1);
+        sendPrompts(ai, 1);
         DiscoveredService llama = rollcall.service("llama");
-        String full = addresses.get(0);
-        IntStream.range(0, 20).forEach(i -> callers.execute(() -> occupy(full)));
-        await().atMost(PATIENCE)
+        String busyServer = addresses.get(0);
+        IntStream.range(0, 20).forEach(i -> callers.execute(() -> keepBusy(busyServer)));
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> IntStream.range(0, 100)
                         .mapToObj(i -> llama.choose(RequestContext.keyed("key " + i)))
-                        .noneMatch(server -> server.authority().equals(full)));
+                        .noneMatch(server -> server.authority().equals(busyServer)));
 
-        assertPassedOver(full, ai);
+        assertSkipped(busyServer, ai);
         rollcall.close();
-        assertPassedOver(full, Chat.client(connect()).build()); // This client has no load reports yet.
+        assertSkipped(busyServer, Chat.client(connect()).build()); // This client has no load reports yet.
     }
 
-    private void assertPassedOver(String full, OpenAIClient ai) {
-        asked.clear();
+    private void assertSkipped(String busyServer, OpenAIClient ai) {
+        calledServers.clear();
         for (int i = 0; i < 6; i++) {
-            ask(ai, 4);
+            sendPrompts(ai, 4);
         }
-        assertThat(asked).hasSize(24).filteredOn(full::equals).hasSizeLessThan(3);
+        assertThat(calledServers).hasSize(24).filteredOn(busyServer::equals).hasSizeLessThan(3);
     }
 
     /** Keeps a server busy with consecutive long requests. */
-    private void occupy(String address) {
-        String question = "{'model': 'm', 'ignore_eos': true, 'messages': [{'role': 'user', 'content': 'hello'}]}";
+    private void keepBusy(String address) {
+        String body = "{'model': 'm', 'ignore_eos': true, 'messages': [{'role': 'user', 'content': 'hello'}]}";
         Request request = new Request.Builder()
                 .url("http://" + address + "/v1/chat/completions")
-                .post(RequestBody.create(question.replace('\'', '"'), MediaType.get("application/json")))
+                .post(RequestBody.create(body.replace('\'', '"'), MediaType.get("application/json")))
                 .build();
-        while (!isOver) {
+        while (!stopped) {
             try {
-                DIRECT.newCall(request).execute().close();
+                DIRECT_CLIENT.newCall(request).execute().close();
             } catch (IOException e) {
                 // The request timed out, or the test has ended.
             }
@@ -176,26 +175,26 @@ class RealServersTest {
     }
 
     @Test
-    void turnsFindTheirConversationInTheCache() throws IOException {
+    void hitsPrefixCacheOnLaterTurns() throws IOException {
         startLlamas();
         OpenAIClient ai = Chat.client(connect()).build();
-        List<Long> known = new ArrayList<>();
-        List<ChatCompletionCreateParams.Builder> talks = IntStream.range(0, 6)
-                .mapToObj(i -> Chat.question((i + " ").repeat(500)).maxCompletionTokens(20))
+        List<Long> cachedTokens = new ArrayList<>();
+        List<ChatCompletionCreateParams.Builder> conversations = IntStream.range(0, 6)
+                .mapToObj(i -> Chat.request((i + " ").repeat(500)).maxCompletionTokens(20))
                 .toList();
 
         for (int turn = 0; turn < 4; turn++) {
-            for (ChatCompletionCreateParams.Builder talk : talks) {
-                ChatCompletion answer = ai.chat().completions().create(talk.build());
-                known.add(answer.usage()
+            for (ChatCompletionCreateParams.Builder conversation : conversations) {
+                ChatCompletion response = ai.chat().completions().create(conversation.build());
+                cachedTokens.add(response.usage()
                         .flatMap(CompletionUsage::promptTokensDetails)
                         .flatMap(CompletionUsage.PromptTokensDetails::cachedTokens)
                         .orElse(0L));
-                talk.addMessage(answer.choices().get(0).message()).addUserMessage("turn " + turn);
+                conversation.addMessage(response.choices().get(0).message()).addUserMessage("turn " + turn);
             }
         }
 
-        assertThat(known.subList(talks.size(), known.size()))
+        assertThat(cachedTokens.subList(conversations.size(), cachedTokens.size()))
                 .hasSize(18)
                 .filteredOn(tokens -> tokens >= 1_000)
                 .hasSizeGreaterThan(11);
@@ -208,13 +207,13 @@ class RealServersTest {
         TinyModel.write(folder.resolve("tiny.gguf"));
         Path file = Files.writeString(folder.resolve("Modelfile"), "FROM ./tiny.gguf\nPARAMETER num_thread 1\n");
         try (ChildProcess server = ollama(address, "serve")) {
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> answers(address, "/api/version"));
+            await().atMost(AWAIT_TIMEOUT).ignoreExceptions().until(() -> responds(address, "/api/version"));
             try (ChildProcess create = ollama(address, "create", "m", "-f", file.toString())) {
                 assertThat(create.awaitExit()).as("%s", create.lines()).isZero();
             }
             addresses.add(address);
 
-            ask(Chat.client(connect()).build(), 8);
+            sendPrompts(Chat.client(connect()).build(), 8);
 
             assertThat(server.isAlive()).isTrue();
         }

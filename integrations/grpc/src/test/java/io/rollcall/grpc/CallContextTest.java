@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class CallContextTest {
 
     @Test
-    void metadataAndPathLeadToRoutes() throws Exception {
+    void routesByMetadataAndPath() throws Exception {
         try (GreeterFleet fleet = new GreeterFleet(builder -> builder.service(
                 "greeter",
                 policy -> policy.route(Route.when(attribute("x-canary").is("true"))
@@ -32,35 +32,37 @@ class CallContextTest {
                         // machine.
                         .route(Route.when(attribute(RequestContext.PATH).is("/greeter.Greeter/Greet"))
                                 .to(version("1.x")))))) {
-            fleet.server("old", instance -> instance.version("1.0.0"));
-            fleet.server("new", instance -> instance.version("2.0.0"));
+            fleet.startServer("old", instance -> instance.version("1.0.0"));
+            fleet.startServer("new", instance -> instance.version("2.0.0"));
             Metadata canary = new Metadata();
             canary.put(Metadata.Key.of("X-Canary", Metadata.ASCII_STRING_MARSHALLER), "true");
             ManagedChannel channel = fleet.channel();
-            Channel canaries = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(canary));
+            Channel canaryChannel =
+                    ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(canary));
 
             assertThat(call(channel, 10)).containsOnlyKeys("old");
-            assertThat(call(canaries, 10)).containsOnlyKeys("new");
+            assertThat(call(canaryChannel, 10)).containsOnlyKeys("new");
         }
     }
 
     @Test
-    void aKeyKeepsACallerWithItsInstance() throws Exception {
+    void sendsSameKeyToSameInstance() throws Exception {
         try (GreeterFleet fleet =
                 new GreeterFleet(builder -> builder.defaultPolicy(policy -> policy.strategy(Strategies.ringHash())))) {
-            fleet.server("a");
-            fleet.server("b");
-            fleet.server("c");
+            fleet.startServer("a");
+            fleet.startServer("b");
+            fleet.startServer("c");
             ManagedChannel channel = fleet.channel();
-            CallOptions ofUser = CallOptions.DEFAULT.withOption(RollcallGrpc.CONTEXT, RequestContext.keyed("user-7"));
-            greetAs(channel, ofUser);
+            CallOptions userOptions =
+                    CallOptions.DEFAULT.withOption(RollcallGrpc.CONTEXT, RequestContext.keyed("user-7"));
+            greetAs(channel, userOptions);
 
-            Set<String> answered = new HashSet<>();
+            Set<String> responders = new HashSet<>();
             for (int i = 0; i < 20; i++) {
-                answered.add(greetAs(channel, ofUser));
+                responders.add(greetAs(channel, userOptions));
             }
 
-            assertThat(answered).hasSize(1);
+            assertThat(responders).hasSize(1);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.grpc;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,58 +26,57 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cancels a call at each stage. A channel has no bulkhead, and a deadline takes the place of the attempt timeout. */
 class ChannelCancellationTest {
-    private static final Duration SOON = Duration.ofMinutes(1);
 
     private final MockRegistry registry =
             MockRegistry.builder().ttl(Duration.ofHours(1)).start();
-    private final TcpProxy toRegistry = TcpProxy.to(registry.uri());
-    private final GreeterFleet fleet = new GreeterFleet(toRegistry.uri(), builder -> {});
+    private final TcpProxy registryProxy = TcpProxy.to(registry.uri());
+    private final GreeterFleet fleet = new GreeterFleet(registryProxy.uri(), builder -> {});
     private final GreeterServer server = fleet.add(GreeterServer.start("a"));
-    private final TcpProxy toServer = TcpProxy.to(new InetSocketAddress("127.0.0.1", server.port()));
-    private final List<ServerCallStreamObserver<String>> served = new CopyOnWriteArrayList<>();
+    private final TcpProxy serverProxy = TcpProxy.to(new InetSocketAddress("127.0.0.1", server.port()));
+    private final List<ServerCallStreamObserver<String>> serverCalls = new CopyOnWriteArrayList<>();
     private final Progress progress = new Progress();
 
     ChannelCancellationTest() throws IOException {
-        registry.add("greeter", toServer.uri().toString());
-        server.answering("wait", response -> served.add((ServerCallStreamObserver<String>) response));
+        registry.add("greeter", serverProxy.uri().toString());
+        server.onRequest("wait", response -> serverCalls.add((ServerCallStreamObserver<String>) response));
     }
 
     @AfterEach
     void stop() {
         fleet.close();
-        toServer.close();
-        toRegistry.close();
+        serverProxy.close();
+        registryProxy.close();
         registry.close();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void callThatIsCancelledDuringLookupOrConnectIsNeverSent(boolean duringLookup) {
-        TcpProxy stalled = duringLookup ? toRegistry : toServer;
-        stalled.stall();
+        TcpProxy stalledProxy = duringLookup ? registryProxy : serverProxy;
+        stalledProxy.stall();
         ManagedChannel channel = fleet.channel();
         ClientCall<String, String> call = send(channel, CallOptions.DEFAULT, "wait");
-        await().until(() -> stalled.connections() > 0);
+        await().until(() -> stalledProxy.connections() > 0);
 
         cancel(call);
-        stalled.heal();
+        stalledProxy.heal();
 
         assertReleased(channel);
-        assertThat(served).isEmpty();
+        assertThat(serverCalls).isEmpty();
     }
 
     @Test
     void releasesCallThatIsCancelledWhileSending() {
         ManagedChannel channel = fleet.channel();
         GreeterServer.greet(channel);
-        toServer.stallRequests();
+        serverProxy.stallRequests();
         ClientCall<String, String> call = send(channel, CallOptions.DEFAULT, "x".repeat(3 << 20));
         awaitInFlight(1);
 
         call.cancel("enough", null);
-        toServer.heal();
+        serverProxy.heal();
 
-        assertThat(progress.closed).succeedsWithin(SOON).isEqualTo(Status.Code.CANCELLED);
+        assertThat(progress.closed).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(Status.Code.CANCELLED);
         assertReleased(channel);
     }
 
@@ -85,19 +85,19 @@ class ChannelCancellationTest {
     void serverSeesCancellationAfter(String stage) {
         ManagedChannel channel = fleet.channel();
         ClientCall<String, String> call = send(channel, CallOptions.DEFAULT, "wait");
-        await().until(() -> !served.isEmpty());
+        await().until(() -> !serverCalls.isEmpty());
         if (!stage.equals("request")) {
-            served.get(0).onNext("first");
-            assertThat(progress.headers).succeedsWithin(SOON);
+            serverCalls.get(0).onNext("first");
+            assertThat(progress.headers).succeedsWithin(AWAIT_TIMEOUT);
         }
         if (stage.equals("message")) {
             call.request(1);
-            assertThat(progress.message).succeedsWithin(SOON);
+            assertThat(progress.message).succeedsWithin(AWAIT_TIMEOUT);
         }
 
         cancel(call);
 
-        await().until(served.get(0)::isCancelled);
+        await().until(serverCalls.get(0)::isCancelled);
         assertReleased(channel);
         assertThat(fleet.outcomes).allMatch(outcome -> outcome.matches(".* (SUCCESS|CANCELLED)"));
     }
@@ -107,17 +107,17 @@ class ChannelCancellationTest {
         ManagedChannel channel =
                 fleet.channel(builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE")));
         ClientCall<String, String> call = send(channel, CallOptions.DEFAULT, "wait");
-        await().until(() -> !served.isEmpty());
+        await().until(() -> !serverCalls.isEmpty());
         Metadata pushback = new Metadata();
         pushback.put(Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER), "200000");
-        served.get(0).onError(Status.UNAVAILABLE.asException(pushback));
+        serverCalls.get(0).onError(Status.UNAVAILABLE.asException(pushback));
         await().until(() -> !fleet.outcomes.isEmpty());
         awaitInFlight(1); // gRPC picks the instance of the retry before the delay.
 
         cancel(call);
 
         assertReleased(channel);
-        assertThat(served).hasSize(1);
+        assertThat(serverCalls).hasSize(1);
     }
 
     @Test
@@ -127,8 +127,8 @@ class ChannelCancellationTest {
 
         send(channel, CallOptions.DEFAULT.withDeadlineAfter(200, TimeUnit.MILLISECONDS), "wait");
 
-        assertThat(progress.closed).succeedsWithin(SOON).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-        await().until(() -> served.stream().allMatch(ServerCallStreamObserver::isCancelled));
+        assertThat(progress.closed).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+        await().until(() -> serverCalls.stream().allMatch(ServerCallStreamObserver::isCancelled));
         assertReleased(channel);
     }
 
@@ -142,7 +142,7 @@ class ChannelCancellationTest {
 
     private void cancel(ClientCall<String, String> call) {
         call.cancel("enough", null);
-        assertThat(progress.closed).succeedsWithin(SOON).isEqualTo(Status.Code.CANCELLED);
+        assertThat(progress.closed).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(Status.Code.CANCELLED);
     }
 
     private void assertReleased(ManagedChannel channel) {
@@ -162,13 +162,13 @@ class ChannelCancellationTest {
         final CompletableFuture<Status.Code> closed = new CompletableFuture<>();
 
         @Override
-        public void onHeaders(Metadata received) {
-            headers.complete(received);
+        public void onHeaders(Metadata metadata) {
+            headers.complete(metadata);
         }
 
         @Override
-        public void onMessage(String received) {
-            message.complete(received);
+        public void onMessage(String response) {
+            message.complete(response);
         }
 
         @Override

@@ -43,15 +43,15 @@ class ChannelTest {
 
     @Test
     void callsGoToAllInstances() throws Exception {
-        fleet.server("a");
-        fleet.server("b");
-        fleet.server("c");
+        fleet.startServer("a");
+        fleet.startServer("b");
+        fleet.startServer("c");
 
         callAll(fleet.channel(), "a", "b", "c");
     }
 
     @Test
-    void theFirstCallWaitsForTheFirstList() throws Exception {
+    void waitsForFirstLookupOnFirstCall() throws Exception {
         GreeterServer server = fleet.add(GreeterServer.start("a"));
         server.register(fleet.rollcall).awaitUp(Duration.ofMinutes(1));
 
@@ -60,34 +60,34 @@ class ChannelTest {
 
     @Test
     void callsNewInstanceImmediately() throws Exception {
-        fleet.server("a");
+        fleet.startServer("a");
         ManagedChannel channel = fleet.channel();
         call(channel, 10);
 
-        fleet.server("b");
+        fleet.startServer("b");
 
         await().until(() -> greet(channel).equals("b"));
     }
 
     @Test
-    void callsDoNotNoticeAKilledInstanceIfTheyMayBeRepeated() throws Exception {
-        GreeterServer killed = fleet.server("a");
-        fleet.server("b");
+    void hidesKilledInstanceIfRetriesAreEnabled() throws Exception {
+        GreeterServer killedServer = fleet.startServer("a");
+        fleet.startServer("b");
         ManagedChannel channel = fleet.channel(
                 builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE", "CANCELLED")));
         callAll(channel, "a", "b");
 
-        killed.close();
+        killedServer.close();
 
         assertThat(call(channel, 100)).containsOnlyKeys("b");
     }
 
     @Test
-    void rollcallLearnsThatAnInstanceCannotBeReached() throws Exception {
-        GreeterServer killed = fleet.server("a");
-        fleet.server("b");
-        fleet.server("c");
-        killed.close();
+    void reportsUnreachableInstance() throws Exception {
+        GreeterServer killedServer = fleet.startServer("a");
+        fleet.startServer("b");
+        fleet.startServer("c");
+        killedServer.close();
 
         call(fleet.channel(), 40);
 
@@ -98,8 +98,8 @@ class ChannelTest {
 
     /** Otherwise the first calls would try each unknown host in turn. */
     @Test
-    void rollcallLearnsOfHostsThatDnsDoesNotKnowBeforeACallTriesThem() throws Exception {
-        fleet.server("a");
+    void reportsUnresolvableHostsBeforeCallsTryThem() throws Exception {
+        fleet.startServer("a");
         for (int i = 0; i < 30; i++) {
             fleet.rollcall.register(ServiceInstance.named("greeter")
                     .host("no-such-host-" + i + ".invalid")
@@ -117,40 +117,40 @@ class ChannelTest {
     }
 
     @Test
-    void anInstanceThatReturnsIsCalledAgainWithoutTheBackoffOfGrpc() throws Exception {
-        GreeterServer killed = fleet.server("a");
-        fleet.server("b");
+    void reconnectsToRestartedInstanceWithoutGrpcBackoff() throws Exception {
+        GreeterServer killedServer = fleet.startServer("a");
+        fleet.startServer("b");
         ManagedChannel channel = fleet.channel(
                 builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE", "CANCELLED")));
         call(channel, 20);
-        killed.close();
+        killedServer.close();
         call(channel, 20);
 
-        fleet.add(killed.again("a again"));
+        fleet.add(killedServer.restartAs("a again"));
 
         await().until(() -> greet(channel).equals("a again"));
     }
 
     @Test
-    void aDrainedInstanceKeepsItsStreamsAndGetsNoOthers() throws Exception {
+    void keepsStreamsButSendsNoNewCallsToDrainedInstance() throws Exception {
         GreeterServer server = fleet.add(GreeterServer.start("a"));
         Registration registration = server.register(fleet.rollcall);
         fleet.rollcall.service("greeter").awaitInstances(1, Duration.ofMinutes(1));
         ManagedChannel channel = fleet.channel();
-        Conversation conversation = Conversation.begin(channel);
-        assertThat(conversation.say("hello")).isEqualTo("a");
+        ChatStream conversation = ChatStream.open(channel);
+        assertThat(conversation.sendAndReceive("hello")).isEqualTo("a");
         assertThat(fleet.rollcall.service("greeter").explain().toString()).contains("1 in flight");
-        fleet.server("b");
+        fleet.startServer("b");
 
         registration.close();
         await().until(() -> fleet.rollcall.service("greeter").instances().size() == 1);
 
         assertThat(call(channel, 30)).containsOnlyKeys("b");
-        assertThat(conversation.say("still there?")).isEqualTo("a");
+        assertThat(conversation.sendAndReceive("still there?")).isEqualTo("a");
     }
 
     @Test
-    void withoutInstancesCallsFailUntilThereIsOne() throws Exception {
+    void failsCallsUntilServiceHasInstance() throws Exception {
         ManagedChannel channel = fleet.channel();
         assertThatThrownBy(() -> greet(channel))
                 .isInstanceOfSatisfying(
@@ -159,41 +159,41 @@ class ChannelTest {
                 .hasMessageContaining("greeter")
                 .hasNoCause(); // The stack trace of a cause would appear in the message of a call that waited until its
         // deadline.
-        CompletableFuture<String> waiting = CompletableFuture.supplyAsync(() -> ClientCalls.blockingUnaryCall(
+        CompletableFuture<String> pendingCall = CompletableFuture.supplyAsync(() -> ClientCalls.blockingUnaryCall(
                 channel, GreeterServer.GREET, CallOptions.DEFAULT.withWaitForReady(), "hello"));
 
-        fleet.server("a");
+        fleet.startServer("a");
 
-        assertThat(waiting.get(1, TimeUnit.MINUTES)).isEqualTo("a");
+        assertThat(pendingCall.get(1, TimeUnit.MINUTES)).isEqualTo("a");
         await().untilAsserted(() -> assertThat(greet(channel)).isEqualTo("a"));
     }
 
     @Test
     void failsFastUntilUnreachableInstanceRecovers() throws Exception {
-        GreeterServer killed = fleet.server("a");
-        killed.close();
+        GreeterServer killedServer = fleet.startServer("a");
+        killedServer.close();
         ManagedChannel channel = fleet.channel();
         assertThatThrownBy(() -> greet(channel)).hasMessageContaining("UNAVAILABLE");
 
-        fleet.add(killed.again("a again"));
+        fleet.add(killedServer.restartAs("a again"));
 
         await().ignoreExceptions().until(() -> greet(channel).equals("a again"));
     }
 
     /** Each of these keys always leads to the same instance. */
     @Test
-    void aHashFailsNoCallWhoseInstanceIsDeadOrStandsStill() throws Exception {
-        try (GreeterFleet hashed = new GreeterFleet(
+    void skipsDeadOrFrozenInstanceWithHashStrategy() throws Exception {
+        try (GreeterFleet hashFleet = new GreeterFleet(
                         builder -> builder.defaultPolicy(policy -> policy.strategy(Strategies.ringHash())));
-                ServerSocket still = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            hashed.server("a");
-            hashed.server("dead").close();
-            hashed.rollcall.register(ServiceInstance.named("greeter")
+                ServerSocket frozenServer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            hashFleet.startServer("a");
+            hashFleet.startServer("dead").close();
+            hashFleet.rollcall.register(ServiceInstance.named("greeter")
                     .host("127.0.0.1")
-                    .port(still.getLocalPort())
+                    .port(frozenServer.getLocalPort())
                     .build());
-            hashed.rollcall.service("greeter").awaitInstances(3, Duration.ofMinutes(1));
-            ManagedChannel channel = hashed.channel();
+            hashFleet.rollcall.service("greeter").awaitInstances(3, Duration.ofMinutes(1));
+            ManagedChannel channel = hashFleet.channel();
 
             assertThat(IntStream.range(0, 30)
                             .mapToObj(key -> CallOptions.DEFAULT
@@ -202,7 +202,7 @@ class ChannelTest {
                             .map(options ->
                                     ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, options, "hello")))
                     .containsOnly("a");
-            assertThat(hashed.outcomes).containsOnly("a SUCCESS", "dead CONNECTION_REFUSED");
+            assertThat(hashFleet.outcomes).containsOnly("a SUCCESS", "dead CONNECTION_REFUSED");
         }
     }
 
@@ -210,14 +210,14 @@ class ChannelTest {
     @Test
     @Tag("extended")
     void newChannelHandlesThousandsOfConcurrentCalls() throws Exception {
-        try (GreeterFleet hashed =
+        try (GreeterFleet hashFleet =
                 new GreeterFleet(builder -> builder.defaultPolicy(policy -> policy.strategy(Strategies.ringHash())))) {
-            GreeterServer server = hashed.add(GreeterServer.start("a"));
+            GreeterServer server = hashFleet.add(GreeterServer.start("a"));
             IntStream.range(0, 200)
                     .forEach(i -> server.register(
-                            hashed.rollcall, instance -> instance.id("i" + i).host("127.0.1." + (i + 1))));
-            hashed.rollcall.service("greeter").awaitInstances(200, Duration.ofMinutes(1));
-            ManagedChannel channel = hashed.channel();
+                            hashFleet.rollcall, instance -> instance.id("i" + i).host("127.0.1." + (i + 1))));
+            hashFleet.rollcall.service("greeter").awaitInstances(200, Duration.ofMinutes(1));
+            ManagedChannel channel = hashFleet.channel();
 
             List<Future<String>> calls = IntStream.range(0, 3_000)
                     .mapToObj(key -> CallOptions.DEFAULT
@@ -234,10 +234,10 @@ class ChannelTest {
     }
 
     @Test
-    void aServerThatIsNotServingGetsNoCallsIfTheChannelAsksForHealthChecks() throws Exception {
+    void skipsNotServingServerIfHealthChecksAreEnabled() throws Exception {
         HealthStatusManager health = new HealthStatusManager();
         health.setStatus("greeter.Greeter", ServingStatus.NOT_SERVING);
-        fleet.server("a");
+        fleet.startServer("a");
         fleet.add(GreeterServer.start("b", ServerBuilder.forPort(0).addService(health.getHealthService())))
                 .register(fleet.rollcall);
         fleet.rollcall.service("greeter").awaitInstances(2, Duration.ofMinutes(1));

@@ -31,7 +31,7 @@ class ClosedConnectionsTest {
     }
 
     @Test
-    void noCallFailsWhenServersEndOldConnections() throws Exception {
+    void failsNoCallWhenServersCloseOldConnections() throws Exception {
         for (String name : Set.of("a", "b")) {
             ServerBuilder<?> builder = ServerBuilder.forPort(0)
                     .maxConnectionAge(100, TimeUnit.MILLISECONDS)
@@ -51,8 +51,8 @@ class ClosedConnectionsTest {
     }
 
     @Test
-    void aChannelConnectsBeforeItsFirstCallIfAsked() throws Exception {
-        fleet.server("a");
+    void connectsBeforeFirstCallIfRequested() throws Exception {
+        fleet.startServer("a");
         ManagedChannel channel = fleet.channel();
 
         channel.getState(true);
@@ -62,12 +62,12 @@ class ClosedConnectionsTest {
 
     /** An exception would permanently break the channel. */
     @Test
-    void aStrategyThatNeedsACallsKeyMayFailWithoutACall() throws Exception {
-        try (GreeterFleet keyed =
-                new GreeterFleet(builder -> builder.defaultPolicy(policy -> policy.strategy(new Keyed())))) {
-            keyed.server("a");
-            keyed.server("b");
-            ManagedChannel channel = keyed.channel();
+    void survivesStrategyFailureWhenConnectingWithoutCall() throws Exception {
+        try (GreeterFleet keyedFleet =
+                new GreeterFleet(builder -> builder.defaultPolicy(policy -> policy.strategy(new KeyedStrategy())))) {
+            keyedFleet.startServer("a");
+            keyedFleet.startServer("b");
+            ManagedChannel channel = keyedFleet.channel();
             CallOptions options = CallOptions.DEFAULT.withOption(RollcallGrpc.CONTEXT, RequestContext.keyed("user-7"));
 
             channel.getState(true);
@@ -77,7 +77,7 @@ class ClosedConnectionsTest {
         }
     }
 
-    private record Keyed() implements Strategy {
+    private record KeyedStrategy() implements Strategy {
         @Override
         public String name() {
             return "keyed";
@@ -92,9 +92,9 @@ class ClosedConnectionsTest {
 
     @Test
     @Tag("extended")
-    void eachOfManyChannelsIsBalanced() throws Exception {
-        fleet.server("a");
-        fleet.server("b");
+    void balancesEachOfManyChannels() throws Exception {
+        fleet.startServer("a");
+        fleet.startServer("b");
 
         for (int i = 0; i < 50; i++) {
             GreeterFleet.callAll(fleet.channel(), "a", "b");

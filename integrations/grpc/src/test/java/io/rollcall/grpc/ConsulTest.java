@@ -21,36 +21,36 @@ import org.junit.jupiter.api.Test;
 /** Tests a changing set of instances with a real Consul server. */
 @Tag("process")
 class ConsulTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
     private static final int CALLERS = 4;
 
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
-    private final Set<String> answered = ConcurrentHashMap.newKeySet();
+    private final Set<String> responders = ConcurrentHashMap.newKeySet();
 
     @Test
     void noCallFailsWhileServersAreKilledDrainedAndAdded() throws Exception {
         ExecutorService callers = Executors.newFixedThreadPool(CALLERS);
         try (ConsulAgent consul = ConsulAgent.inMemory();
                 GreeterFleet fleet = new GreeterFleet(consul.uri(""), builder -> {})) {
-            GreeterServer killed = fleet.server("killed");
-            fleet.server("stays");
-            GreeterServer draining = fleet.add(GreeterServer.start("drained"));
-            Registration drained = draining.register(fleet.rollcall);
-            fleet.rollcall.service("greeter").awaitInstances(3, SOON);
+            GreeterServer killedServer = fleet.startServer("killed");
+            fleet.startServer("stays");
+            GreeterServer drainedServer = fleet.add(GreeterServer.start("drained"));
+            Registration registration = drainedServer.register(fleet.rollcall);
+            fleet.rollcall.service("greeter").awaitInstances(3, AWAIT_TIMEOUT);
             ManagedChannel channel = fleet.channel(
                     builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE", "CANCELLED")));
             for (int i = 0; i < CALLERS; i++) {
                 callers.execute(() -> callUntilAdded(channel));
             }
-            await().atMost(SOON).until(() -> answered.containsAll(Set.of("killed", "stays", "drained")));
+            await().atMost(AWAIT_TIMEOUT).until(() -> responders.containsAll(Set.of("killed", "stays", "drained")));
 
-            killed.close();
-            drained.close();
-            draining.close();
+            killedServer.close();
+            registration.close();
+            drainedServer.close();
             fleet.add(GreeterServer.start("added")).register(fleet.rollcall);
 
             callers.shutdown();
-            assertThat(callers.awaitTermination(SOON.toSeconds(), TimeUnit.SECONDS))
+            assertThat(callers.awaitTermination(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as("the new one is called")
                     .isTrue();
             assertThat(failures).isEmpty();
@@ -60,9 +60,9 @@ class ConsulTest {
     }
 
     private void callUntilAdded(ManagedChannel channel) {
-        while (!answered.contains("added") && failures.isEmpty()) {
+        while (!responders.contains("added") && failures.isEmpty()) {
             try {
-                answered.add(greet(channel));
+                responders.add(greet(channel));
             } catch (RuntimeException e) {
                 failures.add(e);
             }

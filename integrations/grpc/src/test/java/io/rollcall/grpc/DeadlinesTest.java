@@ -24,49 +24,49 @@ class DeadlinesTest {
     }
 
     /** The deadline that the handler's outgoing calls would have. */
-    private final AtomicReference<Deadline> served = new AtomicReference<>();
+    private final AtomicReference<Deadline> handlerDeadline = new AtomicReference<>();
 
-    private void serve() throws Exception {
+    private void startServer() throws Exception {
         GreeterServer server =
                 fleet.add(GreeterServer.start("a", ServerBuilder.forPort(0).intercept(RollcallGrpc.deadlines())));
-        server.answering("deadline", answer -> {
-            served.set(Deadline.current());
-            answer.onNext(String.valueOf(Deadline.current().remaining()));
-            answer.onCompleted();
+        server.onRequest("deadline", response -> {
+            handlerDeadline.set(Deadline.current());
+            response.onNext(String.valueOf(Deadline.current().remaining()));
+            response.onCompleted();
         });
         server.register(fleet.rollcall);
         fleet.rollcall.service("greeter").awaitInstances(1, Duration.ofMinutes(1));
     }
 
     @Test
-    void fromHttpToGrpcAndBack() throws Exception {
-        serve();
+    void propagatesDeadlineBetweenHttpAndGrpc() throws Exception {
+        startServer();
 
-        String left;
+        String timeLeft;
         try (Deadline.Scope scope = Deadline.after(Duration.ofMinutes(1)).open()) {
-            left = greet(fleet.channel(), "deadline");
+            timeLeft = greet(fleet.channel(), "deadline");
         }
 
-        assertThat(Duration.parse(left)).isBetween(Duration.ofSeconds(20), Duration.ofMinutes(1));
+        assertThat(Duration.parse(timeLeft)).isBetween(Duration.ofSeconds(20), Duration.ofMinutes(1));
         assertThat(greet(fleet.channel(), "deadline")).isEqualTo("null");
     }
 
     @Test
     void earlierDeadlineTakesPrecedence() throws Exception {
-        serve();
-        CallOptions brief = CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS);
+        startServer();
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS);
 
-        String left;
+        String timeLeft;
         try (Deadline.Scope scope = Deadline.after(Duration.ofMinutes(10)).open()) {
-            left = ClientCalls.blockingUnaryCall(fleet.channel(), GreeterServer.GREET, brief, "deadline");
+            timeLeft = ClientCalls.blockingUnaryCall(fleet.channel(), GreeterServer.GREET, options, "deadline");
         }
 
-        assertThat(Duration.parse(left)).isLessThanOrEqualTo(Duration.ofSeconds(30));
+        assertThat(Duration.parse(timeLeft)).isLessThanOrEqualTo(Duration.ofSeconds(30));
     }
 
     @Test
     void timeoutOfPolicyIsDeadlineOfUnaryCall() throws Exception {
-        serve();
+        startServer();
         fleet.rollcall
                 .service("greeter")
                 .setPolicy(
@@ -77,13 +77,13 @@ class DeadlinesTest {
     }
 
     @Test
-    void deadlineIsLiftedWhenResponseIsComplete() throws Exception {
-        serve();
-        CallOptions limited = CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES);
+    void disablesDeadlineWhenResponseIsComplete() throws Exception {
+        startServer();
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES);
 
-        ClientCalls.blockingUnaryCall(fleet.channel(), GreeterServer.GREET, limited, "deadline");
+        ClientCalls.blockingUnaryCall(fleet.channel(), GreeterServer.GREET, options, "deadline");
 
-        assertThat(served.get())
+        assertThat(handlerDeadline.get())
                 .isNotSameAs(Deadline.none())
                 .extracting(Deadline::remaining)
                 .isNull();

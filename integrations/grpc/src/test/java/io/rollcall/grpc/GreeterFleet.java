@@ -43,11 +43,11 @@ final class GreeterFleet implements AutoCloseable {
     /**
      * Creates the fleet.
      *
-     * @param elsewhere the URL of another registry, or null
+     * @param registryUri the URL of another registry, or null
      */
-    GreeterFleet(@Nullable URI elsewhere, Consumer<RollcallBuilder> options) {
+    GreeterFleet(@Nullable URI registryUri, Consumer<RollcallBuilder> options) {
         RollcallBuilder builder = Rollcall.builder()
-                .registry((elsewhere == null ? registry.uri() : elsewhere).toString())
+                .registry((registryUri == null ? registry.uri() : registryUri).toString())
                 .registryTimeout(Duration.ofMinutes(1))
                 .lookupTimeout(Duration.ofMinutes(1))
                 .drainDelay(Duration.ZERO)
@@ -61,14 +61,14 @@ final class GreeterFleet implements AutoCloseable {
         rollcall = builder.build();
     }
 
-    GreeterServer server(String name) throws IOException {
-        return server(name, instance -> instance);
+    GreeterServer startServer(String name) throws IOException {
+        return startServer(name, instance -> instance);
     }
 
     /** Starts a server, and waits until the caller has discovered it. */
-    GreeterServer server(String name, UnaryOperator<ServiceInstance.Builder> more) throws IOException {
+    GreeterServer startServer(String name, UnaryOperator<ServiceInstance.Builder> customizer) throws IOException {
         GreeterServer server = add(GreeterServer.start(name));
-        server.register(rollcall, more);
+        server.register(rollcall, customizer);
         rollcall.service("greeter").awaitInstances(servers.size(), Duration.ofMinutes(1));
         return server;
     }
@@ -108,12 +108,12 @@ final class GreeterFleet implements AutoCloseable {
     }
 
     /** Makes sequential calls, and counts the responses of each server. */
-    static Map<String, Integer> call(Channel channel, int times) {
-        Map<String, Integer> by = new TreeMap<>();
-        for (int i = 0; i < times; i++) {
-            by.merge(GreeterServer.greet(channel), 1, Integer::sum);
+    static Map<String, Integer> call(Channel channel, int count) {
+        Map<String, Integer> countByServer = new TreeMap<>();
+        for (int i = 0; i < count; i++) {
+            countByServer.merge(GreeterServer.greet(channel), 1, Integer::sum);
         }
-        return by;
+        return countByServer;
     }
 
     /** Makes calls until each named server has responded. Connecting can be slow on a busy machine. */

@@ -36,10 +36,10 @@ public final class GreeterServer implements AutoCloseable {
     private final Server server;
     private final int port;
     /** The handler for each request message. Other requests get the server's name. */
-    private final ConcurrentHashMap<String, Consumer<StreamObserver<String>>> answers = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, Consumer<StreamObserver<String>>> handlers = new ConcurrentHashMap<>();
 
     private final String name;
-    private @Nullable HeldPort held;
+    private @Nullable HeldPort heldPort;
 
     private GreeterServer(String name, ServerBuilder<?> builder) throws IOException {
         this.name = name;
@@ -62,8 +62,8 @@ public final class GreeterServer implements AutoCloseable {
     }
 
     /** Sets the handler for calls with the given request message. */
-    GreeterServer answering(String request, Consumer<StreamObserver<String>> answer) {
-        answers.put(request, answer);
+    GreeterServer onRequest(String request, Consumer<StreamObserver<String>> handler) {
+        handlers.put(request, handler);
         return this;
     }
 
@@ -71,8 +71,9 @@ public final class GreeterServer implements AutoCloseable {
         return register(rollcall, instance -> instance);
     }
 
-    Registration register(Rollcall rollcall, UnaryOperator<ServiceInstance.Builder> more) {
-        return rollcall.register(more.apply(ServiceInstance.named("greeter")
+    Registration register(Rollcall rollcall, UnaryOperator<ServiceInstance.Builder> customizer) {
+        return rollcall.register(customizer
+                .apply(ServiceInstance.named("greeter")
                         .id(name)
                         .host("127.0.0.1")
                         .port(port()))
@@ -83,20 +84,20 @@ public final class GreeterServer implements AutoCloseable {
         return port;
     }
 
-    private void greet(String request, StreamObserver<String> answer) {
-        answers.getOrDefault(request, this::name).accept(answer);
+    private void greet(String request, StreamObserver<String> response) {
+        handlers.getOrDefault(request, this::respondWithName).accept(response);
     }
 
-    private void name(StreamObserver<String> answer) {
-        answer.onNext(name);
-        answer.onCompleted();
+    private void respondWithName(StreamObserver<String> response) {
+        response.onNext(name);
+        response.onCompleted();
     }
 
-    private StreamObserver<String> chat(StreamObserver<String> answer) {
+    private StreamObserver<String> chat(StreamObserver<String> response) {
         return new StreamObserver<>() {
             @Override
             public void onNext(String message) {
-                answer.onNext(name);
+                response.onNext(name);
             }
 
             @Override
@@ -104,7 +105,7 @@ public final class GreeterServer implements AutoCloseable {
 
             @Override
             public void onCompleted() {
-                answer.onCompleted();
+                response.onCompleted();
             }
         };
     }
@@ -125,21 +126,21 @@ public final class GreeterServer implements AutoCloseable {
     }
 
     /** Starts a new server on the port of this closed server. */
-    GreeterServer again(String other) throws IOException {
-        Objects.requireNonNull(held).close();
-        return start(other, ServerBuilder.forPort(port));
+    GreeterServer restartAs(String newName) throws IOException {
+        Objects.requireNonNull(heldPort).close();
+        return start(newName, ServerBuilder.forPort(port));
     }
 
     /** Simulates a killed process. Running calls fail and the server stops listening, but its port stays reserved. */
     @Override
     public void close() {
-        if (held != null) {
+        if (heldPort != null) {
             return;
         }
         server.shutdownNow();
         try {
             server.awaitTermination();
-            held = HeldPort.at(new InetSocketAddress(port));
+            heldPort = HeldPort.at(new InetSocketAddress(port));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
@@ -148,13 +149,13 @@ public final class GreeterServer implements AutoCloseable {
     }
 
     private static MethodDescriptor<String, String> method(MethodType type, String name) {
-        return MethodDescriptor.<String, String>newBuilder(new Text(), new Text())
+        return MethodDescriptor.<String, String>newBuilder(new StringMarshaller(), new StringMarshaller())
                 .setType(type)
                 .setFullMethodName(name)
                 .build();
     }
 
-    private static final class Text implements MethodDescriptor.Marshaller<String> {
+    private static final class StringMarshaller implements MethodDescriptor.Marshaller<String> {
         @Override
         public InputStream stream(String value) {
             return new ByteArrayInputStream(value.getBytes(StandardCharsets.UTF_8));

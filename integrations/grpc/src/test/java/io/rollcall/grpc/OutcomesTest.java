@@ -40,13 +40,13 @@ class OutcomesTest {
 
     @BeforeAll
     void start() throws IOException {
-        server = fleet.server("a").answering("nothing", answer -> {});
+        server = fleet.startServer("a").onRequest("nothing", response -> {});
         channel = fleet.channel();
         greet(channel);
     }
 
     @BeforeEach
-    void forget() {
+    void clearOutcomes() {
         await().until(() -> !fleet.outcomes.isEmpty());
         fleet.outcomes.clear();
     }
@@ -76,71 +76,72 @@ class OutcomesTest {
         "CANCELLED, CONNECTION_ERROR",
     })
     void mapsStatusToOutcome(Status.Code status, String outcome) {
-        server.answering("fail", answer -> answer.onError(status.toStatus().asException()));
+        server.onRequest("fail", response -> response.onError(status.toStatus().asException()));
 
         assertThatThrownBy(() -> greet(channel, "fail")).hasMessageContaining(status.name());
 
-        expect(outcome);
+        awaitOutcome(outcome);
     }
 
     @Test
     void reportsOkAsSuccess() {
         greet(channel);
 
-        expect("SUCCESS");
+        awaitOutcome("SUCCESS");
     }
 
     @Test
     void reportsPushbackAsOverloaded() {
         Metadata trailers = new Metadata();
         trailers.put(PUSHBACK, "100");
-        server.answering("full", answer -> answer.onError(Status.UNAVAILABLE.asException(trailers)));
+        server.onRequest("full", response -> response.onError(Status.UNAVAILABLE.asException(trailers)));
 
         assertThatThrownBy(() -> greet(channel, "full")).hasMessageContaining("UNAVAILABLE");
 
-        expect("OVERLOADED");
+        awaitOutcome("OVERLOADED");
     }
 
     @Test
     void cancelledCallDoesNotCountAgainstInstance() {
         ClientCall<String, String> call = channel.newCall(GreeterServer.GREET, CallOptions.DEFAULT);
-        ClientCalls.asyncUnaryCall(call, "nothing", new Ignoring());
+        ClientCalls.asyncUnaryCall(call, "nothing", new NoopObserver());
         call.cancel("enough", null);
-        expect("CANCELLED");
+        awaitOutcome("CANCELLED");
         fleet.outcomes.clear();
 
         Context.CancellableContext context = Context.current().withCancellation();
         context.run(() -> ClientCalls.asyncUnaryCall(
-                channel.newCall(GreeterServer.GREET, CallOptions.DEFAULT), "nothing", new Ignoring()));
+                channel.newCall(GreeterServer.GREET, CallOptions.DEFAULT), "nothing", new NoopObserver()));
         context.cancel(null);
 
-        expect("CANCELLED");
+        awaitOutcome("CANCELLED");
     }
 
     @Test
     void closedChannelDoesNotCountAgainstInstance() throws Exception {
-        ManagedChannel closed = fleet.channel();
-        CountDownLatch served = new CountDownLatch(1);
-        server.answering("wait", answer -> served.countDown());
-        ClientCalls.asyncUnaryCall(closed.newCall(GreeterServer.GREET, CallOptions.DEFAULT), "wait", new Ignoring());
-        served.await();
+        ManagedChannel channelToClose = fleet.channel();
+        CountDownLatch requestReceived = new CountDownLatch(1);
+        server.onRequest("wait", response -> requestReceived.countDown());
+        ClientCalls.asyncUnaryCall(
+                channelToClose.newCall(GreeterServer.GREET, CallOptions.DEFAULT), "wait", new NoopObserver());
+        requestReceived.await();
 
-        closed.shutdownNow();
+        channelToClose.shutdownNow();
 
-        expect("CANCELLED");
+        awaitOutcome("CANCELLED");
     }
 
     @Test
-    void theCallersOwnDeadlineIsATimeout() {
-        expectOfLateCalls("TIMEOUT", () -> {
-            CallOptions brief = CallOptions.DEFAULT.withDeadlineAfter(100, TimeUnit.MILLISECONDS);
-            ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, brief, "nothing");
+    void reportsTimeoutWhenCallDeadlineExpires() {
+        assertOutcomeAfterDeadline("TIMEOUT", () -> {
+            CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(100, TimeUnit.MILLISECONDS);
+            ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, options, "nothing");
         });
     }
 
     @Test
-    void theDeadlineOfTheRequestBeingServedEndsTheCall() {
-        expectOfLateCalls("CANCELLED", () -> {
+    void reportsCancellationWhenShortInheritedDeadlineExpires() {
+        assertOutcomeAfterDeadline("CANCELLED", () -> {
             try (Deadline.Scope scope = Deadline.after(Duration.ofMillis(100)).open()) {
                 greet(channel, "nothing");
             }
@@ -148,11 +149,11 @@ class OutcomesTest {
     }
 
     @Test
-    void aStreamMayLastUntilItsDeadline() {
+    void reportsSuccessWhenStreamRunsUntilDeadline() {
         await().untilAsserted(() -> {
             fleet.outcomes.clear();
-            CallOptions brief = CallOptions.DEFAULT.withDeadlineAfter(300, TimeUnit.MILLISECONDS);
-            ClientCalls.asyncBidiStreamingCall(channel.newCall(GreeterServer.CHAT, brief), new Ignoring())
+            CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(300, TimeUnit.MILLISECONDS);
+            ClientCalls.asyncBidiStreamingCall(channel.newCall(GreeterServer.CHAT, options), new NoopObserver())
                     .onNext("hello");
             await().until(() -> !fleet.outcomes.isEmpty());
             assertThat(fleet.outcomes).containsExactly("a SUCCESS");
@@ -160,7 +161,7 @@ class OutcomesTest {
     }
 
     /** On a busy machine, some calls exceed their deadline before they are sent. */
-    private void expectOfLateCalls(String outcome, ThrowingCallable call) {
+    private void assertOutcomeAfterDeadline(String outcome, ThrowingCallable call) {
         await().untilAsserted(() -> {
             assertThatThrownBy(call).hasMessageContaining("DEADLINE_EXCEEDED");
             assertThat(fleet.outcomes).contains("a " + outcome);
@@ -169,11 +170,11 @@ class OutcomesTest {
         await().until(() -> fleet.outcomes.contains("a SUCCESS"));
     }
 
-    private void expect(String outcome) {
+    private void awaitOutcome(String outcome) {
         await().untilAsserted(() -> assertThat(fleet.outcomes).isEqualTo(List.of("a " + outcome)));
     }
 
-    private static final class Ignoring implements StreamObserver<String> {
+    private static final class NoopObserver implements StreamObserver<String> {
         @Override
         public void onNext(String value) {}
 

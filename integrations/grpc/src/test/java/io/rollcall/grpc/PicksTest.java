@@ -20,26 +20,26 @@ class PicksTest {
 
     /** This must also hold with grpc-services, whose health checks would copy the pick result twice. */
     @Test
-    void eachPickOfAConnectedInstanceReturnsTheSameObject() throws Exception {
-        Recording policy = new Recording();
+    void reusesPickResultOfConnectedInstance() throws Exception {
+        RecordingProvider policy = new RecordingProvider();
         LoadBalancerRegistry.getDefaultRegistry().register(policy);
         try (GreeterFleet fleet = new GreeterFleet()) {
-            fleet.server("a");
+            fleet.startServer("a");
 
             GreeterFleet.call(fleet.channel(builder -> builder.defaultLoadBalancingPolicy(policy.getPolicyName())), 10);
 
             assertThat(policy.picks).hasSizeGreaterThanOrEqualTo(10);
-            PickResult last = policy.picks.get(policy.picks.size() - 1);
+            PickResult lastPick = policy.picks.get(policy.picks.size() - 1);
             assertThat(policy.picks)
                     .filteredOn(pick -> pick.getSubchannel() != null)
-                    .allMatch(pick -> pick == last);
+                    .allMatch(pick -> pick == lastPick);
         } finally {
             LoadBalancerRegistry.getDefaultRegistry().deregister(policy);
         }
     }
 
     /** Wraps Rollcall's policy and records the pickers that the channel receives. */
-    private static final class Recording extends LoadBalancerProvider {
+    private static final class RecordingProvider extends LoadBalancerProvider {
         final List<PickResult> picks = new CopyOnWriteArrayList<>();
 
         @Override

@@ -31,26 +31,26 @@ class PropagationTest {
 
     @BeforeEach
     void start() throws Exception {
-        serve("common", Map.of());
-        serve("preview", Map.of("lane", "pr-417"));
+        startServer("common", Map.of());
+        startServer("preview", Map.of("lane", "pr-417"));
         fleet.rollcall.service("greeter").awaitInstances(2, Duration.ofMinutes(1));
     }
 
-    private void serve(String name, Map<String, String> metadata) throws Exception {
+    private void startServer(String name, Map<String, String> metadata) throws Exception {
         ServerBuilder<?> builder = ServerBuilder.forPort(0).intercept(RollcallGrpc.propagation("X-Lane"));
         fleet.add(GreeterServer.start(name, builder)
-                        .answering("relay", answer -> answer(answer, channel))
-                        .answering("relay into another lane", answer -> answer(answer, preview))
-                        .answering(
+                        .onRequest("relay", response -> relayCall(response, channel))
+                        .onRequest("relay into another lane", response -> relayCall(response, preview))
+                        .onRequest(
                                 "relay later",
-                                answer ->
-                                        Context.currentContextExecutor(threads).execute(() -> answer(answer, channel))))
+                                response -> Context.currentContextExecutor(threads)
+                                        .execute(() -> relayCall(response, channel))))
                 .register(fleet.rollcall, instance -> instance.metadata(metadata));
     }
 
-    private static void answer(StreamObserver<String> answer, Channel next) {
-        answer.onNext(greet(next));
-        answer.onCompleted();
+    private static void relayCall(StreamObserver<String> response, Channel next) {
+        response.onNext(greet(next));
+        response.onCompleted();
     }
 
     private static Metadata lane(String name) {
@@ -66,7 +66,7 @@ class PropagationTest {
     }
 
     @Test
-    void theCallsOfAHandlerStayInTheLaneThatItServes() {
+    void propagatesLaneToCallsOfHandler() {
         assertThat(greet(preview, "relay")).isEqualTo("preview");
         assertThat(greet(channel, "relay")).isEqualTo("common");
     }
@@ -77,14 +77,15 @@ class PropagationTest {
     }
 
     @Test
-    void aCallThatStatesItsLaneGoesThere() {
-        Channel other = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(lane("pr-1")));
+    void prefersExplicitLaneOverPropagatedLane() {
+        Channel otherLane =
+                ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(lane("pr-1")));
 
-        assertThat(greet(other, "relay into another lane")).isEqualTo("preview");
+        assertThat(greet(otherLane, "relay into another lane")).isEqualTo("preview");
     }
 
     @Test
-    void aNameThatMetadataCannotHaveIsRefused() {
+    void rejectsInvalidMetadataName() {
         assertThatIllegalArgumentException().isThrownBy(() -> RollcallGrpc.propagation("x!lane"));
     }
 }

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 class RetriesTest {
 
     @Test
-    void eachAttemptCountsOnce() throws Exception {
+    void reportsEachAttemptOnce() throws Exception {
         try (GreeterFleet fleet = new GreeterFleet(
                 builder -> builder.defaultPolicy(policy -> policy.strategy(Strategies.roundRobin())))) {
-            fleet.server("a").answering("fail", answer -> answer.onError(Status.UNAVAILABLE.asException()));
-            fleet.server("b");
+            fleet.startServer("a").onRequest("fail", response -> response.onError(Status.UNAVAILABLE.asException()));
+            fleet.startServer("b");
             ManagedChannel channel =
                     fleet.channel(builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE")));
             GreeterFleet.callAll(channel, "a", "b");
@@ -45,10 +45,10 @@ class RetriesTest {
 
     /** On a busy machine, connecting may be so slow that a retry does not wait for it. */
     @Test
-    void aRetryConnectsToAnotherInstance() throws Exception {
+    void connectsToAnotherInstanceOnRetry() throws Exception {
         try (GreeterFleet fleet = new GreeterFleet()) {
-            fleet.server("a").answering("fail", answer -> answer.onError(Status.UNAVAILABLE.asException()));
-            fleet.server("b");
+            fleet.startServer("a").onRequest("fail", response -> response.onError(Status.UNAVAILABLE.asException()));
+            fleet.startServer("b");
 
             await().untilAsserted(() -> {
                 fleet.outcomes.clear();
@@ -63,12 +63,12 @@ class RetriesTest {
 
     /** A hash strategy would choose the first instance again. */
     @Test
-    void aRetryOfACallWithAKeyConnectsToAnotherInstance() throws Exception {
+    void connectsToAnotherInstanceOnRetryOfKeyedCall() throws Exception {
         try (GreeterFleet fleet =
                 new GreeterFleet(builder -> builder.defaultPolicy(policy -> policy.strategy(Strategies.ringHash())))) {
-            fleet.server("a").answering("fail", answer -> answer.onError(Status.UNAVAILABLE.asException()));
-            fleet.server("b");
-            RequestContext ofA = IntStream.iterate(0, i -> i + 1)
+            fleet.startServer("a").onRequest("fail", response -> response.onError(Status.UNAVAILABLE.asException()));
+            fleet.startServer("b");
+            RequestContext keyOfA = IntStream.iterate(0, i -> i + 1)
                     .mapToObj(i -> RequestContext.keyed("user-" + i))
                     .filter(key ->
                             fleet.rollcall.service("greeter").choose(key).id().equals("a"))
@@ -79,7 +79,7 @@ class RetriesTest {
                 fleet.outcomes.clear();
                 ManagedChannel channel =
                         fleet.channel(builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE")));
-                CallOptions options = CallOptions.DEFAULT.withOption(RollcallGrpc.CONTEXT, ofA);
+                CallOptions options = CallOptions.DEFAULT.withOption(RollcallGrpc.CONTEXT, keyOfA);
                 ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, options, "fail");
                 await().until(() -> fleet.outcomes.contains("b SUCCESS"));
                 assertThat(fleet.outcomes).containsExactly("a GATEWAY_ERROR", "b SUCCESS");
@@ -88,30 +88,31 @@ class RetriesTest {
     }
 
     @Test
-    void aRetryConnectsAgainToTheOnlyInstanceWhenThatIsBack() throws Exception {
+    void retriesOnOnlyInstanceAfterItRestarts() throws Exception {
         try (GreeterFleet fleet = new GreeterFleet()) {
-            CountDownLatch served = new CountDownLatch(1);
-            GreeterServer killed = fleet.server("a").answering("hello", answer -> served.countDown());
+            CountDownLatch requestReceived = new CountDownLatch(1);
+            GreeterServer killedServer =
+                    fleet.startServer("a").onRequest("hello", response -> requestReceived.countDown());
             ManagedChannel channel = fleet.channel(
                     builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE", "CANCELLED")));
             CallOptions options = CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(1, TimeUnit.MINUTES);
             Future<String> call = ClientCalls.futureUnaryCall(channel.newCall(GreeterServer.GREET, options), "hello");
-            served.await();
+            requestReceived.await();
 
-            killed.close();
-            fleet.add(killed.again("a again"));
+            killedServer.close();
+            fleet.add(killedServer.restartAs("a again"));
 
             assertThat(call.get()).isEqualTo("a again");
         }
     }
 
     @Test
-    void aRetryWhoseConnectionBreaksCounts() throws Exception {
+    void reportsConnectionErrorOfRetry() throws Exception {
         // One of the two calls must start at "a". With outlier detection, the first failure would change the rotation.
         try (GreeterFleet fleet = new GreeterFleet(builder -> builder.defaultPolicy(
                 policy -> policy.strategy(Strategies.roundRobin()).outlierDetection(OutlierDetection.disabled())))) {
-            fleet.server("a").answering("fail", answer -> answer.onError(Status.UNAVAILABLE.asException()));
-            fleet.server("b").answering("fail", answer -> answer.onError(Status.CANCELLED.asException()));
+            fleet.startServer("a").onRequest("fail", response -> response.onError(Status.UNAVAILABLE.asException()));
+            fleet.startServer("b").onRequest("fail", response -> response.onError(Status.CANCELLED.asException()));
             ManagedChannel channel =
                     fleet.channel(builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE")));
             GreeterFleet.callAll(channel, "a", "b");
@@ -130,15 +131,15 @@ class RetriesTest {
     void retriesInLaneUntilPreviewIsDead() throws Exception {
         try (GreeterFleet fleet =
                 new GreeterFleet(builder -> builder.defaultPolicy(policy -> policy.laneHeader("x-lane")))) {
-            fleet.server("shared");
-            GreeterServer preview = fleet.server("preview", instance -> instance.metadata("lane", "pr-1"))
-                    .answering("fail", answer -> answer.onError(Status.UNAVAILABLE.asException()));
+            fleet.startServer("shared");
+            GreeterServer preview = fleet.startServer("preview", instance -> instance.metadata("lane", "pr-1"))
+                    .onRequest("fail", response -> response.onError(Status.UNAVAILABLE.asException()));
             ManagedChannel channel = fleet.channel(
                     builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE", "CANCELLED")));
-            CallOptions inLane =
+            CallOptions laneOptions =
                     CallOptions.DEFAULT.withOption(RollcallGrpc.CONTEXT, RequestContext.of("x-lane", "pr-1"));
             UnaryOperator<String> call =
-                    request -> ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, inLane, request);
+                    request -> ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, laneOptions, request);
             GreeterFleet.callAll(channel, "shared");
             await().until(() -> call.apply("hello").equals("preview"));
 

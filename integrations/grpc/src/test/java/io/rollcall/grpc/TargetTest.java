@@ -52,12 +52,12 @@ class TargetTest {
     }
 
     @Test
-    void thePortForGrpcIsCalledWhereAnInstanceHasOthers() throws Exception {
+    void callsGrpcPortIfInstanceDeclaresOne() throws Exception {
         GreeterServer server = fleet.add(GreeterServer.start("a"));
-        GreeterServer other = fleet.add(GreeterServer.start("b"));
+        GreeterServer otherServer = fleet.add(GreeterServer.start("b"));
         fleet.rollcall.register(instance("a").port("grpc", server.port()).build());
         fleet.rollcall.register(instance("b")
-                .metadata("gRPC_port", Integer.toString(other.port()))
+                .metadata("gRPC_port", Integer.toString(otherServer.port()))
                 .build());
         fleet.rollcall.register(instance("without").build());
         fleet.rollcall.service("greeter").awaitInstances(3, Duration.ofMinutes(1));
@@ -67,7 +67,7 @@ class TargetTest {
 
     @Test
     @Tag("extended")
-    void oneInstanceThatStatesAPortForGrpcIsFoundAmongMany() throws Exception {
+    void findsOnlyInstanceWithGrpcPortAmongMany() throws Exception {
         GreeterServer server = fleet.add(GreeterServer.start("a"));
         fleet.rollcall.register(instance("a").port("grpc", server.port()).build());
         for (int i = 0; i < 20; i++) {
@@ -79,7 +79,7 @@ class TargetTest {
     }
 
     @Test
-    void theSecondServiceOfAStarterForConsulIsCalled() throws Exception {
+    void callsGrpcPrefixedServiceOfThirdPartyStarter() throws Exception {
         GreeterServer server = fleet.add(GreeterServer.start("a"));
         fleet.rollcall.register(instance("web").build());
         fleet.rollcall.register(ServiceInstance.named("grpc-greeter")
@@ -97,7 +97,7 @@ class TargetTest {
     }
 
     @Test
-    void certificatesNameTheServiceOrWhatTheMetadataSays() throws Exception {
+    void verifiesCertificateAgainstServiceOrTlsName() throws Exception {
         HeldCertificate certificate = new HeldCertificate.Builder()
                 .addSubjectAlternativeName("greeter")
                 .addSubjectAlternativeName("fleet.internal")

@@ -32,30 +32,31 @@ final class RollcallModelsAutoConfiguration {
     @Order(0)
     RollcallBuilderCustomizer rollcallModelPolicies(Environment environment) {
         return rollcall -> Stream.of("openai", "openai.chat", "openai.embedding", "anthropic")
-                .flatMap(client -> service(environment.getProperty("spring.ai." + client + ".base-url")).stream())
+                .flatMap(client ->
+                        parseServiceName(environment.getProperty("spring.ai." + client + ".base-url")).stream())
                 .forEach(service -> rollcall.service(
-                        service, policy(service, rollcall.policies().forService(service), environment)));
+                        service, modelPolicy(service, rollcall.policies().forService(service), environment)));
     }
 
     /** Returns the policy for models. A property of the service applies even if it equals the ordinary default. */
-    private static ServicePolicy policy(String service, ServicePolicy stated, Environment environment) {
+    private static ServicePolicy modelPolicy(String service, ServicePolicy configuredPolicy, Environment environment) {
         Predicate<String> isSet = key -> environment.containsProperty("rollcall.services." + service + "." + key);
-        ServicePolicy.Builder policy = Models.policy(stated).toBuilder();
+        ServicePolicy.Builder builder = Models.policy(configuredPolicy).toBuilder();
         if (isSet.test("strategy") || isSet.test("strategy.name")) {
-            policy.strategy(stated.strategy());
+            builder.strategy(configuredPolicy.strategy());
         }
         if (isSet.test("retry.attempts") || isSet.test("retry.budget") || isSet.test("retry.on-timeout")) {
-            policy.retry(stated.retry());
+            builder.retry(configuredPolicy.retry());
         }
         if (!isSet.test("retry.on-timeout")) {
             // The first server may still be computing, so other retry settings must not enable this by accident.
-            policy.retry(retry -> retry.onTimeout(false));
+            builder.retry(retry -> retry.onTimeout(false));
         }
-        return policy.build();
+        return builder.build();
     }
 
     /** Returns the service name in {@code baseUrl}. A host is a service name if it has no dots and no port. */
-    private static Optional<String> service(@Nullable String baseUrl) {
+    private static Optional<String> parseServiceName(@Nullable String baseUrl) {
         return Optional.ofNullable(baseUrl)
                 .map(url -> URI.create(url.strip()))
                 .filter(url -> url.getPort() < 0)

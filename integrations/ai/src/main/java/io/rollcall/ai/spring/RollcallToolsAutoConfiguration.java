@@ -40,9 +40,9 @@ record RollcallToolsAutoConfiguration(Rollcall rollcall, Environment environment
 
     @Bean
     McpClientCustomizer<HttpClientStreamableHttpTransport.Builder> rollcallToolTransport() {
-        BalancedHttpClient http = BalancedHttpClient.over(ToolSessions.client(rollcall));
+        BalancedHttpClient http = BalancedHttpClient.wrap(ToolSessions.newClient(rollcall));
         return (connection, transport) ->
-                service(connection).ifPresent(service -> transport.clientBuilder(http.asBuilder()));
+                findService(connection).ifPresent(service -> transport.clientBuilder(http.asBuilder()));
     }
 
     @Bean
@@ -58,18 +58,18 @@ record RollcallToolsAutoConfiguration(Rollcall rollcall, Environment environment
             ObjectProvider<McpToolFilter> filter,
             ObjectProvider<McpToolNamePrefixGenerator> generators,
             ObjectProvider<ToolContextToMcpMetaConverter> context) {
-        McpToolNamePrefixGenerator names = generators.getIfUnique(ToolNames::new);
-        McpToolFilter offered = filter.getIfUnique(() -> (connection, tool) -> true);
+        McpToolNamePrefixGenerator nameGenerator = generators.getIfUnique(ToolNames::new);
+        McpToolFilter toolFilter = filter.getIfUnique(() -> (connection, tool) -> true);
         ToolContextToMcpMetaConverter converter = context.getIfUnique(ToolContextToMcpMetaConverter::defaultConverter);
         return new ServiceTools(clients.stream().flatMap(List::stream).toList(), this::instances, (client, tools) -> {
             McpConnectionInfo connection = new McpConnectionInfo(
                     client.getClientCapabilities(), client.getClientInfo(), client.getCurrentInitializationResult());
             return tools.stream()
-                    .filter(tool -> offered.test(connection, tool))
+                    .filter(tool -> toolFilter.test(connection, tool))
                     .map(tool -> SyncMcpToolCallback.builder()
                             .mcpClient(client)
                             .tool(tool)
-                            .prefixedToolName(names.prefixedToolName(connection, tool))
+                            .prefixedToolName(nameGenerator.prefixedToolName(connection, tool))
                             .toolContextToMcpMetaConverter(converter)
                             .build());
         });
@@ -93,12 +93,12 @@ record RollcallToolsAutoConfiguration(Rollcall rollcall, Environment environment
     }
 
     private List<ServiceInstance> instances(McpSyncClient client) {
-        return service(ToolNames.connectionOf(client.getClientInfo()))
+        return findService(ToolNames.connectionOf(client.getClientInfo()))
                 .map(DiscoveredService::instances)
                 .orElse(List.of());
     }
 
-    private Optional<DiscoveredService> service(String connection) {
+    private Optional<DiscoveredService> findService(String connection) {
         return Optional.ofNullable(environment.getProperty(
                         "spring.ai.mcp.client.streamable-http.connections." + connection + ".url"))
                 .flatMap(url -> rollcall.serviceOf(URI.create(url)));

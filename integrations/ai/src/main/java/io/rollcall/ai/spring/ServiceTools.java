@@ -52,40 +52,40 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
     private static final int MAX_CHARACTERS = 1_000_000;
 
     private final Function<McpSyncClient, List<ServiceInstance>> instances;
-    private final BiFunction<McpSyncClient, List<Tool>, Stream<ToolCallback>> models;
+    private final BiFunction<McpSyncClient, List<Tool>, Stream<ToolCallback>> toolConverter;
     private final List<Server> servers;
-    private final ScheduledExecutorService threads;
-    private final CompletableFuture<Void> first;
+    private final ScheduledExecutorService scheduler;
+    private final CompletableFuture<Void> startup;
 
     /**
      * Starts listing the tools of each client.
      *
      * @param instances returns the instances of a client's service, or an empty list if the client does not use a
      *     service
-     * @param models converts a server's MCP tools to Spring AI tool callbacks
+     * @param toolConverter converts a server's MCP tools to Spring AI tool callbacks
      */
     @SuppressWarnings("deprecation") // The builder that replaces this constructor cannot create a subclass.
     ServiceTools(
             List<McpSyncClient> clients,
             Function<McpSyncClient, List<ServiceInstance>> instances,
-            BiFunction<McpSyncClient, List<Tool>, Stream<ToolCallback>> models) {
+            BiFunction<McpSyncClient, List<Tool>, Stream<ToolCallback>> toolConverter) {
         super(List.of());
         this.instances = instances;
-        this.models = models;
+        this.toolConverter = toolConverter;
         servers = clients.stream().map(Server::new).toList();
-        CustomizableThreadFactory daemons = new CustomizableThreadFactory("rollcall-tools-");
-        daemons.setDaemon(true);
-        threads = Executors.newScheduledThreadPool(clients.size(), daemons);
-        first = CompletableFuture.allOf(
-                servers.stream().map(server -> server.asked).toArray(CompletableFuture[]::new));
-        CallTimer.completeAfter(first, Duration.ofSeconds(STARTUP_TIMEOUT_SECONDS));
+        CustomizableThreadFactory threadFactory = new CustomizableThreadFactory("rollcall-tools-");
+        threadFactory.setDaemon(true);
+        scheduler = Executors.newScheduledThreadPool(clients.size(), threadFactory);
+        startup = CompletableFuture.allOf(
+                servers.stream().map(server -> server.firstRefresh).toArray(CompletableFuture[]::new));
+        CallTimer.completeAfter(startup, Duration.ofSeconds(STARTUP_TIMEOUT_SECONDS));
         servers.forEach(
-                server -> threads.scheduleWithFixedDelay(server, 0, REFRESH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
+                server -> scheduler.scheduleWithFixedDelay(server, 0, REFRESH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     @Override
     public ToolCallback[] getToolCallbacks() {
-        first.join();
+        startup.join();
         return servers.stream().flatMap(server -> server.tools.stream()).toArray(ToolCallback[]::new);
     }
 
@@ -94,13 +94,13 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
      */
     @Override
     public void invalidateCache() {
-        servers.forEach(server -> server.seen = null);
+        servers.forEach(server -> server.lastInstances = null);
     }
 
     /** Stops refreshing, and closes the MCP sessions while the HTTP client is still open. */
     @Override
     public void close() {
-        threads.shutdownNow();
+        scheduler.shutdownNow();
         Executor executor = new SimpleAsyncTaskExecutor("rollcall-tools-close-");
         CompletableFuture.allOf(servers.stream()
                         .map(server -> CompletableFuture.runAsync(server.client::closeGracefully, executor))
@@ -111,10 +111,10 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
     /** Refreshes the tools of one server whenever its session or its instances change. */
     private final class Server implements Runnable {
         final McpSyncClient client;
-        final CompletableFuture<Void> asked = new CompletableFuture<>();
+        final CompletableFuture<Void> firstRefresh = new CompletableFuture<>();
         volatile List<ToolCallback> tools = List.of();
         /** The instances at the time of the last refresh, or null if a refresh is due. */
-        volatile @Nullable List<ServiceInstance> seen;
+        volatile @Nullable List<ServiceInstance> lastInstances;
 
         private @Nullable InitializeResult session;
         private int failures;
@@ -126,20 +126,20 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
         @Override
         public void run() {
             try {
-                List<ServiceInstance> now = instances.apply(client);
-                InitializeResult begun = client.getCurrentInitializationResult();
-                if (!now.equals(seen) || begun != session) {
-                    seen = now;
-                    session = begun;
+                List<ServiceInstance> currentInstances = instances.apply(client);
+                InitializeResult currentSession = client.getCurrentInitializationResult();
+                if (!currentInstances.equals(lastInstances) || currentSession != session) {
+                    lastInstances = currentInstances;
+                    session = currentSession;
                     tools = listTools();
                     failures = 0;
-                    CallTimer.completeAfter(first, Duration.ofSeconds(1));
+                    CallTimer.completeAfter(startup, Duration.ofSeconds(1));
                 }
             } catch (RuntimeException | Error e) { // A malformed response can cause a StackOverflowError.
-                seen = null;
+                lastInstances = null;
                 onListingFailure(e);
             }
-            asked.complete(null);
+            firstRefresh.complete(null);
         }
 
         private void onListingFailure(Throwable e) {
@@ -155,21 +155,23 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
 
         private List<ToolCallback> listTools() {
             // Keyed by name, because a request fails if two tools have the same name.
-            Map<String, ToolCallback> listed = new LinkedHashMap<>();
+            Map<String, ToolCallback> toolsByName = new LinkedHashMap<>();
             int characters = 0;
-            String next = null;
-            for (int pages = 0; pages == 0 || (next != null && !next.isEmpty()); pages++) {
-                ListToolsResult page = client.listTools(next);
-                models.apply(client, page.tools())
-                        .forEach(tool -> listed.put(tool.getToolDefinition().name(), tool));
+            String cursor = null;
+            for (int pages = 0; pages == 0 || (cursor != null && !cursor.isEmpty()); pages++) {
+                ListToolsResult page = client.listTools(cursor);
+                toolConverter
+                        .apply(client, page.tools())
+                        .forEach(
+                                tool -> toolsByName.put(tool.getToolDefinition().name(), tool));
                 characters += page.tools().toString().length();
-                if (Math.max(pages, listed.size()) > MAX_TOOLS || characters > MAX_CHARACTERS) {
+                if (Math.max(pages, toolsByName.size()) > MAX_TOOLS || characters > MAX_CHARACTERS) {
                     throw new IllegalStateException(
                             "The tool list is too large (expected: at most " + MAX_TOOLS + " tools and 1 MB).");
                 }
-                next = page.nextCursor();
+                cursor = page.nextCursor();
             }
-            return List.copyOf(listed.values());
+            return List.copyOf(toolsByName.values());
         }
     }
 }

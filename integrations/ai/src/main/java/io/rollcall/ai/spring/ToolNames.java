@@ -17,8 +17,8 @@ class ToolNames implements McpToolNamePrefixGenerator {
 
     @Override
     public String prefixedToolName(McpConnectionInfo connection, Tool tool) {
-        String prefix = legal(connectionOf(connection.clientInfo()), "[^a-zA-Z0-9-]", MAX_CONNECTION_LENGTH) + "_";
-        return prefix + legal(tool.name(), "[^a-zA-Z0-9_-]", MAX_LENGTH - prefix.length());
+        String prefix = sanitize(connectionOf(connection.clientInfo()), "[^a-zA-Z0-9-]", MAX_CONNECTION_LENGTH) + "_";
+        return prefix + sanitize(tool.name(), "[^a-zA-Z0-9_-]", MAX_LENGTH - prefix.length());
     }
 
     /**
@@ -28,12 +28,12 @@ class ToolNames implements McpToolNamePrefixGenerator {
         return client.name().replaceFirst("^.* - ", "");
     }
 
-    private static String legal(String name, String others, int longest) {
-        String legal = name.replaceAll(others, "-");
-        if (legal.equals(name) && name.length() <= longest) {
+    private static String sanitize(String name, String invalidCharacters, int maxLength) {
+        String sanitizedName = name.replaceAll(invalidCharacters, "-");
+        if (sanitizedName.equals(name) && name.length() <= maxLength) {
             return name;
         }
         String hash = String.format("-%08x", name.hashCode());
-        return legal.substring(0, Math.min(legal.length(), longest - hash.length())) + hash;
+        return sanitizedName.substring(0, Math.min(sanitizedName.length(), maxLength - hash.length())) + hash;
     }
 }

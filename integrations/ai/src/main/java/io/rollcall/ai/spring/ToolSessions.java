@@ -40,40 +40,40 @@ import org.jspecify.annotations.Nullable;
  * @param sessions the sessions, keyed by service name and by the session ID that the MCP client knows
  */
 record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session> sessions) implements Interceptor {
-    private static final String ID = "Mcp-Session-Id";
-    private static final RequestBody INITIALIZED =
+    private static final String SESSION_ID_HEADER = "Mcp-Session-Id";
+    private static final RequestBody INITIALIZED_NOTIFICATION =
             RequestBody.create("{\"jsonrpc\":\"2.0\",\"method\":\"notifications/initialized\"}".getBytes(UTF_8));
 
     private static final int NOT_FOUND = 404;
-    private static final int NOT_ALLOWED = 405;
+    private static final int METHOD_NOT_ALLOWED = 405;
     /** The read timeout can be long, because the MCP client applies its own timeout to each request. */
     private static final int READ_TIMEOUT_SECONDS = 600;
 
     /**
      * A session on one instance.
      *
-     * @param begin the MCP client's request that created the session
+     * @param initRequest the MCP client's request that created the session
      * @param calls the running calls, and possibly some completed calls
      */
-    record Session(ServiceInstance instance, String id, Request begin, Set<Call> calls) {
+    record Session(ServiceInstance instance, String id, Request initRequest, Set<Call> calls) {
 
-        static @Nullable Session fromResponse(Request begin, Response response) {
-            String id = response.header(ID);
+        static @Nullable Session fromResponse(Request initRequest, Response response) {
+            String id = response.header(SESSION_ID_HEADER);
             ServiceInstance instance = response.request().tag(ServiceInstance.class);
             return id == null || instance == null
                     ? null
-                    : new Session(instance, id, begin, ConcurrentHashMap.newKeySet());
+                    : new Session(instance, id, initRequest, ConcurrentHashMap.newKeySet());
         }
 
-        Request at(Request.Builder request) {
-            return request.header(ID, id)
+        Request pinRequest(Request.Builder request) {
+            return request.header(SESSION_ID_HEADER, id)
                     .tag(ServiceInstance.class, instance)
                     .tag(Pinned.class, Pinned.TAG)
                     .build();
         }
     }
 
-    static OkHttpClient client(Rollcall rollcall) {
+    static OkHttpClient newClient(Rollcall rollcall) {
         OkHttpClient client = rollcall.httpClient()
                 .newBuilder()
                 .addNetworkInterceptor(new HostHeaderInterceptor())
@@ -86,51 +86,53 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
     @Override
     public Response intercept(Chain chain) throws IOException {
         Request request = chain.request();
-        boolean ends = request.method().equals("DELETE");
+        boolean isDelete = request.method().equals("DELETE");
         // The notification stream (GET) has no timeout, because it may be idle indefinitely.
         int readTimeout = switch (request.method()) {
             case "DELETE" -> 1;
             case "GET" -> 0;
             default -> READ_TIMEOUT_SECONDS;
         };
-        Chain timed = chain.withReadTimeout(readTimeout, TimeUnit.SECONDS);
-        String service = request.url().host() + " ";
-        if (request.header(ID) == null) {
-            Response response = timed.proceed(request);
-            Session begun = Session.fromResponse(request, response);
-            if (begun != null) {
-                sessions.put(service + begun.id(), begun);
+        Chain timedChain = chain.withReadTimeout(readTimeout, TimeUnit.SECONDS);
+        String keyPrefix = request.url().host() + " ";
+        if (request.header(SESSION_ID_HEADER) == null) {
+            Response response = timedChain.proceed(request);
+            Session newSession = Session.fromResponse(request, response);
+            if (newSession != null) {
+                sessions.put(keyPrefix + newSession.id(), newSession);
             }
             return response;
         }
-        String name = service + request.header(ID);
-        Session session = ends ? sessions.remove(name) : sessions.get(name);
+        String key = keyPrefix + request.header(SESSION_ID_HEADER);
+        Session session = isDelete ? sessions.remove(key) : sessions.get(key);
         if (session == null) {
-            return respondSessionLost(name, null, request);
+            return respondSessionLost(key, null, request);
         }
         try {
-            if (!ends && leaves(session.instance())) {
-                session = moveSession(name, session, chain);
+            if (!isDelete && isLeaving(session.instance())) {
+                session = moveSession(key, session, chain);
             }
             if (request.method().equals("POST")) {
-                session.calls().removeIf(this::isOver);
+                session.calls().removeIf(this::isFinished);
                 session.calls().add(chain.call());
             }
-            Response response = timed.proceed(session.at(request.newBuilder()));
+            Response response = timedChain.proceed(session.pinRequest(request.newBuilder()));
             if (response.code() != NOT_FOUND) {
                 // The client must keep using its original session ID.
-                return response.newBuilder().removeHeader(ID).build();
+                return response.newBuilder().removeHeader(SESSION_ID_HEADER).build();
             }
             response.close();
             // If the session's instance has left, the 404 came from a different instance. Open a replacement session
             // on an instance that is up, and retry.
-            return ends || !leaves(session.instance()) ? respondSessionLost(name, session, request) : intercept(chain);
+            return isDelete || !isLeaving(session.instance())
+                    ? respondSessionLost(key, session, request)
+                    : intercept(chain);
         } catch (IOException e) {
             if (e instanceof InterruptedIOException || chain.call().isCanceled()) {
                 throw e;
             }
             return respondSessionLost(
-                    name, session, request); // Discard the session, because its next call would fail too.
+                    key, session, request); // Discard the session, because its next call would fail too.
         }
     }
 
@@ -138,36 +140,39 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
      * Returns true if this instance is no longer UP and at least one other instance is UP. An instance that the
      * policy's {@code require} excludes counts as removed.
      */
-    private boolean leaves(ServiceInstance instance) {
+    private boolean isLeaving(ServiceInstance instance) {
         DiscoveredService service = rollcall.service(instance.service());
-        List<Subset> required = service.policy().required();
-        List<String> up = service.instances().stream()
+        List<Subset> requiredSubsets = service.policy().required();
+        List<String> upIds = service.instances().stream()
                 .filter(other -> other.status() == InstanceStatus.UP)
-                .filter(other -> required.stream().allMatch(subset -> subset.contains(other)))
+                .filter(other -> requiredSubsets.stream().allMatch(subset -> subset.contains(other)))
                 .map(ServiceInstance::id)
                 .toList();
-        return !up.isEmpty() && !up.contains(instance.id());
+        return !upIds.isEmpty() && !upIds.contains(instance.id());
     }
 
-    private Session moveSession(String name, Session last, Chain chain) throws IOException {
-        synchronized (last) {
-            Session next = sessions.getOrDefault(name, last);
-            if (next != last) {
-                return next;
+    private Session moveSession(String key, Session oldSession, Chain chain) throws IOException {
+        synchronized (oldSession) {
+            Session newSession = sessions.getOrDefault(key, oldSession);
+            if (newSession != oldSession) {
+                return newSession;
             }
             // Close the old session first, because its notification stream delays the server's shutdown.
-            end(last, chain.request());
-            Request.Builder begin = last.begin().newBuilder();
-            chain.request().headers("Authorization").forEach(latest -> begin.header("Authorization", latest));
-            try (Response response = chain.proceed(begin.build())) {
-                next = Session.fromResponse(begin.build(), response);
+            closeSession(oldSession, chain.request());
+            Request.Builder initRequest = oldSession.initRequest().newBuilder();
+            chain.request()
+                    .headers("Authorization")
+                    .forEach(authorization -> initRequest.header("Authorization", authorization));
+            try (Response response = chain.proceed(initRequest.build())) {
+                newSession = Session.fromResponse(initRequest.build(), response);
             }
-            if (next == null) {
+            if (newSession == null) {
                 throw new IOException("Failed to move the MCP session: the new instance returned no session ID.");
             }
-            chain.proceed(next.at(begin.post(INITIALIZED))).close();
-            sessions.replace(name, next);
-            return next;
+            chain.proceed(newSession.pinRequest(initRequest.post(INITIALIZED_NOTIFICATION)))
+                    .close();
+            sessions.replace(key, newSession);
+            return newSession;
         }
     }
 
@@ -175,21 +180,25 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
      * Closes a session on its instance after the session's running calls have completed. Servers built with the Python
      * SDK abort running calls when their session is closed.
      */
-    private void end(Session last, Request latest) {
-        if (!last.calls().stream().allMatch(this::isOver)) {
-            CallTimer.schedule(Duration.ofMillis(100), client.dispatcher().executorService(), () -> end(last, latest));
+    private void closeSession(Session session, Request latestRequest) {
+        if (!session.calls().stream().allMatch(this::isFinished)) {
+            CallTimer.schedule(
+                    Duration.ofMillis(100),
+                    client.dispatcher().executorService(),
+                    () -> closeSession(session, latestRequest));
             return;
         }
-        Call end = client.newCall(last.at(latest.newBuilder().delete()));
-        end.timeout().timeout(1, TimeUnit.SECONDS);
+        Call deleteCall =
+                client.newCall(session.pinRequest(latestRequest.newBuilder().delete()));
+        deleteCall.timeout().timeout(1, TimeUnit.SECONDS);
         try {
-            end.execute().close();
+            deleteCall.execute().close();
         } catch (IOException e) {
             // The instance has already stopped.
         }
     }
 
-    private boolean isOver(Call call) {
+    private boolean isFinished(Call call) {
         return !client.dispatcher().runningCalls().contains(call);
     }
 
@@ -198,17 +207,17 @@ record ToolSessions(Rollcall rollcall, OkHttpClient client, Map<String, Session>
      * its running calls and start a new session. Only the first POST of a lost session therefore gets a 404, so that
      * the client restarts only once. The request for the notification stream gets a 405, which the client tolerates.
      */
-    private Response respondSessionLost(String name, @Nullable Session session, Request request) throws IOException {
+    private Response respondSessionLost(String key, @Nullable Session session, Request request) throws IOException {
         if (request.method().equals("POST")) {
-            if (session == null || !sessions.remove(name, session)) {
+            if (session == null || !sessions.remove(key, session)) {
                 throw new IOException("The MCP session was lost with its instance; a new session is being started.");
             }
-            end(session, request);
+            closeSession(session, request);
         }
         return new Response.Builder()
                 .request(request)
                 .protocol(Protocol.HTTP_1_1)
-                .code(request.method().equals("GET") ? NOT_ALLOWED : NOT_FOUND)
+                .code(request.method().equals("GET") ? METHOD_NOT_ALLOWED : NOT_FOUND)
                 .message("MCP session not found")
                 .build();
     }

@@ -52,27 +52,28 @@ class SpringAiTest {
         servers.failures.add(ModelServers.CRASH);
 
         application.run(context -> {
-            String answer = context.getBean("openAiChatModel", ChatModel.class).call("hello");
+            String response =
+                    context.getBean("openAiChatModel", ChatModel.class).call("hello");
 
-            assertThat(servers.questions)
+            assertThat(servers.requests)
                     .hasSize(2)
-                    .extracting(ModelServers.Question::server)
+                    .extracting(ModelServers.RecordedRequest::server)
                     .doesNotHaveDuplicates()
                     .last()
-                    .hasToString(answer);
+                    .hasToString(response);
         });
     }
 
     /** Checks only the customizer, because Spring AI needs an older anthropic-java than the other tests use. */
     @Test
-    void anthropicsClientIsCustomizedToo() {
+    void customizesAnthropicClient() {
         application.run(context -> assertThat(context)
                 .hasBean("anthropicChatModel")
                 .hasSingleBean(AnthropicHttpClientBuilderCustomizer.class));
     }
 
     @Test
-    void servicesOfBaseUrlsGetThePolicyForModels() {
+    void appliesModelPolicyToServicesInBaseUrls() {
         application.run(context -> assertThat(
                         context.getBean(Rollcall.class).service("llama").policy())
                 .isEqualTo(Models.policy()));
@@ -125,7 +126,7 @@ class SpringAiTest {
     }
 
     @Test
-    void withoutRollcallNothingChanges() {
+    void backsOffWhenRollcallIsDisabled() {
         application
                 .withPropertyValues("rollcall.enabled=false")
                 .run(context -> assertThat(context)

@@ -1,5 +1,6 @@
 package io.rollcall.ai.spring;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -39,7 +40,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 /** Tests Spring AI's MCP client with connections to services. */
 @Tag("extended")
 class SpringAiToolsTest {
-    private static final Duration SOON = Duration.ofMinutes(1);
 
     private final MockRegistry registry =
             MockRegistry.builder().ttl(Duration.ofHours(1)).start();
@@ -75,7 +75,8 @@ class SpringAiToolsTest {
     }
 
     private static void awaitNames(ToolCallbackProvider tools, String... names) {
-        await().atMost(SOON).untilAsserted(() -> assertThat(names(tools)).containsExactlyInAnyOrder(names));
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(names(tools)).containsExactlyInAnyOrder(names));
     }
 
     private static String call(ToolCallbackProvider tools, String name) {
@@ -104,7 +105,7 @@ class SpringAiToolsTest {
     void listsOtherToolsWhenOneServerIsUnresponsive() throws IOException {
         start("inventory", "book", "book");
         ToolServer orders = start("orders", "book");
-        orders.silent = true;
+        orders.unresponsive = true;
 
         application.run(context -> awaitNames(context.getBean(ToolCallbackProvider.class), "inventory_book"));
     }
@@ -113,13 +114,13 @@ class SpringAiToolsTest {
     @MethodSource
     void skipsInvalidOrOversizedToolListsUntilFixed(String list) throws IOException {
         ToolServer orders = start("orders", "book");
-        orders.list = list;
+        orders.listOverride = list;
         start("inventory", "book");
         application.run(context -> {
             ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
             awaitNames(tools, "inventory_book");
 
-            orders.list = null;
+            orders.listOverride = null;
 
             awaitNames(tools, "inventory_book", "orders_book");
         });
@@ -130,30 +131,31 @@ class SpringAiToolsTest {
                 "[]",
                 "{\"tools\":7}",
                 "{\"tools\":[],\"nextCursor\":\"again\"}",
-                ToolServer.list(
+                ToolServer.toolListJson(
                         IntStream.range(0, 1_000).mapToObj(i -> "tool" + i).toList()),
-                ToolServer.list(List.of("x".repeat(2_000_000))));
+                ToolServer.toolListJson(List.of("x".repeat(2_000_000))));
     }
 
     @Test
-    void sessionStaysWithItsInstanceUntilThatLeaves() throws IOException {
-        ToolServer one = start("inventory", "book");
-        ToolServer other = start("inventory", "book", "stock");
+    void keepsSessionOnInstanceUntilItDrains() throws IOException {
+        ToolServer firstServer = start("inventory", "book");
+        ToolServer secondServer = start("inventory", "book", "stock");
         application.run(context -> {
             ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
-            await().atMost(SOON).until(() -> !names(tools).isEmpty());
-            ToolServer home = one.sessions.isEmpty() ? other : one;
-            ToolServer next = home == one ? other : one;
+            await().atMost(AWAIT_TIMEOUT).until(() -> !names(tools).isEmpty());
+            ToolServer sessionServer = firstServer.sessions.isEmpty() ? secondServer : firstServer;
+            ToolServer otherServer = sessionServer == firstServer ? secondServer : firstServer;
             for (int i = 0; i < 5; i++) {
-                assertThat(call(tools, "inventory_book")).contains(home.id);
+                assertThat(call(tools, "inventory_book")).contains(sessionServer.id);
             }
 
-            home.drain();
+            sessionServer.drain();
 
             awaitNames(
-                    tools, next.tools.stream().map(tool -> "inventory_" + tool).toArray(String[]::new));
-            assertThat(home.sessions).as("ended, so that it can stop").isEmpty();
-            assertThat(call(tools, "inventory_book")).contains(next.id);
+                    tools,
+                    otherServer.tools.stream().map(tool -> "inventory_" + tool).toArray(String[]::new));
+            assertThat(sessionServer.sessions).as("ended, so that it can stop").isEmpty();
+            assertThat(call(tools, "inventory_book")).contains(otherServer.id);
         });
     }
 
@@ -164,15 +166,16 @@ class SpringAiToolsTest {
         start("inventory", "book", "stock");
         application.run(context -> {
             ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
-            await().atMost(SOON).until(() -> !names(tools).isEmpty());
-            ToolServer home = servers.get(servers.get(0).sessions.isEmpty() ? 1 : 0);
-            ToolServer next = servers.get(home == servers.get(0) ? 1 : 0);
+            await().atMost(AWAIT_TIMEOUT).until(() -> !names(tools).isEmpty());
+            ToolServer sessionServer = servers.get(servers.get(0).sessions.isEmpty() ? 1 : 0);
+            ToolServer otherServer = servers.get(sessionServer == servers.get(0) ? 1 : 0);
 
-            home.kill();
+            sessionServer.kill();
 
             assertThatThrownBy(() -> call(tools, "inventory_book")).isInstanceOf(ToolExecutionException.class);
             awaitNames(
-                    tools, next.tools.stream().map(tool -> "inventory_" + tool).toArray(String[]::new));
+                    tools,
+                    otherServer.tools.stream().map(tool -> "inventory_" + tool).toArray(String[]::new));
         });
     }
 
@@ -183,20 +186,20 @@ class SpringAiToolsTest {
         application.run(context -> {
             ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
             awaitNames(tools, "inventory_book");
-            ToolServer home = servers.get(servers.get(0).sessions.isEmpty() ? 1 : 0);
-            ToolServer next = servers.get(home == servers.get(0) ? 1 : 0);
-            CountDownLatch answer = new CountDownLatch(1);
-            home.onCall = () -> assertThatNoException().isThrownBy(answer::await);
+            ToolServer sessionServer = servers.get(servers.get(0).sessions.isEmpty() ? 1 : 0);
+            ToolServer otherServer = servers.get(sessionServer == servers.get(0) ? 1 : 0);
+            CountDownLatch responseGate = new CountDownLatch(1);
+            sessionServer.onCall = () -> assertThatNoException().isThrownBy(responseGate::await);
             CompletableFuture<String> call = CompletableFuture.supplyAsync(() -> call(tools, "inventory_book"));
-            await().atMost(SOON).until(() -> home.calls.get() == 1);
+            await().atMost(AWAIT_TIMEOUT).until(() -> sessionServer.calls.get() == 1);
 
-            home.drain();
-            await().atMost(SOON).until(() -> !next.sessions.isEmpty());
-            assertThat(call(tools, "inventory_book")).contains(next.id);
-            answer.countDown();
+            sessionServer.drain();
+            await().atMost(AWAIT_TIMEOUT).until(() -> !otherServer.sessions.isEmpty());
+            assertThat(call(tools, "inventory_book")).contains(otherServer.id);
+            responseGate.countDown();
 
-            assertThat(call.get(1, TimeUnit.MINUTES)).contains(home.id);
-            await("its end, so that it can stop").atMost(SOON).until(home.sessions::isEmpty);
+            assertThat(call.get(1, TimeUnit.MINUTES)).contains(sessionServer.id);
+            await("its end, so that it can stop").atMost(AWAIT_TIMEOUT).until(sessionServer.sessions::isEmpty);
         });
     }
 
@@ -213,13 +216,14 @@ class SpringAiToolsTest {
                 .run(context -> {
                     ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
                     awaitNames(tools, "inventory_book");
-                    ToolServer home = servers.get(servers.get(0).sessions.isEmpty() ? 1 : 0);
-                    ToolServer next = servers.get(home == servers.get(0) ? 1 : 0);
+                    ToolServer sessionServer =
+                            servers.get(servers.get(0).sessions.isEmpty() ? 1 : 0);
+                    ToolServer otherServer = servers.get(sessionServer == servers.get(0) ? 1 : 0);
 
-                    home.drain();
+                    sessionServer.drain();
 
-                    await().atMost(SOON).until(() -> next.client != null);
-                    assertThat(next.client).isNotEqualTo(home.client);
+                    await().atMost(AWAIT_TIMEOUT).until(() -> otherServer.authorization != null);
+                    assertThat(otherServer.authorization).isNotEqualTo(sessionServer.authorization);
                 });
     }
 
@@ -230,12 +234,12 @@ class SpringAiToolsTest {
         application.run(context -> {
             ToolCallbackProvider tools = context.getBean(ToolCallbackProvider.class);
             awaitNames(tools, "inventory_book");
-            ToolServer home = servers.get(servers.get(0).sessions.isEmpty() ? 1 : 0);
-            home.onCall = home::kill;
+            ToolServer sessionServer = servers.get(servers.get(0).sessions.isEmpty() ? 1 : 0);
+            sessionServer.onCall = sessionServer::kill;
 
             assertThatThrownBy(() -> call(tools, "inventory_book")).isInstanceOf(ToolExecutionException.class);
 
-            assertThat(call(tools, "inventory_book")).doesNotContain(home.id);
+            assertThat(call(tools, "inventory_book")).doesNotContain(sessionServer.id);
             assertThat(servers).extracting(server -> server.calls.get()).containsExactlyInAnyOrder(1, 1);
         });
     }
@@ -261,7 +265,7 @@ class SpringAiToolsTest {
     }
 
     @Test
-    void withoutRollcallNothingChanges() {
+    void backsOffWhenRollcallIsDisabled() {
         application
                 .withPropertyValues("rollcall.enabled=false", "spring.ai.mcp.client.initialized=false")
                 .run(context -> assertThat(context)
@@ -272,7 +276,7 @@ class SpringAiToolsTest {
 
     /** Spring AI 1.1 does not have these customizers. */
     @Test
-    void withoutTheMcpClientTheApplicationStartsAsBefore() {
+    void backsOffWithoutMcpClient() {
         new ApplicationContextRunner()
                 .withClassLoader(new FilteredClassLoader(McpClientCustomizer.class))
                 .withConfiguration(

@@ -43,7 +43,7 @@ class ToolNamesTest {
     }
 
     @Test
-    void noServerTakesANameOfAnother() {
+    void avoidsNameCollisionsBetweenServers() {
         assertThat(Set.of(name("a", "b_c"), name("a_b", "c"), name("a-b", "c"))).hasSize(3);
     }
 }

@@ -31,11 +31,11 @@ final class ToolServer implements AutoCloseable {
     final AtomicInteger calls = new AtomicInteger();
 
     /** The {@code Authorization} header of the request that started a session, or null. */
-    volatile @Nullable String client;
+    volatile @Nullable String authorization;
     /** The response to send instead of the tool list, or null. */
-    volatile @Nullable String list;
-    /** Whether the server never responds. */
-    volatile boolean silent;
+    volatile @Nullable String listOverride;
+
+    volatile boolean unresponsive;
     /** Runs before the server responds to a tool call. */
     volatile Runnable onCall = () -> {};
 
@@ -62,19 +62,19 @@ final class ToolServer implements AutoCloseable {
 
     /** Starts and registers a server. */
     static ToolServer start(MockRegistry registry, String service, String... tools) throws IOException {
-        ToolServer started = new ToolServer(registry, service, List.of(tools));
+        ToolServer toolServer = new ToolServer(registry, service, List.of(tools));
         registry.register(RegistrationRequest.of(
-                        service, "127.0.0.1", started.server.getAddress().getPort())
-                .id(started.id)
+                        service, "127.0.0.1", toolServer.server.getAddress().getPort())
+                .id(toolServer.id)
                 .build());
-        return started;
+        return toolServer;
     }
 
     private void respond(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         String session = exchange.getRequestHeaders().getFirst("Mcp-Session-Id");
-        if (silent) {
-            hold();
+        if (unresponsive) {
+            blockUntilClosed();
         } else if (!exchange.getRequestHeaders().getFirst("Host").startsWith("127.0.0.1:")) {
             exchange.sendResponseHeaders(
                     403, -1); // Servers built with the TypeScript and Python SDKs do this on loopback addresses.
@@ -86,18 +86,18 @@ final class ToolServer implements AutoCloseable {
                     exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
                     exchange.sendResponseHeaders(200, 0);
                     exchange.getResponseBody().flush();
-                    hold();
+                    blockUntilClosed();
                 }
                 case "DELETE" -> {
                     sessions.remove(session);
                     exchange.sendResponseHeaders(200, -1);
                 }
-                default -> answer(exchange, body);
+                default -> handleMessage(exchange, body);
             }
         }
     }
 
-    private void hold() {
+    private void blockUntilClosed() {
         try {
             closed.await();
         } catch (InterruptedException e) {
@@ -105,7 +105,7 @@ final class ToolServer implements AutoCloseable {
         }
     }
 
-    private void answer(HttpExchange exchange, String body) throws IOException {
+    private void handleMessage(HttpExchange exchange, String body) throws IOException {
         Matcher message = MESSAGE.matcher(body);
         if (!message.find() || message.group(2) == null) {
             exchange.sendResponseHeaders(202, -1);
@@ -115,12 +115,12 @@ final class ToolServer implements AutoCloseable {
             case "initialize" -> {
                 String session = UUID.randomUUID().toString();
                 sessions.add(session);
-                client = exchange.getRequestHeaders().getFirst("Authorization");
+                authorization = exchange.getRequestHeaders().getFirst("Authorization");
                 exchange.getResponseHeaders().set("Mcp-Session-Id", session);
                 yield "{\"protocolVersion\":\"2025-11-25\",\"capabilities\":{\"tools\":{}},"
                         + "\"serverInfo\":{\"name\":\"tools\",\"version\":\"1\"}}";
             }
-            case "tools/list" -> list != null ? list : list(tools);
+            case "tools/list" -> listOverride != null ? listOverride : toolListJson(tools);
             default -> {
                 calls.incrementAndGet();
                 onCall.run();
@@ -137,7 +137,7 @@ final class ToolServer implements AutoCloseable {
         exchange.getResponseBody().write(bytes);
     }
 
-    static String list(List<String> tools) {
+    static String toolListJson(List<String> tools) {
         return tools.stream()
                 .map(name -> "{\"name\":\"" + name + "\",\"inputSchema\":{\"type\":\"object\"}}")
                 .collect(Collectors.joining(",", "{\"tools\":[", "]}"));

@@ -30,7 +30,7 @@ class ToolSessionsTest {
 
     private final List<HttpServer> servers = new ArrayList<>();
     private final Queue<Integer> rejections = new ConcurrentLinkedQueue<>();
-    private final List<String> received = new CopyOnWriteArrayList<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void stop() {
@@ -45,19 +45,19 @@ class ToolSessionsTest {
                 .registry(registry)
                 .lookupTimeout(Duration.ofMinutes(1))
                 .build()) {
-            OkHttpClient client = ToolSessions.client(rollcall);
+            OkHttpClient client = ToolSessions.newClient(rollcall);
             Request.Builder request =
                     new Request.Builder().url("http://tools/mcp").post(RequestBody.create(new byte[2]));
             String session;
-            try (Response initialized = client.newCall(request.build()).execute()) {
-                session = String.valueOf(initialized.header(SESSION));
+            try (Response response = client.newCall(request.build()).execute()) {
+                session = String.valueOf(response.header(SESSION));
             }
             request.header(SESSION, session);
             rejections.add(rejection);
 
             assertThat(status(client, request)).isEqualTo(rejection);
             assertThat(status(client, request)).isEqualTo(200);
-            assertThat(received).containsOnly("POST " + session);
+            assertThat(requests).containsOnly("POST " + session);
         }
     }
 
@@ -68,7 +68,7 @@ class ToolSessionsTest {
                 .defaultPolicy(policy -> policy.require(Subset.env("blue")))
                 .lookupTimeout(Duration.ofMinutes(1))
                 .build()) {
-            OkHttpClient client = ToolSessions.client(rollcall);
+            OkHttpClient client = ToolSessions.newClient(rollcall);
             Request.Builder request =
                     new Request.Builder().url("http://tools/mcp").post(RequestBody.create(new byte[2]));
             status(client, request);
@@ -78,7 +78,7 @@ class ToolSessionsTest {
                             ServicePolicy.builder().require(Subset.env("green")).build());
 
             assertThat(status(client, request.header(SESSION, "a"))).isEqualTo(200);
-            assertThat(received).containsOnlyOnce("POST a").contains("POST b");
+            assertThat(requests).containsOnlyOnce("POST a").contains("POST b");
         }
     }
 
@@ -93,7 +93,7 @@ class ToolSessionsTest {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
-            received.add(exchange.getRequestMethod() + " " + name);
+            requests.add(exchange.getRequestMethod() + " " + name);
             String session = exchange.getRequestHeaders().getFirst(SESSION);
             Integer rejection = rejections.poll();
             exchange.getResponseHeaders().set(SESSION, name);

@@ -16,7 +16,7 @@ public final class BoundListener<Q> extends SimpleForwardingServerCallListener<Q
     }
 
     /** Starts handling an incoming call. Each thread that runs the handler first invokes {@code binding}. */
-    public static <Q, R> ServerCall.Listener<Q> serve(
+    public static <Q, R> ServerCall.Listener<Q> startCall(
             Supplier<Scope> binding, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         try (Scope scope = binding.get()) {
             return new BoundListener<>(next.startCall(call, headers), binding);

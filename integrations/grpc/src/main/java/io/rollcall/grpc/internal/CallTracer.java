@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallTracer extends ClientStreamTracer {
     /** The trailer in which a server requests a delay before a retry, like HTTP's {@code Retry-After}. */
-    private static final String PUSHBACK = "grpc-retry-pushback-ms";
+    private static final String PUSHBACK_TRAILER = "grpc-retry-pushback-ms";
 
     private final GrpcCall call;
     private final Selection selection;
     private final @Nullable Deadline deadline;
     private final Connection connection;
-    private long silentSince;
+    private long waitStartNanos;
     private volatile boolean sent;
     private volatile boolean responded;
     private volatile @Nullable Metadata trailers;
@@ -40,7 +40,7 @@ final class CallTracer extends ClientStreamTracer {
 
     @Override
     public void outboundHeaders() {
-        silentSince = connection.recordCallSent();
+        waitStartNanos = connection.recordCallSent();
         sent = true;
     }
 
@@ -64,26 +64,27 @@ final class CallTracer extends ClientStreamTracer {
     }
 
     @Override
-    public void inboundTrailers(Metadata received) {
+    public void inboundTrailers(Metadata trailers) {
         connection.recordDataReceived();
         call.onResponse(this);
-        trailers = received;
-        LoadHeaders.report(name -> MetadataValues.get(received, name), selection);
+        this.trailers = trailers;
+        LoadHeaders.report(name -> MetadataValues.get(trailers, name), selection);
     }
 
     @Override
     public void streamClosed(Status status) {
-        Metadata received = trailers;
-        Outcome outcome =
-                received != null ? outcomeOfStatus(status.getCode(), received) : outcomeWithoutStatus(status.getCode());
+        Metadata receivedTrailers = trailers;
+        Outcome outcome = receivedTrailers != null
+                ? outcomeOfStatus(status.getCode(), receivedTrailers)
+                : outcomeWithoutStatus(status.getCode());
         if (outcome == Outcome.CONNECTION_ERROR) {
             call.setLane(null); // The preview may be dead, so a retry may use the shared instances.
             connection.balancer.reportClosedConnection(selection);
             return;
         }
         selection.complete(outcome);
-        if (sent && !responded && received == null) {
-            connection.onUnansweredCall(silentSince, outcome == Outcome.TIMEOUT);
+        if (sent && !responded && receivedTrailers == null) {
+            connection.onUnansweredCall(waitStartNanos, outcome == Outcome.TIMEOUT);
         }
     }
 
@@ -94,11 +95,11 @@ final class CallTracer extends ClientStreamTracer {
     }
 
     /** Returns the outcome for a status that the instance sent. */
-    private Outcome outcomeOfStatus(Status.Code code, Metadata received) {
-        Duration pause = pushback(received);
+    private Outcome outcomeOfStatus(Status.Code code, Metadata trailers) {
+        Duration pushback = parsePushback(trailers);
         return switch (code) {
-            case RESOURCE_EXHAUSTED -> reportOverload(pause);
-            case UNAVAILABLE -> pause == null ? Outcome.GATEWAY_ERROR : reportOverload(pause);
+            case RESOURCE_EXHAUSTED -> reportOverload(pushback);
+            case UNAVAILABLE -> pushback == null ? Outcome.GATEWAY_ERROR : reportOverload(pushback);
             case DEADLINE_EXCEEDED -> outcomeAfterDeadline();
             case UNKNOWN, INTERNAL, DATA_LOSS, UNIMPLEMENTED -> Outcome.SERVER_ERROR;
             case CANCELLED -> outcomeWithoutStatus(code);
@@ -118,9 +119,9 @@ final class CallTracer extends ClientStreamTracer {
         if (deadline != null && deadline.isExpired()) {
             return outcomeAfterDeadline();
         }
-        boolean isBroken =
+        boolean isConnectionFailure =
                 code == Status.Code.CANCELLED || code == Status.Code.UNAVAILABLE || code == Status.Code.INTERNAL;
-        return isBroken && !call.hasDropped(this) ? Outcome.CONNECTION_ERROR : Outcome.CANCELLED;
+        return isConnectionFailure && !call.isCancelledByClient(this) ? Outcome.CONNECTION_ERROR : Outcome.CANCELLED;
     }
 
     /**
@@ -131,15 +132,15 @@ final class CallTracer extends ClientStreamTracer {
         return responded || call.hasShortDeadline() ? Outcome.CANCELLED : Outcome.TIMEOUT;
     }
 
-    private Outcome reportOverload(@Nullable Duration pause) {
-        if (pause != null) {
-            selection.reportRetryAfter(pause);
+    private Outcome reportOverload(@Nullable Duration pushback) {
+        if (pushback != null) {
+            selection.reportRetryAfter(pushback);
         }
         return Outcome.OVERLOADED;
     }
 
-    private static @Nullable Duration pushback(Metadata received) {
-        String millis = MetadataValues.get(received, PUSHBACK);
+    private static @Nullable Duration parsePushback(Metadata trailers) {
+        String millis = MetadataValues.get(trailers, PUSHBACK_TRAILER);
         return millis != null && millis.matches("[0-9]{1,9}") ? Duration.ofMillis(Long.parseLong(millis)) : null;
     }
 }

@@ -47,7 +47,7 @@ final class Connection extends ClientStreamTracer.Factory {
      * A connection is considered unresponsive if it receives no data for this long after a call was sent. If the call
      * exceeds its deadline earlier, the connection is considered unresponsive at that point.
      */
-    private static final long UNRESPONSIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long UNRESPONSIVE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
     /**
      * The minimum time between two reconnects that are each caused by a single timeout. The limit exists because the
      * server may just be slow. Two consecutive timeouts cause an earlier reconnect, but only if the current connection
@@ -55,7 +55,7 @@ final class Connection extends ClientStreamTracer.Factory {
      */
     private static final long MIN_RECONNECT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final Deadline.Ticker TIME = Deadline.getSystemTicker();
+    private static final Deadline.Ticker TICKER = Deadline.getSystemTicker();
 
     final InstanceBalancer balancer;
     private final Helper helper;
@@ -64,12 +64,12 @@ final class Connection extends ClientStreamTracer.Factory {
     private final EquivalentAddressGroup address;
     private @Nullable Subchannel subchannel;
     private boolean hasFailed;
-    private long renewedNanos = TIME.nanoTime() - MIN_RECONNECT_INTERVAL_NANOS;
-    private long suspectedNanos;
+    private long lastReconnectNanos = TICKER.nanoTime() - MIN_RECONNECT_INTERVAL_NANOS;
+    private long lastUnansweredCallNanos;
     private volatile ConnectivityState state = ConnectivityState.IDLE;
     private volatile Status failure = Status.UNAVAILABLE;
-    private volatile @Nullable PickResult ready;
-    private volatile boolean late;
+    private volatile @Nullable PickResult readyResult;
+    private volatile boolean connectOverdue;
     /**
      * The time at which this connection started waiting for a response. The value is 0 if no call has been sent since
      * data last arrived.
@@ -89,14 +89,14 @@ final class Connection extends ClientStreamTracer.Factory {
         this.address = address;
         // Report an unresolvable host now. Otherwise a call could waste time trying several unresolvable hosts in turn.
         if (address.getAddresses().get(0) instanceof InetSocketAddress host && host.isUnresolved()) {
-            report(new UnknownHostException(host.getHostString()));
+            reportConnectFailure(new UnknownHostException(host.getHostString()));
         }
     }
 
     /** Returns the pick result for this connection, or null if it is not connected. */
     @Nullable
-    PickResult ready() {
-        return ready;
+    PickResult readyResult() {
+        return readyResult;
     }
 
     /** Returns the connectivity state. After a failure, the state is TRANSIENT_FAILURE for one second and then IDLE. */
@@ -105,8 +105,8 @@ final class Connection extends ClientStreamTracer.Factory {
     }
 
     /** Returns whether a call should wait for this connection instead of using another instance. */
-    boolean connectsSoon() {
-        return state == ConnectivityState.IDLE || (state == ConnectivityState.CONNECTING && !late);
+    boolean isWorthWaitingFor() {
+        return state == ConnectivityState.IDLE || (state == ConnectivityState.CONNECTING && !connectOverdue);
     }
 
     boolean isTriedBy(GrpcCall call) {
@@ -118,8 +118,8 @@ final class Connection extends ClientStreamTracer.Factory {
         return failure;
     }
 
-    boolean leadsTo(DiscoveredService other, EquivalentAddressGroup group) {
-        return service == other
+    boolean hasTarget(DiscoveredService otherService, EquivalentAddressGroup group) {
+        return service == otherService
                 && address.getAddresses().equals(group.getAddresses())
                 && Objects.equals(tlsName(address), tlsName(group));
     }
@@ -129,7 +129,7 @@ final class Connection extends ClientStreamTracer.Factory {
     }
 
     /** Starts connecting if the connection is idle. */
-    void request() {
+    void requestConnection() {
         if (state == ConnectivityState.IDLE) {
             helper.getSynchronizationContext().execute(this::connect);
         }
@@ -139,25 +139,25 @@ final class Connection extends ClientStreamTracer.Factory {
         if (state != ConnectivityState.IDLE) {
             return;
         }
-        Subchannel current = subchannel;
-        if (current == null) {
-            Subchannel created = helper.createSubchannel(
+        Subchannel currentSubchannel = subchannel;
+        if (currentSubchannel == null) {
+            Subchannel newSubchannel = helper.createSubchannel(
                     CreateSubchannelArgs.newBuilder().setAddresses(address).build());
-            created.start(now -> onStateChange(created, now));
-            subchannel = created;
+            newSubchannel.start(stateInfo -> onStateChange(newSubchannel, stateInfo));
+            subchannel = newSubchannel;
             hasFailed = false;
-            current = created;
+            currentSubchannel = newSubchannel;
         }
-        late = false;
+        connectOverdue = false;
         state = ConnectivityState.CONNECTING;
-        current.requestConnection();
-        schedule(balancer::publish, CONNECT_WAIT_MILLIS);
+        currentSubchannel.requestConnection();
+        schedule(balancer::publishPicker, CONNECT_WAIT_MILLIS);
         schedule(this::onSlowConnect, RECONNECT_DELAY_MILLIS);
     }
 
-    private void schedule(Runnable step, long millis) {
+    private void schedule(Runnable task, long delayMillis) {
         helper.getSynchronizationContext()
-                .schedule(step, millis, TimeUnit.MILLISECONDS, helper.getScheduledExecutorService());
+                .schedule(task, delayMillis, TimeUnit.MILLISECONDS, helper.getScheduledExecutorService());
     }
 
     /**
@@ -166,43 +166,43 @@ final class Connection extends ClientStreamTracer.Factory {
      */
     private void onSlowConnect() {
         if (state == ConnectivityState.CONNECTING) {
-            late = true;
-            balancer.publish();
+            connectOverdue = true;
+            balancer.publishPicker();
         }
     }
 
-    private void onStateChange(Subchannel from, ConnectivityStateInfo now) {
-        if (from != subchannel) {
+    private void onStateChange(Subchannel source, ConnectivityStateInfo stateInfo) {
+        if (source != subchannel) {
             return;
         }
-        state = now.getState();
+        state = stateInfo.getState();
         if (state == ConnectivityState.IDLE || state == ConnectivityState.TRANSIENT_FAILURE) {
             helper.refreshNameResolution(); // The host's address may have changed.
         }
-        ready = state == ConnectivityState.READY ? PickResult.withSubchannel(from, this) : null;
+        readyResult = state == ConnectivityState.READY ? PickResult.withSubchannel(source, this) : null;
         if (state == ConnectivityState.READY) {
             hasFailed = false;
         } else if (state == ConnectivityState.TRANSIENT_FAILURE) {
-            failure = now.getStatus();
-            late = true;
+            failure = stateInfo.getStatus();
+            connectOverdue = true;
             if (hasFailed || failure.getCause() != null) {
-                fail();
+                onConnectFailure();
             }
             hasFailed = true; // A failure without a cause is probably a failed health check.
         }
-        balancer.publish();
+        balancer.publishPicker();
     }
 
-    private void fail() {
+    private void onConnectFailure() {
         disconnect();
-        report(failure.getCause());
+        reportConnectFailure(failure.getCause());
         schedule(this::endBackoff, RECONNECT_DELAY_MILLIS);
     }
 
     private void endBackoff() {
         if (state == ConnectivityState.TRANSIENT_FAILURE) {
             state = ConnectivityState.IDLE;
-            balancer.publish();
+            balancer.publishPicker();
         }
     }
 
@@ -210,7 +210,7 @@ final class Connection extends ClientStreamTracer.Factory {
      * Reports a failure to connect, so that Rollcall stops choosing the instance. Does nothing if the cause is null. A
      * null cause means that the server closed the connection or reported that it is not serving.
      */
-    private void report(@Nullable Throwable cause) {
+    private void reportConnectFailure(@Nullable Throwable cause) {
         if (cause == null) {
             return;
         }
@@ -224,12 +224,12 @@ final class Connection extends ClientStreamTracer.Factory {
      * may call this method.
      */
     long recordCallSent() {
-        long since = unansweredSinceNanos;
-        if (since == 0) {
-            since = TIME.nanoTime();
-            unansweredSinceNanos = since;
+        long waitStartNanos = unansweredSinceNanos;
+        if (waitStartNanos == 0) {
+            waitStartNanos = TICKER.nanoTime();
+            unansweredSinceNanos = waitStartNanos;
         }
-        return since;
+        return waitStartNanos;
     }
 
     /** Records that data has arrived. Any thread may call this method. */
@@ -242,26 +242,26 @@ final class Connection extends ClientStreamTracer.Factory {
      * connection may be half-open. New calls then use a new connection, while running calls continue on the old
      * connection. Any thread may call this method.
      *
-     * @param since the result of {@link #recordCallSent}
-     * @param late whether the call exceeded its deadline. If true, the connection is considered unresponsive even after
-     *     less than one second.
+     * @param waitStartNanos the result of {@link #recordCallSent}
+     * @param timedOut whether the call exceeded its deadline. If true, the connection is considered unresponsive even
+     *     after less than one second.
      */
-    void onUnansweredCall(long since, boolean late) {
+    void onUnansweredCall(long waitStartNanos, boolean timedOut) {
         helper.getSynchronizationContext().execute(() -> {
-            long now = TIME.nanoTime();
-            boolean isLong = late || now - since >= UNRESPONSIVE_NANOS;
-            if (!isLong || since != unansweredSinceNanos || state != ConnectivityState.READY) {
+            long now = TICKER.nanoTime();
+            boolean isUnresponsive = timedOut || now - waitStartNanos >= UNRESPONSIVE_TIMEOUT_NANOS;
+            if (!isUnresponsive || waitStartNanos != unansweredSinceNanos || state != ConnectivityState.READY) {
                 return;
             }
-            if (since == suspectedNanos || now - renewedNanos >= MIN_RECONNECT_INTERVAL_NANOS) {
-                renewedNanos = now;
+            if (waitStartNanos == lastUnansweredCallNanos || now - lastReconnectNanos >= MIN_RECONNECT_INTERVAL_NANOS) {
+                lastReconnectNanos = now;
                 unansweredSinceNanos = now;
                 close();
                 state = ConnectivityState.IDLE;
                 helper.refreshNameResolution();
-                balancer.publish();
-            } else if (since != renewedNanos) {
-                suspectedNanos = now;
+                balancer.publishPicker();
+            } else if (waitStartNanos != lastReconnectNanos) {
+                lastUnansweredCallNanos = now;
                 unansweredSinceNanos = now;
             }
         });
@@ -273,7 +273,7 @@ final class Connection extends ClientStreamTracer.Factory {
         GrpcCall call = GrpcCall.of(info.getCallOptions(), headers);
         Selection selection = service.select(call, instance).orElse(null);
         call.setLane(selection == null ? null : selection.lane());
-        call.begin(instance);
+        call.onAttemptStart(instance);
         if (selection == null) {
             return new ClientStreamTracer() {};
         }
@@ -286,7 +286,7 @@ final class Connection extends ClientStreamTracer.Factory {
     /** Stops accepting new streams. Running streams continue. */
     void close() {
         state = ConnectivityState.SHUTDOWN;
-        ready = null;
+        readyResult = null;
         disconnect();
     }
 

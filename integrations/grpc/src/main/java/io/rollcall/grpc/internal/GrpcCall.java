@@ -30,10 +30,10 @@ public final class GrpcCall implements RequestContext {
 
     static final CallOptions.Key<GrpcCall> KEY = CallOptions.Key.create("rollcall-call");
 
-    private static final String METHOD_OF_HTTP = "POST";
+    private static final String HTTP_METHOD = "POST";
 
     private final MethodDescriptor<?, ?> method;
-    private final @Nullable RequestContext stated;
+    private final @Nullable RequestContext callerContext;
     private final Context context = Context.current();
     private final boolean shortDeadline;
     /**
@@ -42,12 +42,12 @@ public final class GrpcCall implements RequestContext {
      */
     private @Nullable Metadata metadata;
 
-    private volatile List<String> tried = List.of();
+    private volatile List<String> triedIds = List.of();
     private volatile @Nullable String lane;
-    private volatile @Nullable Connection opened;
+    private volatile @Nullable Connection openedConnection;
     private volatile Consumer<ServiceInstance> observer = instance -> {};
     private volatile boolean cancelled;
-    private volatile @Nullable CallTracer answered;
+    private volatile @Nullable CallTracer respondingAttempt;
     private final List<CallTracer> attempts = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
 
@@ -58,40 +58,40 @@ public final class GrpcCall implements RequestContext {
      */
     GrpcCall(MethodDescriptor<?, ?> method, CallOptions options, boolean shortDeadline) {
         this.method = method;
-        this.stated = options.getOption(CONTEXT);
+        this.callerContext = options.getOption(CONTEXT);
         this.shortDeadline = shortDeadline;
     }
 
     /** Returns the call that is stored in {@code options}, and records the metadata of its current attempt. */
-    static GrpcCall of(CallOptions options, Metadata sent) {
+    static GrpcCall of(CallOptions options, Metadata headers) {
         GrpcCall call = Objects.requireNonNull(options.getOption(KEY), "The channel was not built by RollcallGrpc.");
-        call.metadata = sent;
+        call.metadata = headers;
         return call;
     }
 
     @Override
     public @Nullable String attribute(String name) {
-        String known = stated == null ? null : stated.attribute(name);
-        if (known != null) {
-            return known;
+        String callerAttribute = callerContext == null ? null : callerContext.attribute(name);
+        if (callerAttribute != null) {
+            return callerAttribute;
         }
-        Metadata sent = metadata;
+        Metadata headers = metadata;
         return switch (name) {
-            case METHOD -> METHOD_OF_HTTP;
+            case METHOD -> HTTP_METHOD;
             case PATH -> "/" + method.getFullMethodName();
-            default -> sent == null ? null : MetadataValues.get(sent, name);
+            default -> headers == null ? null : MetadataValues.get(headers, name);
         };
     }
 
     @Override
     public @Nullable String key() {
-        return stated == null ? null : stated.key();
+        return callerContext == null ? null : callerContext.key();
     }
 
     /**
      * Passes the instance of each attempt to {@code observer}. Does nothing if the call is not balanced by Rollcall.
      */
-    public static void observe(CallOptions options, Consumer<ServiceInstance> observer) {
+    public static void observeAttempts(CallOptions options, Consumer<ServiceInstance> observer) {
         GrpcCall call = options.getOption(KEY);
         if (call != null) {
             call.observer = observer;
@@ -99,14 +99,14 @@ public final class GrpcCall implements RequestContext {
     }
 
     /** Records the start of an attempt, and resets the state of the previous attempt. */
-    void begin(ServiceInstance instance) {
+    void onAttemptStart(ServiceInstance instance) {
         synchronized (this) {
-            List<String> more = new ArrayList<>(tried);
-            more.add(instance.id());
-            tried = more;
+            List<String> ids = new ArrayList<>(triedIds);
+            ids.add(instance.id());
+            triedIds = ids;
         }
-        opened = null;
-        answered = null;
+        openedConnection = null;
+        respondingAttempt = null;
         observer.accept(instance);
     }
 
@@ -137,27 +137,27 @@ public final class GrpcCall implements RequestContext {
         this.lane = lane;
     }
 
-    boolean hasTried(String instance) {
-        return tried.contains(instance);
+    boolean hasTried(String instanceId) {
+        return triedIds.contains(instanceId);
     }
 
     /**
      * Makes this call wait for {@code connection}. Returns false if the current attempt has already opened a
      * connection.
      */
-    boolean opens(Connection connection) {
-        boolean isFirst = opened == null;
+    boolean tryClaimConnection(Connection connection) {
+        boolean isFirst = openedConnection == null;
         if (isFirst) {
-            opened = connection;
+            openedConnection = connection;
         }
         return isFirst;
     }
 
     /** Returns the pick result for the connection that this call opened, or null if that connection is not ready. */
     @Nullable
-    PickResult opened() {
-        Connection own = opened;
-        return own == null ? null : own.ready();
+    PickResult openedConnectionResult() {
+        Connection connection = openedConnection;
+        return connection == null ? null : connection.readyResult();
     }
 
     /** Records that the caller cancelled the call. */
@@ -167,8 +167,8 @@ public final class GrpcCall implements RequestContext {
 
     /** Records that {@code attempt} got a response. gRPC then cancels the call's other attempts. */
     void onResponse(CallTracer attempt) {
-        if (answered == null) {
-            answered = attempt;
+        if (respondingAttempt == null) {
+            respondingAttempt = attempt;
         }
     }
 
@@ -176,9 +176,9 @@ public final class GrpcCall implements RequestContext {
      * Returns whether the client cancelled the attempt. A CANCELLED status that the client did not cause means that the
      * server is shutting down.
      */
-    boolean hasDropped(CallTracer attempt) {
-        CallTracer first = answered;
-        return cancelled || context.isCancelled() || (first != null && first != attempt);
+    boolean isCancelledByClient(CallTracer attempt) {
+        CallTracer winner = respondingAttempt;
+        return cancelled || context.isCancelled() || (winner != null && winner != attempt);
     }
 
     boolean hasShortDeadline() {

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class InstanceAddress {
     static final Attributes.Key<ServiceInstance> INSTANCE = Attributes.Key.create("rollcall-instance");
 
-    private static final String GRPC = "grpc";
+    private static final String GRPC_PORT_NAME = "grpc";
     /** The metadata key that third-party gRPC starters use for the gRPC port in Consul, Eureka and Nacos. */
-    private static final String THIRD_PARTY_PORT = "gRPC_port";
+    private static final String THIRD_PARTY_PORT_KEY = "gRPC_port";
 
     private static final String TLS_NAME = "tls.name";
 
@@ -31,32 +31,32 @@ final class InstanceAddress {
      * Returns the address group of the instance. If the host could not be resolved, the group contains an unresolved
      * address. The connection then reports the instance as unreachable.
      */
-    static EquivalentAddressGroup of(ServiceInstance instance, List<InetAddress> known) {
-        Integer stated = declaredPort(instance);
+    static EquivalentAddressGroup of(ServiceInstance instance, List<InetAddress> resolvedAddresses) {
+        Integer grpcPort = declaredPort(instance);
         Attributes.Builder attributes = Attributes.newBuilder().set(INSTANCE, instance);
-        String name = instance.metadata(TLS_NAME);
-        if (name != null) {
-            attributes.set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, name);
+        String tlsName = instance.metadata(TLS_NAME);
+        if (tlsName != null) {
+            attributes.set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, tlsName);
         }
-        int port = stated == null ? instance.port() : stated;
-        List<SocketAddress> addresses = known.isEmpty()
+        int port = grpcPort == null ? instance.port() : grpcPort;
+        List<SocketAddress> addresses = resolvedAddresses.isEmpty()
                 ? List.of(InetSocketAddress.createUnresolved(instance.host(), port))
-                : known.stream()
+                : resolvedAddresses.stream()
                         .<SocketAddress>map(address -> new InetSocketAddress(address, port))
                         .toList();
         return new EquivalentAddressGroup(addresses, attributes.build());
     }
 
     private static @Nullable Integer declaredPort(ServiceInstance instance) {
-        String other = instance.metadata(THIRD_PARTY_PORT);
+        String thirdPartyPort = instance.metadata(THIRD_PARTY_PORT_KEY);
         try {
-            Integer own = instance.port(GRPC);
-            return own != null || other == null
-                    ? own
+            Integer grpcPort = instance.port(GRPC_PORT_NAME);
+            return grpcPort != null || thirdPartyPort == null
+                    ? grpcPort
                     : instance.toBuilder()
-                            .metadata(Metadata.PORT_PREFIX + GRPC, other)
+                            .metadata(Metadata.PORT_PREFIX + GRPC_PORT_NAME, thirdPartyPort)
                             .build()
-                            .port(GRPC);
+                            .port(GRPC_PORT_NAME);
         } catch (IllegalArgumentException e) { // Ignore an invalid port.
             return null;
         }

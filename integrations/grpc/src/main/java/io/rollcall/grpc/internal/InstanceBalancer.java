@@ -35,26 +35,26 @@ final class InstanceBalancer extends LoadBalancer {
      * The number of buckets per entry in the hash map of connections. Extra buckets make collisions rare. Collisions
      * would cause branch mispredictions and slow down each pick.
      */
-    private static final int SLOTS = 8;
+    private static final int BUCKETS_PER_ENTRY = 8;
 
-    private final Helper channel;
+    private final Helper channelHelper;
     private final Helper helper;
     private Map<String, Connection> connections = Map.of();
     private @Nullable DiscoveredService service;
-    private @Nullable ScheduledHandle later;
-    private boolean connectsSoon;
-    private boolean publishes;
+    private @Nullable ScheduledHandle repickTask;
+    private boolean connectionRequested;
+    private boolean publishPending;
     private boolean isShutDown;
 
     /**
      * Creates the load balancer of one channel.
      *
-     * @param channel the channel's own helper, which receives new pickers. Pickers are not passed to the
+     * @param channelHelper the channel's own helper, which receives new pickers. Pickers are not passed to the
      *     health-checking helper, because that helper would copy every pick result.
      * @param helper the helper that creates the subchannels
      */
-    InstanceBalancer(Helper channel, Helper helper) {
-        this.channel = channel;
+    InstanceBalancer(Helper channelHelper, Helper helper) {
+        this.channelHelper = channelHelper;
         this.helper = helper;
     }
 
@@ -68,33 +68,35 @@ final class InstanceBalancer extends LoadBalancer {
     }
 
     @Override
-    public Status acceptResolvedAddresses(ResolvedAddresses resolved) {
-        DiscoveredService from = resolved.getAttributes().get(ServiceResolver.SERVICE);
-        if (from == null) {
+    public Status acceptResolvedAddresses(ResolvedAddresses resolvedAddresses) {
+        DiscoveredService resolvedService = resolvedAddresses.getAttributes().get(ServiceResolver.SERVICE);
+        if (resolvedService == null) {
             Status status = Status.UNAVAILABLE.withDescription("The load balancing policy rollcall cannot be used for "
                     + helper.getAuthority() + " (expected: a channel to rollcall:///NAME).");
             handleNameResolutionError(status);
             return status;
         }
-        Map<String, Connection> now =
-                new HashMap<>(SLOTS * resolved.getAddresses().size());
-        for (EquivalentAddressGroup address : resolved.getAddresses()) {
+        Map<String, Connection> newConnections = new HashMap<>(
+                BUCKETS_PER_ENTRY * resolvedAddresses.getAddresses().size());
+        for (EquivalentAddressGroup address : resolvedAddresses.getAddresses()) {
             ServiceInstance instance = address.getAttributes().get(InstanceAddress.INSTANCE);
             if (instance != null) {
-                Connection known = connections.get(instance.id());
-                boolean same = known != null && known.leadsTo(from, address);
-                now.put(instance.id(), same ? known : new Connection(this, helper, from, instance, address));
+                Connection oldConnection = connections.get(instance.id());
+                boolean reusable = oldConnection != null && oldConnection.hasTarget(resolvedService, address);
+                newConnections.put(
+                        instance.id(),
+                        reusable ? oldConnection : new Connection(this, helper, resolvedService, instance, address));
             }
         }
-        connections.forEach((id, known) -> {
-            if (now.get(id) != known) {
-                known.close();
+        connections.forEach((id, oldConnection) -> {
+            if (newConnections.get(id) != oldConnection) {
+                oldConnection.close();
             }
         });
-        connections = now;
-        service = from;
-        publish();
-        if (connectsSoon) {
+        connections = newConnections;
+        service = resolvedService;
+        publishPicker();
+        if (connectionRequested) {
             requestConnection();
         }
         return Status.OK;
@@ -117,36 +119,37 @@ final class InstanceBalancer extends LoadBalancer {
      */
     @Override
     public void requestConnection() {
-        connectsSoon = connections.isEmpty();
+        connectionRequested = connections.isEmpty();
         try {
-            Connection chosen =
+            Connection connection =
                     service == null ? null : connections.get(service.choose().id());
-            if (chosen != null) {
-                chosen.request();
+            if (connection != null) {
+                connection.requestConnection();
             }
         } catch (RuntimeException e) { // Ignore the error here. The next call will fail with the same error.
-            publishLater();
+            scheduleRepick();
         }
     }
 
     /**
      * Publishes a new picker, which makes all waiting calls pick again. Multiple pending changes result in one update.
      */
-    void publish() {
-        if (!publishes) {
-            publishes = true;
+    void publishPicker() {
+        if (!publishPending) {
+            publishPending = true;
             helper.getSynchronizationContext().execute(() -> {
-                publishes = false;
+                publishPending = false;
                 if (service != null) {
-                    channel.updateBalancingState(
-                            state(connections.values()), new InstancePicker(this, service, connections));
+                    channelHelper.updateBalancingState(
+                            aggregateState(connections.values()), new InstancePicker(this, service, connections));
                 }
             });
         }
     }
 
-    private static ConnectivityState state(Collection<Connection> all) {
-        List<ConnectivityState> states = all.stream().map(Connection::state).toList();
+    private static ConnectivityState aggregateState(Collection<Connection> connections) {
+        List<ConnectivityState> states =
+                connections.stream().map(Connection::state).toList();
         return Stream.of(READY, CONNECTING, IDLE)
                 .filter(states::contains)
                 .findFirst()
@@ -158,22 +161,22 @@ final class InstanceBalancer extends LoadBalancer {
      * is not counted against the instance. gRPC may fail the calls just before it shuts down this balancer. The report
      * is therefore delayed until any pending shutdown has run. Any thread may call this method.
      */
-    void reportClosedConnection(Selection call) {
+    void reportClosedConnection(Selection selection) {
         SynchronizationContext context = helper.getSynchronizationContext();
-        context.execute(
-                () -> context.execute(() -> call.complete(isShutDown ? Outcome.CANCELLED : Outcome.CONNECTION_ERROR)));
+        context.execute(() ->
+                context.execute(() -> selection.complete(isShutDown ? Outcome.CANCELLED : Outcome.CONNECTION_ERROR)));
     }
 
     /**
      * Publishes a new picker after one second, so that waiting calls pick again even if nothing has changed. Any thread
      * may call this method.
      */
-    void publishLater() {
+    void scheduleRepick() {
         helper.getSynchronizationContext().execute(() -> {
-            if (later == null || !later.isPending()) {
-                later = helper.getSynchronizationContext()
+            if (repickTask == null || !repickTask.isPending()) {
+                repickTask = helper.getSynchronizationContext()
                         .schedule(
-                                this::publish,
+                                this::publishPicker,
                                 REPICK_DELAY_MILLIS,
                                 TimeUnit.MILLISECONDS,
                                 helper.getScheduledExecutorService());
@@ -187,8 +190,8 @@ final class InstanceBalancer extends LoadBalancer {
         connections.values().forEach(Connection::close);
         connections = Map.of();
         service = null;
-        if (later != null) {
-            later.cancel();
+        if (repickTask != null) {
+            repickTask.cancel();
         }
     }
 }

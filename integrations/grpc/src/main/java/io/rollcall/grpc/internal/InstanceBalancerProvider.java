@@ -34,17 +34,17 @@ public final class InstanceBalancerProvider extends LoadBalancerProvider {
      * health checks.
      */
     @Override
-    public LoadBalancer newLoadBalancer(LoadBalancer.Helper channel) {
-        LoadBalancer.Factory balancers = new LoadBalancer.Factory() {
+    public LoadBalancer newLoadBalancer(LoadBalancer.Helper channelHelper) {
+        LoadBalancer.Factory factory = new LoadBalancer.Factory() {
             @Override
             public LoadBalancer newLoadBalancer(LoadBalancer.Helper helper) {
-                return new InstanceBalancer(channel, helper);
+                return new InstanceBalancer(channelHelper, helper);
             }
         };
         try {
-            return HealthCheckingLoadBalancerUtil.newHealthCheckingLoadBalancer(balancers, channel);
+            return HealthCheckingLoadBalancerUtil.newHealthCheckingLoadBalancer(factory, channelHelper);
         } catch (LinkageError e) {
-            return balancers.newLoadBalancer(channel);
+            return factory.newLoadBalancer(channelHelper);
         }
     }
 }

@@ -50,17 +50,17 @@ final class InstancePicker extends SubchannelPicker {
     public PickResult pickSubchannel(PickSubchannelArgs args) {
         try {
             GrpcCall call = GrpcCall.of(args.getCallOptions(), args.getHeaders());
-            PickResult opened = call.opened();
-            if (opened != null) {
-                return opened;
+            PickResult openedResult = call.openedConnectionResult();
+            if (openedResult != null) {
+                return openedResult;
             }
-            ServiceInstance chosen = service.choose(call);
-            Connection connection = connections.get(chosen.id());
-            PickResult ready = connection == null || call.hasTried(chosen.id()) ? null : connection.ready();
-            return ready == null ? pickOther(call, chosen) : ready;
+            ServiceInstance instance = service.choose(call);
+            Connection connection = connections.get(instance.id());
+            PickResult result = connection == null || call.hasTried(instance.id()) ? null : connection.readyResult();
+            return result == null ? pickOther(call, instance) : result;
         } catch (RuntimeException e) {
             // An exception that escapes from a picker would permanently break the channel.
-            balancer.publishLater();
+            balancer.scheduleRepick();
             return PickResult.withError(unavailable(e.getMessage(), e));
         }
     }
@@ -69,30 +69,30 @@ final class InstancePicker extends SubchannelPicker {
      * Picks another instance. Called if the first choice is not connected, or if this call has already tried that
      * instance.
      */
-    private PickResult pickOther(GrpcCall call, ServiceInstance first) {
-        ServiceInstance chosen = first;
-        boolean connectsSoon = false;
+    private PickResult pickOther(GrpcCall call, ServiceInstance firstChoice) {
+        ServiceInstance instance = firstChoice;
+        boolean shouldWait = false;
         for (int choices = 0; choices < MAX_CHOICES; choices++) {
-            Connection connection = call.hasTried(chosen.id()) ? null : connections.get(chosen.id());
+            Connection connection = call.hasTried(instance.id()) ? null : connections.get(instance.id());
             if (connection != null) {
-                PickResult ready = connection.ready();
-                if (ready != null) {
-                    return ready;
+                PickResult result = connection.readyResult();
+                if (result != null) {
+                    return result;
                 }
-                if (opens(call, connection)) {
+                if (connectAndClaim(call, connection)) {
                     return PickResult.withNoResult();
                 }
-                connectsSoon |= connection.connectsSoon();
+                shouldWait |= connection.isWorthWaitingFor();
             }
-            chosen = service.choose(call);
+            instance = service.choose(call);
         }
-        return connectsSoon ? await() : search(call);
+        return shouldWait ? deferPick() : search(call);
     }
 
     /** Starts connecting, and returns whether this call should wait for the connection. */
-    private static boolean opens(GrpcCall call, Connection connection) {
-        boolean isFirst = connection.state() == IDLE && call.opens(connection);
-        connection.request();
+    private static boolean connectAndClaim(GrpcCall call, Connection connection) {
+        boolean isFirst = connection.state() == IDLE && call.tryClaimConnection(connection);
+        connection.requestConnection();
         return isFirst;
     }
 
@@ -101,18 +101,18 @@ final class InstancePicker extends SubchannelPicker {
      * strategies always choose the same instance.
      */
     private PickResult search(GrpcCall call) {
-        PickResult inLane = searchLane(call);
-        PickResult found = inLane == null ? searchUntriedFirst(call, connection -> true) : inLane;
-        if (found != null) {
-            return found;
+        PickResult laneResult = searchLane(call);
+        PickResult result = laneResult == null ? searchUntriedFirst(call, connection -> true) : laneResult;
+        if (result != null) {
+            return result;
         }
-        Connection failed = find(call, connection -> true);
-        if (failed == null) {
-            return speaksGrpc(call) ? await() : PickResult.withError(noPort());
+        Connection failedConnection = findConnection(call, connection -> true);
+        if (failedConnection == null) {
+            return hasGrpcInstance(call) ? deferPick() : PickResult.withError(noGrpcPortStatus());
         }
-        return find(call, connection -> connection.state() != TRANSIENT_FAILURE) != null
-                ? await()
-                : PickResult.withError(failed.failure());
+        return findConnection(call, connection -> connection.state() != TRANSIENT_FAILURE) != null
+                ? deferPick()
+                : PickResult.withError(failedConnection.failure());
     }
 
     /**
@@ -132,49 +132,49 @@ final class InstancePicker extends SubchannelPicker {
         return searchUntriedFirst(call, members::contains);
     }
 
-    private @Nullable PickResult searchUntriedFirst(GrpcCall call, Predicate<Connection> among) {
-        PickResult untried = search(call, among.and(connection -> !connection.isTriedBy(call)));
-        return untried == null ? search(call, among) : untried;
+    private @Nullable PickResult searchUntriedFirst(GrpcCall call, Predicate<Connection> filter) {
+        PickResult result = search(call, filter.and(connection -> !connection.isTriedBy(call)));
+        return result == null ? search(call, filter) : result;
     }
 
     /**
      * Returns whether any eligible instance serves gRPC. Such an instance may have no connection yet, because its DNS
      * lookup is still running.
      */
-    private boolean speaksGrpc(GrpcCall call) {
+    private boolean hasGrpcInstance(GrpcCall call) {
         return service.instances().stream().noneMatch(InstanceAddress::declaresPort)
                 || service.choose(call, instance -> !InstanceAddress.declaresPort(instance))
                         .isPresent();
     }
 
     /**
-     * Picks one of the connections that match {@code among}. Returns null if no matching connection is ready or about
+     * Picks one of the connections that match {@code filter}. Returns null if no matching connection is ready or about
      * to be ready.
      */
-    private @Nullable PickResult search(GrpcCall call, Predicate<Connection> among) {
-        Connection connected = find(call, among.and(connection -> connection.ready() != null));
-        PickResult ready = connected == null ? null : connected.ready();
-        if (ready != null) {
-            return ready;
+    private @Nullable PickResult search(GrpcCall call, Predicate<Connection> filter) {
+        Connection readyConnection = findConnection(call, filter.and(connection -> connection.readyResult() != null));
+        PickResult result = readyConnection == null ? null : readyConnection.readyResult();
+        if (result != null) {
+            return result;
         }
-        Connection soon = find(call, among.and(Connection::connectsSoon));
-        if (soon == null) {
+        Connection pendingConnection = findConnection(call, filter.and(Connection::isWorthWaitingFor));
+        if (pendingConnection == null) {
             return null;
         }
-        return opens(call, soon) ? PickResult.withNoResult() : await();
+        return connectAndClaim(call, pendingConnection) ? PickResult.withNoResult() : deferPick();
     }
 
-    private @Nullable Connection find(GrpcCall call, Predicate<Connection> wanted) {
+    private @Nullable Connection findConnection(GrpcCall call, Predicate<Connection> filter) {
         return service.choose(call, instance -> {
                     Connection connection = connections.get(instance.id());
-                    return connection == null || !wanted.test(connection);
+                    return connection == null || !filter.test(connection);
                 })
                 .map(instance -> connections.get(instance.id()))
                 .orElse(null);
     }
 
-    private PickResult await() {
-        balancer.publishLater();
+    private PickResult deferPick() {
+        balancer.scheduleRepick();
         return PickResult.withNoResult();
     }
 
@@ -187,7 +187,7 @@ final class InstancePicker extends SubchannelPicker {
         return cause instanceof RollcallException ? status : status.withCause(cause);
     }
 
-    private Status noPort() {
+    private Status noGrpcPortStatus() {
         return Status.UNAVAILABLE.withDescription("No eligible instance of " + service.name()
                 + " declares a gRPC port, although other instances do. Next: require the metadata port.grpc in the"
                 + " service's policy.");

@@ -21,45 +21,45 @@ import java.util.regex.Pattern;
  * minute, so a bounded number of lookups run concurrently on the executor.
  */
 class KnownHosts {
-    private static final int MAX_LOOKUPS = 64;
+    private static final int MAX_CONCURRENT_LOOKUPS = 64;
     /** Matches IPv4 and IPv6 literals, which Java resolves without DNS. */
-    private static final Pattern LITERAL =
+    private static final Pattern IP_LITERAL =
             Pattern.compile("((25[0-5]|2[0-4]\\d|1\\d\\d|\\d?\\d)(\\.(?!$)|$)){4}|[0-9A-Fa-f]*:.*");
 
-    private final Executor context;
-    private final Executor lookups;
-    private final Runnable found;
+    private final Executor syncContext;
+    private final Executor lookupExecutor;
+    private final Runnable onResult;
     /** The addresses by host name. The list is empty for a host that has never been resolved. */
-    private final Map<String, List<InetAddress>> known = new HashMap<>();
+    private final Map<String, List<InetAddress>> addressesByHost = new HashMap<>();
 
-    private final Set<String> running = new HashSet<>();
-    private final Queue<String> waiting = new ArrayDeque<>();
+    private final Set<String> runningLookups = new HashSet<>();
+    private final Queue<String> queuedLookups = new ArrayDeque<>();
 
     /**
      * Creates an empty cache.
      *
-     * @param found runs in the synchronization context after each lookup
+     * @param onResult runs in the synchronization context after each lookup
      */
-    KnownHosts(Executor context, Executor lookups, Runnable found) {
-        this.context = context;
-        this.lookups = lookups;
-        this.found = found;
+    KnownHosts(Executor syncContext, Executor lookupExecutor, Runnable onResult) {
+        this.syncContext = syncContext;
+        this.lookupExecutor = lookupExecutor;
+        this.onResult = onResult;
     }
 
     /**
      * Returns the addresses of {@code host}, or an empty Optional during the first lookup. The list is empty if the
      * host has never been resolved.
      */
-    Optional<List<InetAddress>> of(String host) {
-        return Optional.ofNullable(known.get(host));
+    Optional<List<InetAddress>> addressesOf(String host) {
+        return Optional.ofNullable(addressesByHost.get(host));
     }
 
     boolean isComplete() {
-        return running.isEmpty();
+        return runningLookups.isEmpty();
     }
 
-    private boolean isUnknown(Object host) {
-        return List.of().equals(known.get(host));
+    private boolean isUnresolvable(Object host) {
+        return List.of().equals(addressesByHost.get(host));
     }
 
     /**
@@ -67,47 +67,52 @@ class KnownHosts {
      * lookups have always failed are resolved last.
      */
     void lookUp(Set<String> hosts) {
-        known.keySet().retainAll(hosts);
-        waiting.clear();
-        Comparator<Object> newFirst = Comparator.comparing(known::containsKey);
-        hosts.stream().sorted(newFirst.thenComparing(this::isUnknown)).forEach(host -> {
-            if (LITERAL.matcher(host).matches()) {
-                known.computeIfAbsent(host, this::ask);
-            } else if (!running.contains(host)) {
-                waiting.add(host);
+        addressesByHost.keySet().retainAll(hosts);
+        queuedLookups.clear();
+        Comparator<Object> newFirst = Comparator.comparing(addressesByHost::containsKey);
+        hosts.stream().sorted(newFirst.thenComparing(this::isUnresolvable)).forEach(host -> {
+            if (IP_LITERAL.matcher(host).matches()) {
+                addressesByHost.computeIfAbsent(host, this::resolveHost);
+            } else if (!runningLookups.contains(host)) {
+                queuedLookups.add(host);
             }
         });
-        begin();
+        startLookups();
     }
 
     /**
      * Starts the queued DNS lookups. If a host has never been resolved successfully, its next lookup is likely to be
      * slow. Such a lookup starts only while fewer than 50% of the maximum number of lookups are running.
      */
-    private void begin() {
-        while (!waiting.isEmpty() && running.size() < (isUnknown(waiting.element()) ? MAX_LOOKUPS / 2 : MAX_LOOKUPS)) {
-            String host = waiting.remove();
-            running.add(host);
-            lookups.execute(() -> {
-                List<InetAddress> found = ask(host);
-                context.execute(() -> onLookupResult(host, found));
+    private void startLookups() {
+        while (!queuedLookups.isEmpty()
+                && runningLookups.size()
+                        < (isUnresolvable(queuedLookups.element())
+                                ? MAX_CONCURRENT_LOOKUPS / 2
+                                : MAX_CONCURRENT_LOOKUPS)) {
+            String host = queuedLookups.remove();
+            runningLookups.add(host);
+            lookupExecutor.execute(() -> {
+                List<InetAddress> addresses = resolveHost(host);
+                syncContext.execute(() -> onLookupResult(host, addresses));
             });
         }
     }
 
-    private void onLookupResult(String host, List<InetAddress> now) {
-        running.remove(host);
-        List<InetAddress> before = known.get(host);
+    private void onLookupResult(String host, List<InetAddress> addresses) {
+        runningLookups.remove(host);
+        List<InetAddress> previousAddresses = addressesByHost.get(host);
         // Compare as sets, because DNS often returns the same addresses in a different order.
-        if (before == null || (!now.isEmpty() && !Set.copyOf(now).equals(Set.copyOf(before)))) {
-            known.put(host, now);
+        if (previousAddresses == null
+                || (!addresses.isEmpty() && !Set.copyOf(addresses).equals(Set.copyOf(previousAddresses)))) {
+            addressesByHost.put(host, addresses);
         }
-        begin();
-        found.run();
+        startLookups();
+        onResult.run();
     }
 
     /** Resolves {@code host} with a blocking lookup. Returns an empty list on failure. */
-    List<InetAddress> ask(String host) {
+    List<InetAddress> resolveHost(String host) {
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException | RuntimeException e) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Base64-encoded.
  */
 public final class MetadataValues {
-    private static final Pattern NAME = Pattern.compile("[0-9a-z_.-]+");
+    private static final Pattern VALID_NAME = Pattern.compile("[0-9a-z_.-]+");
 
     /**
      * A cache of metadata keys. The cache stays small, because the key names come only from policies and from Rollcall
@@ -48,7 +48,7 @@ public final class MetadataValues {
 
     private static Metadata.@Nullable Key<String> key(String name) {
         Metadata.Key<String> key = KEYS.get(name);
-        if (key == null && NAME.matcher(name).matches()) {
+        if (key == null && VALID_NAME.matcher(name).matches()) {
             key = Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
             KEYS.put(name, key);
         }
@@ -60,8 +60,8 @@ public final class MetadataValues {
         if (!values.hasNext()) {
             return first;
         }
-        StringBuilder all = new StringBuilder(first);
-        values.forEachRemaining(value -> all.append(',').append(value));
-        return all.toString();
+        StringBuilder builder = new StringBuilder(first);
+        values.forEachRemaining(value -> builder.append(',').append(value));
+        return builder.toString();
     }
 }

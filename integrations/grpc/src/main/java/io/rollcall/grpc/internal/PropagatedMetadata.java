@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PropagatedMetadata implements ServerInterceptor {
     /** The call option for metadata that is propagated from a non-gRPC request, such as an HTTP request. */
-    public static final CallOptions.Key<Map<String, String>> STATED = CallOptions.Key.create("rollcall-propagated");
+    public static final CallOptions.Key<Map<String, String>> CALL_OPTION =
+            CallOptions.Key.create("rollcall-propagated");
 
-    private static final Context.Key<Map<String, String>> SERVED =
+    private static final Context.Key<Map<String, String>> CONTEXT_KEY =
             Context.keyWithDefault("rollcall-propagated", Map.of());
 
     private final List<String> names;
@@ -41,35 +42,35 @@ public final class PropagatedMetadata implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        Map<String, String> served = new LinkedHashMap<>();
+        Map<String, String> values = new LinkedHashMap<>();
         for (String name : names) {
             String value = MetadataValues.get(headers, name);
             if (value != null) {
-                served.put(name, value);
+                values.put(name, value);
             }
         }
-        return serve(served, call, headers, next);
+        return startCall(values, call, headers, next);
     }
 
     /** Starts handling an incoming call, and propagates {@code values} to the handler's outgoing calls. */
-    public static <Q, R> ServerCall.Listener<Q> serve(
+    public static <Q, R> ServerCall.Listener<Q> startCall(
             Map<String, String> values, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         return values.isEmpty()
                 ? next.startCall(call, headers)
-                : Contexts.interceptCall(Context.current().withValue(SERVED, values), call, headers, next);
+                : Contexts.interceptCall(Context.current().withValue(CONTEXT_KEY, values), call, headers, next);
     }
 
     /** Returns the metadata to propagate to a call that the current thread makes. */
     static Map<String, String> of(CallOptions options) {
-        @Nullable Map<String, String> stated = options.getOption(STATED);
-        return stated == null ? SERVED.get() : stated;
+        @Nullable Map<String, String> optionValues = options.getOption(CALL_OPTION);
+        return optionValues == null ? CONTEXT_KEY.get() : optionValues;
     }
 
     /** Adds {@code values} to the metadata of a call, without overriding existing entries. */
-    static void add(Map<String, String> values, Metadata sent) {
+    static void addMissing(Map<String, String> values, Metadata headers) {
         values.forEach((name, value) -> {
-            if (MetadataValues.get(sent, name) == null) {
-                MetadataValues.put(sent, name, value);
+            if (MetadataValues.get(headers, name) == null) {
+                MetadataValues.put(headers, name, value);
             }
         });
     }

@@ -19,7 +19,7 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
  * <p><em>Concurrency:</em> the thread that starts the context writes the port, and any thread may read it.
  */
 final class GrpcServerPort implements ListeningPorts {
-    private final ObjectProvider<ListeningPorts> all;
+    private final ObjectProvider<ListeningPorts> portProviders;
     private final GrpcServerProperties server;
     private final ObjectProvider<RollcallRegistration> registration;
     private volatile int port;
@@ -27,13 +27,13 @@ final class GrpcServerPort implements ListeningPorts {
     /**
      * Creates the port provider.
      *
-     * @param all all {@code ListeningPorts} beans, including this one
+     * @param portProviders all {@code ListeningPorts} beans, including this one
      */
     GrpcServerPort(
-            ObjectProvider<ListeningPorts> all,
+            ObjectProvider<ListeningPorts> portProviders,
             GrpcServerProperties server,
             ObjectProvider<RollcallRegistration> registration) {
-        this.all = all;
+        this.portProviders = portProviders;
         this.server = server;
         this.registration = registration;
     }
@@ -57,35 +57,37 @@ final class GrpcServerPort implements ListeningPorts {
         }
     }
 
-    private ListeningPorts web() {
-        return all.stream().filter(ports -> ports != this).findFirst().orElse(NONE);
+    private ListeningPorts webPorts() {
+        return portProviders.stream().filter(ports -> ports != this).findFirst().orElse(NONE);
     }
 
     @Override
-    public int main() {
-        int web = web().main();
-        return web == 0 ? port : web;
+    public int mainPort() {
+        int webPort = webPorts().mainPort();
+        return webPort == 0 ? port : webPort;
     }
 
     @Override
     public @Nullable String host() {
-        InetAddress own = server.getAddress();
-        if (web().main() != 0) {
-            return web().host();
+        InetAddress address = server.getAddress();
+        if (webPorts().mainPort() != 0) {
+            return webPorts().host();
         }
-        return own == null || own.isAnyLocalAddress() ? null : own.getHostAddress();
+        return address == null || address.isAnyLocalAddress() ? null : address.getHostAddress();
     }
 
     @Override
     public boolean secure() {
         GrpcServerProperties.Ssl ssl = server.getSsl();
-        return web().main() == 0 ? ssl.getBundle() != null && !Boolean.FALSE.equals(ssl.getEnabled()) : web().secure();
+        return webPorts().mainPort() == 0
+                ? ssl.getBundle() != null && !Boolean.FALSE.equals(ssl.getEnabled())
+                : webPorts().secure();
     }
 
     /** Returns the web server's metadata plus the gRPC port, which {@code instance.port("grpc")} reads. */
     @Override
-    public Map<String, String> actuator() {
-        Map<String, String> metadata = new HashMap<>(web().actuator());
+    public Map<String, String> metadata() {
+        Map<String, String> metadata = new HashMap<>(webPorts().metadata());
         if (port != 0) {
             metadata.put(Metadata.PORT_PREFIX + "grpc", Integer.toString(port));
         }

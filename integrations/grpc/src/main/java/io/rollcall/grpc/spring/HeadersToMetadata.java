@@ -17,6 +17,8 @@ enum HeadersToMetadata implements ClientInterceptor {
         PropagatedHeaders headers = PropagatedHeaders.current();
         return next.newCall(
                 method,
-                headers.values().isEmpty() ? options : options.withOption(PropagatedMetadata.STATED, headers.values()));
+                headers.values().isEmpty()
+                        ? options
+                        : options.withOption(PropagatedMetadata.CALL_OPTION, headers.values()));
     }
 }

@@ -24,10 +24,11 @@ record MetadataToHeaders(PropagatedHeaders.Names names) implements ServerInterce
         });
         return headers.values().isEmpty()
                 ? next.startCall(call, metadata)
-                : PropagatedMetadata.serve(
+                : PropagatedMetadata.startCall(
                         headers.values(),
                         call,
                         metadata,
-                        (served, received) -> BoundListener.serve(() -> headers.open()::close, served, received, next));
+                        (serverCall, callMetadata) ->
+                                BoundListener.startCall(() -> headers.open()::close, serverCall, callMetadata, next));
     }
 }

@@ -19,17 +19,18 @@ record ObservedInstance(ObservationRegistry observations) implements ClientInter
         return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
             @Override
             public void start(Listener<R> listener, Metadata headers) {
-                Observation call = observations.getCurrentObservation();
-                if (call != null) {
-                    GrpcCall.observe(options, instance -> add(instance, call));
+                Observation observation = observations.getCurrentObservation();
+                if (observation != null) {
+                    GrpcCall.observeAttempts(options, instance -> tagInstance(instance, observation));
                 }
                 super.start(listener, headers);
             }
         };
     }
 
-    private static void add(ServiceInstance instance, Observation call) {
-        call.highCardinalityKeyValue("instance.id", instance.id())
+    private static void tagInstance(ServiceInstance instance, Observation observation) {
+        observation
+                .highCardinalityKeyValue("instance.id", instance.id())
                 .highCardinalityKeyValue("network.peer.address", instance.host());
     }
 }

@@ -26,10 +26,10 @@ final class RollcallGrpcServerAutoConfiguration {
     @Bean
     @Primary
     GrpcServerPort rollcallGrpcServerPort(
-            ObjectProvider<ListeningPorts> all,
+            ObjectProvider<ListeningPorts> portProviders,
             GrpcServerProperties server,
             ObjectProvider<RollcallRegistration> registration) {
-        return new GrpcServerPort(all, server, registration);
+        return new GrpcServerPort(portProviders, server, registration);
     }
 
     @Bean

@@ -14,14 +14,15 @@ final class RpcClientConvention implements GrpcClientObservationConvention {
     }
 
     @Override
-    public String getContextualName(GrpcClientObservationContext call) {
-        return call.getFullMethodName();
+    public String getContextualName(GrpcClientObservationContext context) {
+        return context.getFullMethodName();
     }
 
     @Override
-    public KeyValues getLowCardinalityKeyValues(GrpcClientObservationContext call) {
-        String service = call.getPeerName();
-        return RpcAttributes.of(call.getFullMethodName(), call.getStatusCode(), call.getStatusCode() != Status.Code.OK)
+    public KeyValues getLowCardinalityKeyValues(GrpcClientObservationContext context) {
+        String service = context.getPeerName();
+        return RpcAttributes.of(
+                        context.getFullMethodName(), context.getStatusCode(), context.getStatusCode() != Status.Code.OK)
                 .and("server.address", service == null ? KeyValue.NONE_VALUE : service);
     }
 }

@@ -9,7 +9,7 @@ import java.util.Set;
 /** Names the observations of incoming gRPC calls according to OpenTelemetry's conventions. */
 final class RpcServerConvention implements GrpcServerObservationConvention {
     /** The statuses that count as server errors. All other failures are client errors. */
-    private static final Set<Status.Code> ERRORS = Set.of(
+    private static final Set<Status.Code> SERVER_ERRORS = Set.of(
             Status.Code.UNKNOWN,
             Status.Code.DEADLINE_EXCEEDED,
             Status.Code.UNIMPLEMENTED,
@@ -23,13 +23,13 @@ final class RpcServerConvention implements GrpcServerObservationConvention {
     }
 
     @Override
-    public String getContextualName(GrpcServerObservationContext call) {
-        return call.getFullMethodName();
+    public String getContextualName(GrpcServerObservationContext context) {
+        return context.getFullMethodName();
     }
 
     @Override
-    public KeyValues getLowCardinalityKeyValues(GrpcServerObservationContext call) {
-        Status.Code status = call.getStatusCode();
-        return RpcAttributes.of(call.getFullMethodName(), status, status != null && ERRORS.contains(status));
+    public KeyValues getLowCardinalityKeyValues(GrpcServerObservationContext context) {
+        Status.Code status = context.getStatusCode();
+        return RpcAttributes.of(context.getFullMethodName(), status, status != null && SERVER_ERRORS.contains(status));
     }
 }

@@ -22,23 +22,23 @@ class KnownHostsTest {
 
     private final KnownHosts hosts = new KnownHosts(Runnable::run, lookups::add, () -> changes++) {
         @Override
-        List<InetAddress> ask(String host) {
-            return host.endsWith(".test") ? dns.getOrDefault(host, List.of()) : super.ask(host);
+        List<InetAddress> resolveHost(String host) {
+            return host.endsWith(".test") ? dns.getOrDefault(host, List.of()) : super.resolveHost(host);
         }
     };
 
     @Test
-    void anAddressHoldsUntilDnsGivesAnother() throws Exception {
+    void keepsAddressUntilDnsReturnsAnother() throws Exception {
         dns.put("a.test", addresses("10.0.0.1"));
         lookUp("a.test");
 
         dns.clear();
         lookUp("a.test");
-        assertThat(hosts.of("a.test")).contains(addresses("10.0.0.1"));
+        assertThat(hosts.addressesOf("a.test")).contains(addresses("10.0.0.1"));
 
         dns.put("a.test", addresses("10.0.0.2"));
         lookUp("a.test");
-        assertThat(hosts.of("a.test")).contains(addresses("10.0.0.2"));
+        assertThat(hosts.addressesOf("a.test")).contains(addresses("10.0.0.2"));
     }
 
     /** Otherwise each lookup would replace a connection. */
@@ -50,65 +50,67 @@ class KnownHostsTest {
         dns.put("a.test", addresses("10.0.0.2", "10.0.0.1"));
         lookUp("a.test");
 
-        assertThat(hosts.of("a.test")).contains(addresses("10.0.0.1", "10.0.0.2"));
+        assertThat(hosts.addressesOf("a.test")).contains(addresses("10.0.0.1", "10.0.0.2"));
     }
 
     @Test
     void distinguishesUnknownHostFromPendingLookup() {
         hosts.lookUp(Set.of("a.test"));
-        assertThat(hosts.of("a.test")).isEmpty();
+        assertThat(hosts.addressesOf("a.test")).isEmpty();
         assertThat(hosts.isComplete()).isFalse();
 
         lookups.remove().run();
-        assertThat(hosts.of("a.test")).contains(List.of());
+        assertThat(hosts.addressesOf("a.test")).contains(List.of());
         assertThat(hosts.isComplete()).isTrue();
         assertThat(changes).isEqualTo(1);
     }
 
     @Test
-    void aThousandNamesTakeNoThousandThreadsAndANewOneGoesFirst() throws Exception {
+    void limitsConcurrentLookupsAndResolvesNewHostFirst() throws Exception {
         dns.put("new.test", addresses("10.0.0.1"));
-        Set<String> many = IntStream.range(0, 1_000).mapToObj(i -> i + ".test").collect(Collectors.toSet());
-        hosts.lookUp(many);
+        Set<String> hostNames =
+                IntStream.range(0, 1_000).mapToObj(i -> i + ".test").collect(Collectors.toSet());
+        hosts.lookUp(hostNames);
         assertThat(lookups).hasSizeBetween(10, 100);
         while (!lookups.isEmpty()) {
             lookups.remove().run();
         }
 
-        many.add("new.test");
-        hosts.lookUp(many);
+        hostNames.add("new.test");
+        hosts.lookUp(hostNames);
         lookups.remove().run();
 
-        assertThat(hosts.of("new.test")).contains(addresses("10.0.0.1"));
+        assertThat(hosts.addressesOf("new.test")).contains(addresses("10.0.0.1"));
     }
 
     @Test
-    void aNameThatWasAnsweredWaitsForNoneThatWasNot() throws Exception {
+    void refreshesResolvedHostWithoutWaitingForUnresolvableHosts() throws Exception {
         dns.put("a.test", addresses("10.0.0.1"));
-        Set<String> many = IntStream.range(0, 1_000).mapToObj(i -> i + ".test").collect(Collectors.toSet());
-        many.add("a.test");
-        hosts.lookUp(many);
+        Set<String> hostNames =
+                IntStream.range(0, 1_000).mapToObj(i -> i + ".test").collect(Collectors.toSet());
+        hostNames.add("a.test");
+        hosts.lookUp(hostNames);
         while (!lookups.isEmpty()) {
             lookups.remove().run();
         }
-        hosts.lookUp(many);
+        hosts.lookUp(hostNames);
         lookups.remove().run();
         lookups.clear(); // DNS does not respond for the other hosts.
 
         dns.put("a.test", addresses("10.0.0.2"));
-        hosts.lookUp(many);
+        hosts.lookUp(hostNames);
         lookups.remove().run();
 
-        assertThat(hosts.of("a.test")).contains(addresses("10.0.0.2"));
+        assertThat(hosts.addressesOf("a.test")).contains(addresses("10.0.0.2"));
     }
 
     @Test
     void resolvesIpLiteralWithoutWaitingForDns() throws Exception {
         hosts.lookUp(Set.of("a.test", "10.0.0.1", "::1", "255.0.0.256"));
 
-        assertThat(hosts.of("10.0.0.1")).contains(addresses("10.0.0.1"));
-        assertThat(hosts.of("::1")).contains(addresses("::1"));
-        assertThat(hosts.of("255.0.0.256")).isEmpty(); // Java resolves this name through DNS.
+        assertThat(hosts.addressesOf("10.0.0.1")).contains(addresses("10.0.0.1"));
+        assertThat(hosts.addressesOf("::1")).contains(addresses("::1"));
+        assertThat(hosts.addressesOf("255.0.0.256")).isEmpty(); // Java resolves this name through DNS.
         assertThat(lookups).hasSize(2);
     }
 

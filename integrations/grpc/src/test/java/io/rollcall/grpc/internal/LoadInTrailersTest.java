@@ -63,7 +63,7 @@ class LoadInTrailersTest {
 
     /** Each instance reports 30 calls in the last second. The large instance reports 25% utilization. */
     @Test
-    void anInstanceWithMoreCapacityGetsMoreCalls() {
+    void sendsMoreCallsToInstanceWithMoreCapacity() {
         balancer.update(List.of(instance("small", 1), instance("large", 2)));
         for (int second = 0; second < 30; second++) {
             callForASecond();

@@ -30,7 +30,7 @@ class ServiceResolverTest {
     private final Rollcall rollcall = Rollcall.connect(registry.uri());
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     /** The number of instances in each resolution result, or its error. */
-    private final List<Object> told = new CopyOnWriteArrayList<>();
+    private final List<Object> results = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void close() {
@@ -40,32 +40,32 @@ class ServiceResolverTest {
     }
 
     @Test
-    void aHostWithoutAnAddressHidesNoOthers() {
+    void publishesAllInstancesIfOneHostIsUnresolvable() {
         register("10.0.0.1");
         register("no-such-host.invalid");
         rollcall.service("greeter").awaitInstances(2, Duration.ofMinutes(1));
 
-        resolver().start(new Told());
+        resolver().start(new RecordingListener());
 
-        await().untilAsserted(() -> assertThat(told).last().isEqualTo(2));
+        await().untilAsserted(() -> assertThat(results).last().isEqualTo(2));
     }
 
     @Test
-    void aNameThatDnsDoesNotAnswerHidesNoOthers() {
+    void publishesOtherInstancesWhileLookupHangs() {
         register("10.0.0.1");
         register("no-such-host.invalid");
         rollcall.service("greeter").awaitInstances(2, Duration.ofMinutes(1));
 
-        resolver(lookup -> {}).start(new Told());
+        resolver(lookup -> {}).start(new RecordingListener());
 
-        await().untilAsserted(() -> assertThat(told).last().isEqualTo(1));
+        await().untilAsserted(() -> assertThat(results).last().isEqualTo(1));
     }
 
     @Test
-    void anEmptyListIsNoError() {
-        resolver().start(new Told());
+    void publishesEmptyListWithoutError() {
+        resolver().start(new RecordingListener());
 
-        await().untilAsserted(() -> assertThat(told).last().isEqualTo(0));
+        await().untilAsserted(() -> assertThat(results).last().isEqualTo(0));
     }
 
     /** Rollcall would skip these instances, but gRPC's built-in policies call every address that they receive. */
@@ -87,18 +87,18 @@ class ServiceResolverTest {
                 .toList()
                 .containsAll(List.of(InstanceStatus.UP, InstanceStatus.DOWN)));
 
-        resolver().start(new Told());
+        resolver().start(new RecordingListener());
 
-        await().untilAsserted(() -> assertThat(told).last().isEqualTo(1));
+        await().untilAsserted(() -> assertThat(results).last().isEqualTo(1));
     }
 
     @Test
-    void callsSayWhyAListIsNotKnown() {
+    void reportsCauseIfLookupFails() {
         registry.close();
 
-        resolver().start(new Told());
+        resolver().start(new RecordingListener());
 
-        await().untilAsserted(() -> assertThat(told)
+        await().untilAsserted(() -> assertThat(results)
                 .last()
                 .extracting(error -> ((Status) error).getDescription())
                 .asString()
@@ -110,22 +110,22 @@ class ServiceResolverTest {
     @Test
     void releasesResourcesOfClosedChannel() throws Exception {
         register("10.0.0.1");
-        WeakReference<NameResolver> ended = startAndEnd();
+        WeakReference<NameResolver> closedResolver = startAndShutDown();
 
         register("10.0.0.2");
         rollcall.service("greeter").awaitInstances(2, Duration.ofMinutes(1));
 
-        assertThat(told).doesNotContain(2);
+        assertThat(results).doesNotContain(2);
         await().until(() -> {
             System.gc();
-            return ended.get() == null;
+            return closedResolver.get() == null;
         });
     }
 
-    private WeakReference<NameResolver> startAndEnd() {
+    private WeakReference<NameResolver> startAndShutDown() {
         NameResolver resolver = resolver();
-        resolver.start(new Told());
-        await().untilAsserted(() -> assertThat(told).contains(1));
+        resolver.start(new RecordingListener());
+        await().untilAsserted(() -> assertThat(results).contains(1));
         resolver.shutdown();
         return new WeakReference<>(resolver);
     }
@@ -142,7 +142,7 @@ class ServiceResolverTest {
         NameResolver.Args args = NameResolver.Args.newBuilder()
                 .setDefaultPort(80)
                 .setProxyDetector(target -> null)
-                .setSynchronizationContext(new SynchronizationContext((thread, failure) -> told.add(failure)))
+                .setSynchronizationContext(new SynchronizationContext((thread, failure) -> results.add(failure)))
                 .setServiceConfigParser(new NoServiceConfig())
                 .setScheduledExecutorService(timer)
                 .setOffloadExecutor(lookups)
@@ -152,10 +152,10 @@ class ServiceResolverTest {
                 new ServiceResolverProvider().newNameResolver(URI.create("rollcall:///greeter"), args));
     }
 
-    private final class Told extends NameResolver.Listener2 {
+    private final class RecordingListener extends NameResolver.Listener2 {
         @Override
         public void onResult(ResolutionResult result) {
-            told.add(
+            results.add(
                     result.getAddressesOrError().hasValue()
                             ? result.getAddressesOrError().getValue().size()
                             : result.getAddressesOrError().getStatus());
@@ -163,7 +163,7 @@ class ServiceResolverTest {
 
         @Override
         public void onError(Status error) {
-            told.add(error);
+            results.add(error);
         }
     }
 

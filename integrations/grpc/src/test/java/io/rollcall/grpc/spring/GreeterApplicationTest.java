@@ -64,7 +64,7 @@ class GreeterApplicationTest {
     }
 
     @Test
-    void theRetriesOfTheServiceConfigStay(@Autowired AtomicInteger failures) {
+    void keepsRetriesOfServiceConfig(@Autowired AtomicInteger failures) {
         Channel channel = channels.createChannel("greeter");
         GreeterServer.greet(channel);
 
@@ -75,7 +75,7 @@ class GreeterApplicationTest {
     }
 
     @Test
-    void aCallIsObservedOnceByTheNamesOfOpenTelemetry(
+    void observesCallOnceWithOpenTelemetryNames(
             @Autowired MeterRegistry meters, @Autowired List<Observation.Context> observed) {
         GreeterServer.greet(channels.createChannel("greeter"));
 
@@ -92,20 +92,21 @@ class GreeterApplicationTest {
     }
 
     @Test
-    void theDefaultDeadlineHoldsAlsoWhileARequestIsServedThatMayTakeLonger() {
-        String left;
+    void appliesDefaultDeadlineIfInheritedDeadlineIsLater() {
+        String timeLeft;
         try (Deadline.Scope scope = Deadline.after(Duration.ofHours(1)).open()) {
-            left = GreeterServer.greet(channels.createChannel("greeter"), "deadline");
+            timeLeft = GreeterServer.greet(channels.createChannel("greeter"), "deadline");
         }
 
-        assertThat(Duration.parse(left)).isLessThanOrEqualTo(Duration.ofMinutes(5));
+        assertThat(Duration.parse(timeLeft)).isLessThanOrEqualTo(Duration.ofMinutes(5));
     }
 
     @Test
-    void theLaneOfTheRequestBeingServedTravelsInTheMetadata(@Autowired List<Metadata> received) {
+    void copiesLaneOfIncomingRequestToMetadata(@Autowired List<Metadata> received) {
         // HTTP allows header names that gRPC does not.
-        PropagatedHeaders served = new PropagatedHeaders(Map.of("x-lane", "pr-417", "x!team", "a", "x-raw-bin", "b"));
-        try (PropagatedHeaders.Scope scope = served.open()) {
+        PropagatedHeaders incomingHeaders =
+                new PropagatedHeaders(Map.of("x-lane", "pr-417", "x!team", "a", "x-raw-bin", "b"));
+        try (PropagatedHeaders.Scope scope = incomingHeaders.open()) {
             GreeterServer.greet(channels.createChannel("greeter"));
         }
 
@@ -127,15 +128,15 @@ class GreeterApplicationTest {
 
         @Bean
         BindableService greeter(AtomicInteger failures) {
-            return () -> GreeterServer.service((request, answer) -> {
-                if (failures.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
-                    answer.onError(Status.UNAVAILABLE.asException());
+            return () -> GreeterServer.service((request, response) -> {
+                if (failures.getAndUpdate(count -> Math.max(0, count - 1)) > 0) {
+                    response.onError(Status.UNAVAILABLE.asException());
                 } else {
-                    answer.onNext(
+                    response.onNext(
                             request.equals("deadline")
                                     ? String.valueOf(Deadline.current().remaining())
                                     : "hello");
-                    answer.onCompleted();
+                    response.onCompleted();
                 }
             });
         }

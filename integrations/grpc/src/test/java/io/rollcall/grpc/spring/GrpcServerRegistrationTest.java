@@ -64,19 +64,19 @@ class GrpcServerRegistrationTest {
     }
 
     @Test
-    void theRegistryNoLongerListsAServerThatStops() {
-        List<Integer> listed = new CopyOnWriteArrayList<>();
+    void deregistersBeforeServerTerminates() {
+        List<Integer> instanceCounts = new CopyOnWriteArrayList<>();
         ConfigurableApplicationContext context = start("spring.main.web-application-type=none");
         await().until(() -> registry.instances("greeter").size() == 1);
         context.addApplicationListener(event -> {
             if (event instanceof GrpcServerTerminatedEvent) {
-                listed.add(registry.instances("greeter").size());
+                instanceCounts.add(registry.instances("greeter").size());
             }
         });
 
         context.close();
 
-        assertThat(listed).containsExactly(0);
+        assertThat(instanceCounts).containsExactly(0);
     }
 
     @SpringBootConfiguration
@@ -84,7 +84,7 @@ class GrpcServerRegistrationTest {
     static class Greeter {
         @Bean
         BindableService greeter() {
-            return () -> GreeterServer.service((request, answer) -> answer.onCompleted());
+            return () -> GreeterServer.service((request, response) -> response.onCompleted());
         }
     }
 }

@@ -39,14 +39,14 @@ class LaneThroughGrpcTest {
     private int port;
 
     @Test
-    void theLaneOfARequestReachesTheLastService(@Autowired Rollcall rollcall) {
+    void propagatesLaneAcrossHttpAndGrpcHops(@Autowired Rollcall rollcall) {
         rollcall.service("relay").awaitInstances(1, Duration.ofMinutes(1));
 
-        assertThat(first("pr-417")).isEqualTo("pr-417");
-        assertThat(first(null)).isEqualTo("none");
+        assertThat(callFirstHop("pr-417")).isEqualTo("pr-417");
+        assertThat(callFirstHop(null)).isEqualTo("none");
     }
 
-    private @Nullable String first(@Nullable String lane) {
+    private @Nullable String callFirstHop(@Nullable String lane) {
         return RestClient.create("http://127.0.0.1:" + port)
                 .get()
                 .uri("/first")
@@ -83,14 +83,14 @@ class LaneThroughGrpcTest {
 
         @Bean
         static BindableService relay(Relay relay) {
-            return () -> GreeterServer.service((next, answer) -> {
-                answer.onNext(relay.next(next));
-                answer.onCompleted();
+            return () -> GreeterServer.service((transport, response) -> {
+                response.onNext(relay.callNextHop(transport));
+                response.onCompleted();
             });
         }
 
-        private @Nullable String next(String by) {
-            return by.equals("by gRPC")
+        private @Nullable String callNextHop(String transport) {
+            return transport.equals("by gRPC")
                     ? GreeterServer.greet(channel, "by HTTP")
                     : http.get().uri("http://relay/last").retrieve().body(String.class);
         }

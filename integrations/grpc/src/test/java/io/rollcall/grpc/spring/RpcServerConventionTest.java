@@ -13,7 +13,7 @@ class RpcServerConventionTest {
 
     @ParameterizedTest
     @CsvSource({"OK, none", "NOT_FOUND, none", "RESOURCE_EXHAUSTED, none", "UNAVAILABLE, UNAVAILABLE"})
-    void aCallersMistakeIsNoErrorOfTheServer(Status.Code status, String error) {
+    void tagsOnlyServerErrorsAsErrors(Status.Code status, String error) {
         GrpcServerObservationContext call = new GrpcServerObservationContext((Metadata headers, String key) -> null);
         call.setFullMethodName("greeter.Greeter/Greet");
         call.setStatusCode(status);

@@ -26,10 +26,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests connections that receive no data, because they are half-open or the server is slow. */
-class SilentChannelTest {
+class UnresponsiveChannelTest {
     private final GreeterFleet fleet = new GreeterFleet();
     private final AtomicInteger connections = new AtomicInteger();
-    private TcpProxy way = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
+    private TcpProxy proxy = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
     private ManagedChannel channel = fleet.channel();
 
     @BeforeEach
@@ -41,10 +41,11 @@ class SilentChannelTest {
                 return attributes;
             }
         });
-        GreeterServer server = fleet.add(GreeterServer.start("a", builder)).answering("never", answer -> {});
-        way.close();
-        way = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()));
-        server.register(fleet.rollcall, instance -> instance.port(way.address().getPort()));
+        GreeterServer server = fleet.add(GreeterServer.start("a", builder)).onRequest("never", response -> {});
+        proxy.close();
+        proxy = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()));
+        server.register(
+                fleet.rollcall, instance -> instance.port(proxy.address().getPort()));
         fleet.rollcall.service("greeter").awaitInstances(1, Duration.ofMinutes(1));
         channel = fleet.channel();
         assertThat(greet(channel)).isEqualTo("a");
@@ -53,12 +54,12 @@ class SilentChannelTest {
     @AfterEach
     void close() {
         fleet.close();
-        way.close();
+        proxy.close();
     }
 
     @Test
-    void afterALateCallOthersGoOverANewConnection() {
-        way.stallOpenConnections();
+    void reconnectsAfterTimeoutOnStalledConnection() {
+        proxy.stallOpenConnections();
 
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
@@ -68,8 +69,8 @@ class SilentChannelTest {
     }
 
     @Test
-    void soTheyDoAfterASecondInWhichCallersGaveUp() {
-        way.stallOpenConnections();
+    void reconnectsAfterOneSecondOfCancelledCalls() {
+        proxy.stallOpenConnections();
 
         await().atMost(Duration.ofMinutes(1)).until(() -> {
             Future<String> call =
@@ -83,16 +84,16 @@ class SilentChannelTest {
     }
 
     @Test
-    void soTheyDoIfTheNewConnectionFallsSilentSoon() {
-        int late = 0;
+    void reconnectsAgainIfNewConnectionStalls() {
+        int timeouts = 0;
         for (int i = 0; i < 3; i++) {
-            way.stallOpenConnections();
+            proxy.stallOpenConnections();
             while (!isGreetedWithin(100)) {
-                late++;
+                timeouts++;
             }
         }
 
-        assertThat(late).isLessThan(50);
+        assertThat(timeouts).isLessThan(50);
     }
 
     private boolean isGreetedWithin(long millis) {
@@ -104,20 +105,20 @@ class SilentChannelTest {
     }
 
     @Test
-    void streamsThatRunGoOn() throws Exception {
-        Conversation conversation = Conversation.begin(channel);
-        assertThat(conversation.say("hello")).isEqualTo("a");
+    void keepsRunningStreamsWhenReconnecting() throws Exception {
+        ChatStream conversation = ChatStream.open(channel);
+        assertThat(conversation.sendAndReceive("hello")).isEqualTo("a");
 
         assertThatThrownBy(() -> greetWithin(100, "never")).hasMessageContaining("DEADLINE_EXCEEDED");
         assertThat(greet(channel)).isEqualTo("a");
 
         assertThat(connections).hasValue(2);
-        assertThat(conversation.say("still there?")).isEqualTo("a");
+        assertThat(conversation.sendAndReceive("still there?")).isEqualTo("a");
     }
 
     /** Each timeout looks like a call on a half-open connection. */
     @Test
-    void aServerThatIsOnlySlowGetsNoConnectionForEachLateCall() {
+    void limitsReconnectsIfServerIsOnlySlow() {
         for (int i = 0; i < 20; i++) {
             assertThatThrownBy(() -> greetWithin(50, "never")).hasMessageContaining("DEADLINE_EXCEEDED");
             assertThat(greet(channel)).isEqualTo("a");
