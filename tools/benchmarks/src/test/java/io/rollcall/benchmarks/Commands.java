@@ -8,7 +8,7 @@ public final class Commands {
     private Commands() {}
 
     /** The exit code and output of a command. */
-    public record Ended(int code, String out, String err) {
+    public record CommandResult(int exitCode, String out, String err) {
         /** Returns the last line of the standard output. */
         public String lastLine() {
             return out.strip().substring(out.strip().lastIndexOf('\n') + 1);
@@ -16,13 +16,13 @@ public final class Commands {
     }
 
     /** Runs the command with the given arguments. */
-    public static Ended run(String... args) {
+    public static CommandResult run(String... args) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int code = Main.commandLine()
+        int exitCode = Main.commandLine()
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(args);
-        return new Ended(code, out.toString(), err.toString());
+        return new CommandResult(exitCode, out.toString(), err.toString());
     }
 }

@@ -42,34 +42,35 @@ final class CallCommand extends ReadingCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Request request = headers.on(new Request.Builder().url(target())).build();
-        Map<String, Integer> calls = new TreeMap<>();
-        int failed = 0;
+        Request request =
+                headers.addTo(new Request.Builder().url(parseTarget())).build();
+        Map<String, Integer> callsByInstance = new TreeMap<>();
+        int failures = 0;
         try (Rollcall rollcall = registry.connect()) {
             registry.requireInstances(rollcall.service(request.url().host()));
             OkHttpClient http = rollcall.httpClient();
             for (int i = 0; i < count && !output.isBroken(); i++) {
                 CallResult result = execute(http, request);
-                calls.merge(result.instance() == null ? "none" : result.instance(), 1, Integer::sum);
-                failed += result.error() == null ? 0 : 1;
+                callsByInstance.merge(result.instance() == null ? "none" : result.instance(), 1, Integer::sum);
+                failures += result.error() == null ? 0 : 1;
                 output.print(result, result::toString);
             }
         }
         if (count > 1) {
-            output.message(count + " calls, " + failed + " failed; by instance " + calls);
+            output.message(count + " calls, " + failures + " failed; by instance " + callsByInstance);
         }
-        return failed == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
+        return failures == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private HttpUrl target() {
+    private HttpUrl parseTarget() {
         if (count < 1) {
             throw new IllegalArgumentException("--count: " + count + " (expected: 1 or more)");
         }
-        HttpUrl parsed = HttpUrl.parse(url);
-        if (parsed == null) {
+        HttpUrl httpUrl = HttpUrl.parse(url);
+        if (httpUrl == null) {
             throw new IllegalArgumentException("URL: \"" + url + "\" (expected: http://SERVICE/path)");
         }
-        return parsed;
+        return httpUrl;
     }
 
     private CallResult execute(OkHttpClient http, Request request) {
@@ -79,15 +80,15 @@ final class CallCommand extends ReadingCommand implements Callable<Integer> {
             ServiceInstance instance = response.request().tag(ServiceInstance.class);
             String failure = response.isSuccessful() ? null : "status " + response.code();
             return instance == null
-                    ? new CallResult(null, null, response.code(), micros(start), body, failure)
+                    ? new CallResult(null, null, response.code(), elapsedMicros(start), body, failure)
                     : new CallResult(
-                            instance.id(), instance.authority(), response.code(), micros(start), body, failure);
+                            instance.id(), instance.authority(), response.code(), elapsedMicros(start), body, failure);
         } catch (IOException e) {
-            return new CallResult(null, null, 0, micros(start), "", String.valueOf(e.getMessage()));
+            return new CallResult(null, null, 0, elapsedMicros(start), "", String.valueOf(e.getMessage()));
         }
     }
 
-    private long micros(long startNanos) {
+    private long elapsedMicros(long startNanos) {
         return (time.nanoTime() - startNanos) / 1_000;
     }
 
@@ -104,12 +105,18 @@ final class CallCommand extends ReadingCommand implements Callable<Integer> {
             return status == 0
                     ? "failed: " + error
                     : String.format(
-                            Locale.ROOT, "%s %s  %d  %.1f ms  %s", instance, address, status, micros / 1e3, line());
+                            Locale.ROOT,
+                            "%s %s  %d  %.1f ms  %s",
+                            instance,
+                            address,
+                            status,
+                            micros / 1e3,
+                            bodyExcerpt());
         }
 
-        private String line() {
-            String first = body.lines().findFirst().orElse("").replaceAll("\\p{Cntrl}", "?");
-            return first.length() <= 80 ? first : first.substring(0, 79) + "…";
+        private String bodyExcerpt() {
+            String firstLine = body.lines().findFirst().orElse("").replaceAll("\\p{Cntrl}", "?");
+            return firstLine.length() <= 80 ? firstLine : firstLine.substring(0, 79) + "…";
         }
     }
 }

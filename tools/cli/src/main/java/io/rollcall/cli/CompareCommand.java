@@ -25,27 +25,29 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
     private static final String CONSUL_SERVICE = "consul";
 
     @Parameters(paramLabel = "URL", description = "The URL of the second registry, including any credentials.")
-    private String other = "";
+    private String otherUrl = "";
 
     @Override
     public Integer call() {
-        Fleet here = Fleet.in(registry.builder());
-        Fleet there = Fleet.in(registry.addTrustedCertificate(Rollcall.builder().registry(other)));
-        if (here.registry.equals(there.registry)) {
+        Fleet firstFleet = Fleet.load(registry.builder());
+        Fleet secondFleet =
+                Fleet.load(registry.addTrustedCertificate(Rollcall.builder().registry(otherUrl)));
+        if (firstFleet.registry.equals(secondFleet.registry)) {
             throw new IllegalArgumentException(
-                    "URL: " + there.registry + " (expected: another registry than --registry)");
+                    "URL: " + secondFleet.registry + " (expected: another registry than --registry)");
         }
-        int up = here.instances.size();
-        List<Row> rows = Stream.concat(here.without(there), there.without(here)).toList();
+        int upCount = firstFleet.instances.size();
+        List<Row> rows = Stream.concat(firstFleet.missingFrom(secondFleet), secondFleet.missingFrom(firstFleet))
+                .toList();
         output.print(
                 rows,
                 () -> rows.isEmpty()
-                        ? up + " instances are up in both " + here.registry + " and " + there.registry
-                        : table(rows));
-        return rows.isEmpty() && up > 0 ? ExitCode.OK : ExitCode.SOFTWARE;
+                        ? upCount + " instances are up in both " + firstFleet.registry + " and " + secondFleet.registry
+                        : formatTable(rows));
+        return rows.isEmpty() && upCount > 0 ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private static String table(List<Row> rows) {
+    private static String formatTable(List<Row> rows) {
         Table table = new Table("SERVICE", "INSTANCE", "ADDRESS", "UP ONLY IN");
         rows.forEach(row -> table.row(row.service(), row.id(), row.address(), row.registry()));
         return table.toString();
@@ -56,7 +58,7 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
 
     /** All instances that are up in a registry. */
     private record Fleet(String registry, List<ServiceInstance> instances) {
-        static Fleet in(RollcallBuilder connection) {
+        static Fleet load(RollcallBuilder connection) {
             try (Rollcall rollcall = connection.build()) {
                 return new Fleet(
                         rollcall.discoveryRegistries().get(0),
@@ -68,10 +70,11 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
             }
         }
 
-        Stream<Row> without(Fleet other) {
-            Set<String> known = other.instances.stream().flatMap(Fleet::names).collect(Collectors.toSet());
+        Stream<Row> missingFrom(Fleet other) {
+            Set<String> otherKeys =
+                    other.instances.stream().flatMap(Fleet::matchKeys).collect(Collectors.toSet());
             return instances.stream()
-                    .filter(instance -> names(instance).noneMatch(known::contains))
+                    .filter(instance -> matchKeys(instance).noneMatch(otherKeys::contains))
                     .map(instance -> new Row(instance.service(), instance.id(), instance.authority(), registry));
         }
 
@@ -79,7 +82,7 @@ final class CompareCommand extends ReadingCommand implements Callable<Integer> {
          * Two instances match if they have the same ID or the same address. Clients that read both registries use the
          * same rule.
          */
-        private static Stream<String> names(ServiceInstance instance) {
+        private static Stream<String> matchKeys(ServiceInstance instance) {
             return Stream.of(instance.id(), instance.authority()).map(name -> instance.service() + " " + name);
         }
     }

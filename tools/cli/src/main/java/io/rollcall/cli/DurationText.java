@@ -11,7 +11,7 @@ final class DurationText implements ITypeConverter<Duration> {
     public Duration convert(String text) {
         // As a fallback, accept ISO 8601 durations without the PT prefix, such as 30S.
         return DurationParser.parse(text)
-                .or(() -> DurationParser.parse("PT" + text).filter(any -> Character.isDigit(text.charAt(0))))
+                .or(() -> DurationParser.parse("PT" + text).filter(duration -> Character.isDigit(text.charAt(0))))
                 .orElseThrow(() -> new TypeConversionException("\"" + text + "\" (expected: 500ms, 30s, 5m or PT30S)"));
     }
 }

@@ -25,9 +25,9 @@ final class ExplainCommand extends ReadingCommand implements Runnable {
     @Override
     public void run() {
         try (Rollcall rollcall = registry.connect()) {
-            DiscoveredService discovered = rollcall.service(service);
-            registry.requireInstances(discovered);
-            Explanation explanation = discovered.explain(headers.asContext());
+            DiscoveredService discoveredService = rollcall.service(service);
+            registry.requireInstances(discoveredService);
+            Explanation explanation = discoveredService.explain(headers.asContext());
             output.print(new RawValue(explanation.toJson()), explanation::toString);
         }
     }

@@ -17,7 +17,7 @@ final class FailureLine {
     private FailureLine() {}
 
     /** Reports invalid arguments and returns the exit code. */
-    static int usage(ParameterException e, boolean debug) {
+    static int reportUsageError(ParameterException e, boolean debug) {
         CommandLine command = e.getCommandLine();
         print(command, withNextStep(e, command), e, debug);
         UnmatchedArgumentException.printSuggestions(e, command.getErr());
@@ -25,16 +25,16 @@ final class FailureLine {
     }
 
     /** Reports an exception from a running command and returns the exit code. */
-    static int execution(Exception e, CommandLine command, boolean debug) {
+    static int reportExecutionError(Exception e, CommandLine command, boolean debug) {
         if (e instanceof IllegalArgumentException) {
             print(command, withNextStep(e, command), e, debug);
             return ExitCode.USAGE;
         }
-        print(command, isExplained(e) ? String.valueOf(e.getMessage()) : describeUnexpected(e), e, debug);
+        print(command, isExpected(e) ? String.valueOf(e.getMessage()) : describeUnexpected(e), e, debug);
         return ExitCode.SOFTWARE;
     }
 
-    private static boolean isExplained(Exception e) {
+    private static boolean isExpected(Exception e) {
         return e instanceof CommandFailedException
                 || e instanceof RegistryException
                 || e instanceof NoInstanceException

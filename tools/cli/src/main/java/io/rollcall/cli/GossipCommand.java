@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         },
         sortOptions = false)
 final class GossipCommand implements Callable<Integer> {
-    private static final long PERIOD_MILLIS = 500;
+    private static final long REFRESH_INTERVAL_MILLIS = 500;
     /** The maximum number of table rows. A table that is taller than the terminal cannot be redrawn in place. */
     private static final int MAX_ROWS = 30;
 
@@ -40,43 +40,43 @@ final class GossipCommand implements Callable<Integer> {
                 "The seed members, as in a gossip:// URL:",
                 "10.0.0.1,seeds.example?keyFile=FILE. Default: the members on this machine."
             })
-    private String join = "";
+    private String seeds = "";
 
     @Mixin
     private Output output = new Output();
 
-    private List<String> shown = List.of();
+    private List<String> printedState = List.of();
 
     @Override
     public Integer call() throws IOException {
-        URI fleet = URI.create("gossip://" + (join.matches("[^?]+.*") ? join : "/" + join));
+        URI clusterUrl = URI.create("gossip://" + (seeds.matches("[^?]+.*") ? seeds : "/" + seeds));
         try (Termination termination = Termination.installHook();
-                FleetMembers members = FleetMembers.join(fleet)) {
+                FleetMembers members = FleetMembers.join(clusterUrl)) {
             LiveDisplay display = new LiveDisplay(output.out());
             boolean isLive = Ansi.AUTO.enabled() && !output.json();
             do {
                 List<Row> rows = members.rows();
                 if (isLive) {
-                    display.draw(lines(rows));
+                    display.draw(formatLines(rows));
                 } else {
                     printIfChanged(rows);
                 }
-            } while (!output.isBroken() && !termination.await(PERIOD_MILLIS));
+            } while (!output.isBroken() && !termination.await(REFRESH_INTERVAL_MILLIS));
         }
         return 0;
     }
 
     private void printIfChanged(List<Row> rows) {
-        List<String> now = rows.stream()
+        List<String> currentState = rows.stream()
                 .map(row -> row.name() + row.status() + row.services())
                 .toList();
-        if (!now.equals(shown)) {
-            shown = now;
-            output.print(rows, () -> String.join(System.lineSeparator(), lines(rows)) + System.lineSeparator());
+        if (!currentState.equals(printedState)) {
+            printedState = currentState;
+            output.print(rows, () -> String.join(System.lineSeparator(), formatLines(rows)) + System.lineSeparator());
         }
     }
 
-    private static List<String> lines(List<Row> rows) {
+    private static List<String> formatLines(List<Row> rows) {
         Table members = new Table("MEMBER", "ADDRESS", "STATUS", "FOR", "SERVICES");
         rows.stream()
                 .limit(MAX_ROWS)
@@ -98,7 +98,7 @@ final class GossipCommand implements Callable<Integer> {
                 + (counts.isEmpty()
                         ? "no service"
                         : counts.entrySet().stream()
-                                .map(each -> each.getKey() + ": " + each.getValue())
+                                .map(entry -> entry.getKey() + ": " + entry.getValue())
                                 .collect(Collectors.joining(", "))));
         return lines;
     }

@@ -17,7 +17,7 @@ final class HeaderOption {
     private List<String> headers = new ArrayList<>();
 
     /** Adds the headers to {@code request}. */
-    Request.Builder on(Request.Builder request) {
+    Request.Builder addTo(Request.Builder request) {
         headers.forEach(header -> request.header(name(header), value(header)));
         return request;
     }
@@ -30,14 +30,14 @@ final class HeaderOption {
     }
 
     private static String name(String header) {
-        return header.substring(0, colon(header)).strip();
+        return header.substring(0, indexOfColon(header)).strip();
     }
 
     private static String value(String header) {
-        return header.substring(colon(header) + 1).strip();
+        return header.substring(indexOfColon(header) + 1).strip();
     }
 
-    private static int colon(String header) {
+    private static int indexOfColon(String header) {
         int colon = header.indexOf(':');
         if (colon < 1) {
             throw new IllegalArgumentException("--header: \"" + header + "\" (expected: NAME:VALUE)");

@@ -27,35 +27,35 @@ record InstanceView(
         long registeredAt,
         Map<String, String> metadata) {
 
-    static InstanceView of(ServiceInstance i) {
+    static InstanceView of(ServiceInstance instance) {
         return new InstanceView(
-                i.id(),
-                i.service(),
-                i.host(),
-                i.port(),
-                i.secure(),
-                i.status(),
-                i.version(),
-                i.env(),
-                i.zone(),
-                i.weight(),
-                i.generation(),
-                i.registeredAt(),
-                new TreeMap<>(i.metadata()));
+                instance.id(),
+                instance.service(),
+                instance.host(),
+                instance.port(),
+                instance.secure(),
+                instance.status(),
+                instance.version(),
+                instance.env(),
+                instance.zone(),
+                instance.weight(),
+                instance.generation(),
+                instance.registeredAt(),
+                new TreeMap<>(instance.metadata()));
     }
 
     static Table table(ServiceSnapshot snapshot) {
         Table table = new Table("INSTANCE", "ADDRESS", "STATUS", "VERSION", "ENV", "ZONE", "WEIGHT", "MORE");
-        for (ServiceInstance i : snapshot.instances()) {
+        for (ServiceInstance instance : snapshot.instances()) {
             table.row(
-                    i.id(),
-                    (i.secure() ? "https://" : "") + i.authority(),
-                    i.status() + unconfirmedSuffix(snapshot.unconfirmed(), i.id()),
-                    orDash(i.version()),
-                    orDash(i.env()),
-                    orDash(i.zone()),
-                    i.weight(),
-                    more(i));
+                    instance.id(),
+                    (instance.secure() ? "https://" : "") + instance.authority(),
+                    instance.status() + unconfirmedSuffix(snapshot.unconfirmed(), instance.id()),
+                    orDash(instance.version()),
+                    orDash(instance.env()),
+                    orDash(instance.zone()),
+                    instance.weight(),
+                    formatOtherMetadata(instance));
         }
         snapshot.invalidEntries()
                 .forEach(entry -> table.row(entry.id(), "-", "ignored", "-", "-", "-", 0, entry.reason()));
@@ -70,15 +70,16 @@ record InstanceView(
     }
 
     /** Formats an instance as one line with its ID, address, status and metadata. */
-    static String line(ServiceInstance i) {
-        return i.id() + " " + i.authority() + " " + i.status() + " " + new TreeMap<>(i.metadata());
+    static String formatLine(ServiceInstance instance) {
+        return instance.id() + " " + instance.authority() + " " + instance.status() + " "
+                + new TreeMap<>(instance.metadata());
     }
 
-    private static String more(ServiceInstance instance) {
-        List<String> shown = List.of("version", "env", "zone", "weight");
+    private static String formatOtherMetadata(ServiceInstance instance) {
+        List<String> columnKeys = List.of("version", "env", "zone", "weight");
         return new TreeMap<>(instance.metadata())
                 .entrySet().stream()
-                        .filter(entry -> !shown.contains(entry.getKey()))
+                        .filter(entry -> !columnKeys.contains(entry.getKey()))
                         .map(entry -> entry.getKey() + "=" + entry.getValue())
                         .collect(Collectors.joining(" "));
     }

@@ -28,11 +28,11 @@ final class LanesCommand extends ReadingCommand implements Runnable {
                     .filter(instance -> instance.metadata(Metadata.LANE) != null)
                     .map(InstanceView::of)
                     .collect(groupingBy(i -> i.metadata().get(Metadata.LANE), TreeMap::new, Collectors.toList()));
-            output.print(new Listing(registry.toString(), lanes), () -> text(lanes));
+            output.print(new Listing(registry.toString(), lanes), () -> formatTable(lanes));
         }
     }
 
-    private String text(Map<String, List<InstanceView>> lanes) {
+    private String formatTable(Map<String, List<InstanceView>> lanes) {
         if (lanes.isEmpty()) {
             return "No instance at " + registry + " is in a lane.";
         }

@@ -84,9 +84,10 @@ public final class Main {
                 .setErr(err)
                 .registerConverter(Duration.class, new DurationText())
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExecutionStrategy(parsed -> main.execute(parsed))
-                .setParameterExceptionHandler((e, given) -> FailureLine.usage(e, main.debug))
-                .setExecutionExceptionHandler((e, command, parsed) -> FailureLine.execution(e, command, main.debug))
+                .setExecutionStrategy(parseResult -> main.execute(parseResult))
+                .setParameterExceptionHandler((e, arguments) -> FailureLine.reportUsageError(e, main.debug))
+                .setExecutionExceptionHandler(
+                        (e, command, parseResult) -> FailureLine.reportExecutionError(e, command, main.debug))
                 .execute(args);
         if (code == ExitCode.OK && out.checkError()) {
             err.println("rollcall: failed to write to standard output (the pipe is closed or the disk is full)");
@@ -95,10 +96,10 @@ public final class Main {
         return code;
     }
 
-    private int execute(ParseResult parsed) {
+    private int execute(ParseResult parseResult) {
         if (debug) {
             LogLevel.DEBUG.apply();
         }
-        return new CommandLine.RunLast().execute(parsed);
+        return new CommandLine.RunLast().execute(parseResult);
     }
 }

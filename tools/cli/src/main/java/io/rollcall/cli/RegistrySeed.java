@@ -22,19 +22,20 @@ final class RegistrySeed {
 
     /** @throws IllegalArgumentException if the file is unreadable, or contains an invalid service or instance */
     static List<RegistrationRequest> read(Path file) {
-        List<InvalidEntriesEvent> invalid = new CopyOnWriteArrayList<>();
+        List<InvalidEntriesEvent> invalidEvents = new CopyOnWriteArrayList<>();
         RollcallListener listener = new InstrumentationListener() {
             @Override
             public void onInvalidEntries(InvalidEntriesEvent event) {
-                invalid.add(event);
+                invalidEvents.add(event);
             }
         };
         String url = file.toUri().toString();
-        try (Rollcall list = Rollcall.builder().registry(url).listener(listener).build()) {
-            List<RegistrationRequest> instances = list.services().stream()
-                    .flatMap(name -> instances(list.service(name).snapshot()))
+        try (Rollcall rollcall =
+                Rollcall.builder().registry(url).listener(listener).build()) {
+            List<RegistrationRequest> instances = rollcall.services().stream()
+                    .flatMap(name -> toRequests(rollcall.service(name).snapshot()))
                     .toList();
-            if (!invalid.isEmpty()) {
+            if (!invalidEvents.isEmpty()) {
                 throw new IllegalArgumentException(
                         "services: an illegal name (expected: 1 to 128 characters of A-Za-z0-9._:@-)");
             }
@@ -44,14 +45,14 @@ final class RegistrySeed {
         }
     }
 
-    private static Stream<RegistrationRequest> instances(ServiceSnapshot service) {
-        for (InvalidEntry invalid : service.invalidEntries()) {
-            throw new IllegalArgumentException(service.service() + ": " + invalid.id() + ": " + invalid.reason());
+    private static Stream<RegistrationRequest> toRequests(ServiceSnapshot service) {
+        for (InvalidEntry entry : service.invalidEntries()) {
+            throw new IllegalArgumentException(service.service() + ": " + entry.id() + ": " + entry.reason());
         }
-        return service.instances().stream().map(RegistrySeed::request);
+        return service.instances().stream().map(RegistrySeed::toRequest);
     }
 
-    private static RegistrationRequest request(ServiceInstance instance) {
+    private static RegistrationRequest toRequest(ServiceInstance instance) {
         RegistrationRequest.Builder request = RegistrationRequest.of(
                         instance.service(), instance.host(), instance.port())
                 .id(instance.id())

@@ -30,7 +30,7 @@ final class RelayCommand implements Runnable {
             paramLabel = "NAME",
             description = "Also registers this service's instances upstream. The relay uses its own token for that."
                     + " A trailing * is a wildcard. May be repeated. Default: none.")
-    private List<String> registered = new ArrayList<>();
+    private List<String> forwardedServices = new ArrayList<>();
 
     @Option(
             names = "--other-relay",
@@ -59,7 +59,7 @@ final class RelayCommand implements Runnable {
 
     @Override
     public void run() {
-        LogLevel.oneLineEach();
+        LogLevel.useSingleLineFormat();
         try (Termination termination = Termination.installHook();
                 Relay relay = start()) {
             output.print(
@@ -74,9 +74,9 @@ final class RelayCommand implements Runnable {
         RelayBuilder relay = Relay.to(upstream.builder())
                 .server(server::applyTo)
                 .lease(server.ttl, server.heartbeat)
-                .register(registered.toArray(String[]::new));
+                .register(forwardedServices.toArray(String[]::new));
         if (siteTokenFile != null) {
-            String token = RegistryCommand.token("--site-token-file", siteTokenFile);
+            String token = RegistryCommand.readToken("--site-token-file", siteTokenFile);
             relay.server(options -> options.token(token));
         }
         if (dataDirectory != null) {

@@ -16,11 +16,11 @@ final class ServicesCommand extends ReadingCommand implements Runnable {
             List<Row> rows = rollcall.services().stream()
                     .map(name -> Row.of(rollcall.service(name).snapshot()))
                     .toList();
-            output.print(new Listing(registry.toString(), rows), () -> text(rows));
+            output.print(new Listing(registry.toString(), rows), () -> formatTable(rows));
         }
     }
 
-    private String text(List<Row> rows) {
+    private String formatTable(List<Row> rows) {
         if (rows.isEmpty()) {
             return "No service is registered at " + registry + ".";
         }

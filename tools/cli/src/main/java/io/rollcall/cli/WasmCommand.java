@@ -36,11 +36,11 @@ final class WasmCommand {
             ModuleCheck check = ModuleCheck.of(file);
             output.print(
                     new Result(file.toString(), check.problems(), check.pickNanos(), check.leastRequestNanos()),
-                    () -> text(check));
+                    () -> formatResult(check));
             return check.problems().isEmpty() ? 0 : 1;
         }
 
-        private String text(ModuleCheck check) {
+        private String formatResult(ModuleCheck check) {
             if (check.problems().isEmpty()) {
                 return String.format(
                         Locale.ROOT,

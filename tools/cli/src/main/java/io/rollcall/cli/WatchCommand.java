@@ -22,44 +22,44 @@ import picocli.CommandLine.Parameters;
         description = "Shows the instances of a service, then prints each addition, change and removal.",
         sortOptions = false)
 final class WatchCommand extends ReadingCommand implements Runnable {
-    private static final long PERIOD_MILLIS = 500;
+    private static final long POLL_INTERVAL_MILLIS = 500;
 
     @Parameters(
             paramLabel = "SERVICE",
             description = "The service name. The service does not have to be registered yet.")
     private String service = "";
 
-    private ServiceSnapshot shown = ServiceSnapshot.of("none", List.of());
+    private ServiceSnapshot printedSnapshot = ServiceSnapshot.of("none", List.of());
 
     @Override
     public void run() {
         try (Termination termination = Termination.installHook();
                 Rollcall rollcall = registry.connect()) {
-            DiscoveredService discovered = rollcall.service(service);
-            discovered.snapshot(); // Fail early if the registry is down.
-            shown = ServiceSnapshot.of(service, List.of());
+            DiscoveredService discoveredService = rollcall.service(service);
+            discoveredService.snapshot(); // Fail early if the registry is down.
+            printedSnapshot = ServiceSnapshot.of(service, List.of());
             output.message("watching " + service + " at " + registry + " (press Ctrl-C to stop)");
-            discovered.onChange(change -> show(discovered));
-            show(discovered);
+            discoveredService.onChange(change -> printChanges(discoveredService));
+            printChanges(discoveredService);
             while (!output.isBroken() && !termination.isRequested()) {
-                termination.await(PERIOD_MILLIS);
+                termination.await(POLL_INTERVAL_MILLIS);
             }
         }
     }
 
-    private synchronized void show(DiscoveredService discovered) {
-        ServiceSnapshot now = discovered.snapshot();
-        ServiceChangedEvent change = ServiceChangedEvent.between(shown, now);
-        shown = now;
-        change.added().forEach(instance -> show("added", now, instance));
-        change.changed().forEach(instance -> show("changed", now, instance));
-        change.removed().forEach(instance -> show("removed", now, instance));
+    private synchronized void printChanges(DiscoveredService discoveredService) {
+        ServiceSnapshot snapshot = discoveredService.snapshot();
+        ServiceChangedEvent change = ServiceChangedEvent.between(printedSnapshot, snapshot);
+        printedSnapshot = snapshot;
+        change.added().forEach(instance -> printChange("added", snapshot, instance));
+        change.changed().forEach(instance -> printChange("changed", snapshot, instance));
+        change.removed().forEach(instance -> printChange("removed", snapshot, instance));
     }
 
-    private void show(String what, ServiceSnapshot now, ServiceInstance instance) {
+    private void printChange(String changeType, ServiceSnapshot snapshot, ServiceInstance instance) {
         output.print(
-                new Change(what, now.revision(), InstanceView.of(instance)),
-                () -> String.format(Locale.ROOT, "%-8s %s", what, InstanceView.line(instance)));
+                new Change(changeType, snapshot.revision(), InstanceView.of(instance)),
+                () -> String.format(Locale.ROOT, "%-8s %s", changeType, InstanceView.formatLine(instance)));
     }
 
     /** The output of {@code --json} for each change. */

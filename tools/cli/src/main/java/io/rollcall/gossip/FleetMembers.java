@@ -15,10 +15,10 @@ import java.util.Locale;
 public final class FleetMembers implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final LocalMember own;
+    private final LocalMember localMember;
 
-    private FleetMembers(LocalMember own) {
-        this.own = own;
+    private FleetMembers(LocalMember localMember) {
+        this.localMember = localMember;
     }
 
     /**
@@ -43,7 +43,8 @@ public final class FleetMembers implements AutoCloseable {
 
     /** Returns the known members, including this process, sorted by name. */
     public List<Row> rows() {
-        return own.call(() -> own.members().stream()
+        return localMember
+                .call(() -> localMember.members().stream()
                         .map(this::row)
                         .sorted(Comparator.comparing(Row::name))
                         .toList())
@@ -55,12 +56,12 @@ public final class FleetMembers implements AutoCloseable {
                 member.name(),
                 member.address().toString().replaceFirst(".*/", ""), // IPv6 addresses keep their brackets.
                 member.status().name().toLowerCase(Locale.ROOT),
-                own.age(member).toSeconds(),
-                own.directory().services(member.name()));
+                localMember.age(member).toSeconds(),
+                localMember.directory().services(member.name()));
     }
 
     @Override
     public void close() {
-        own.leave(new RegistryException(Kind.UNAVAILABLE, "closed")).join();
+        localMember.leave(new RegistryException(Kind.UNAVAILABLE, "closed")).join();
     }
 }

@@ -12,9 +12,9 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import io.rollcall.registry.RegistryBackendProvider;
-import io.rollcall.testing.rules.HouseRules;
+import io.rollcall.testing.rules.ArchitectureRules;
 
-/** What a compiler does not check in the modules that only this one has together: backends, relay and WebAssembly. */
+/** Checks the backends, the relay and the WebAssembly module, because only this module depends on all of them. */
 @AnalyzeClasses(
         packages = {
             "io.rollcall.consul",
@@ -31,25 +31,25 @@ import io.rollcall.testing.rules.HouseRules;
         importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchTests house = ArchTests.in(HouseRules.class);
+    static final ArchTests sharedRules = ArchTests.in(ArchitectureRules.class);
 
     @ArchTest
-    static final ArchRule ofABackendOnlyTheProviderIsPublic = classes()
+    static final ArchRule backendsExposeOnlyProvider = classes()
             .that()
             .arePublic()
             .and()
             .resideOutsideOfPackages("io.rollcall.relay", "io.rollcall.wasm..")
             .and()
-            .haveNameNotMatching(".*\\.FleetMembers.*") // It is this module's.
+            .haveNameNotMatching(".*\\.FleetMembers.*") // FleetMembers belongs to this module.
             .should()
             .implement(RegistryBackendProvider.class);
 
     @ArchTest
-    static final ArchRule relayUsesOnlyWhatUsersOfTheServerAndTheSdkHave = noClasses()
+    static final ArchRule relayUsesOnlyPublicApi = noClasses()
             .that()
             .resideInAPackage("io.rollcall.relay")
             .should()
             .dependOnClassesThat(resideInAnyPackage("..internal..")
                     .and(not(resideInAnyPackage("io.rollcall.mock.internal.relay")))
-                    .and(not(simpleName("ManagedRegistration")))); // It also ends registrations that others go on with.
+                    .and(not(simpleName("ManagedRegistration")))); // The relay also abandons registrations.
 }

@@ -34,10 +34,10 @@ class CallCommandTest {
     void balancesCallsAndPrintsInstance() {
         assertThat(call("http://user-service/users/42", "-n", "40", "--json")).isZero();
 
-        Set<String> answered = terminal.lines().stream()
+        Set<String> instanceIds = terminal.lines().stream()
                 .map(line -> JsonMapper.shared().readTree(line).get("instance").asString())
                 .collect(Collectors.toSet());
-        assertThat(answered).containsExactlyInAnyOrder("a", "b");
+        assertThat(instanceIds).containsExactlyInAnyOrder("a", "b");
         assertThat(terminal.err()).contains("40 calls, 0 failed");
     }
 
@@ -67,19 +67,19 @@ class CallCommandTest {
     }
 
     @Test
-    void serviceWithoutInstances() {
+    void failsIfServiceHasNoInstances() {
         assertThat(call("http://nobody/")).isEqualTo(1);
 
         assertThat(terminal.err()).hasLineCount(1).contains("\"nobody\"");
     }
 
-    private int call(String url, String... more) {
-        String[] args = new String[more.length + 4];
+    private int call(String url, String... options) {
+        String[] args = new String[options.length + 4];
         args[0] = "call";
         args[1] = url;
         args[2] = "--registry";
         args[3] = registry.uri().toString();
-        System.arraycopy(more, 0, args, 4, more.length);
+        System.arraycopy(options, 0, args, 4, options.length);
         return terminal.run(args);
     }
 

@@ -18,22 +18,22 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class CallsPageTest {
     private static final Path ROOT = Path.of("../..");
-    private static final Pattern NAMED = Pattern.compile("`(\\w+Test)#(\\w+)`");
+    private static final Pattern TEST_REFERENCE = Pattern.compile("`(\\w+Test)#(\\w+)`");
 
     @ParameterizedTest
     @CsvSource({
         "tests/tested-calls.md, ## Compared with plain OkHttp, 30",
         "tests/tested-integrations.md, ### Tested channel faults, 10"
     })
-    void everyRowNamesTestsThatExist(String page, String from, int least) throws IOException {
-        List<String> rows = rows(page, from);
+    void everyRowNamesTestsThatExist(String page, String heading, int minRows) throws IOException {
+        List<String> rows = rows(page, heading);
 
         Map<String, String> tests = FaultsPageTest.tests();
-        assertThat(rows).hasSizeGreaterThan(least);
+        assertThat(rows).hasSizeGreaterThan(minRows);
         for (String row : rows) {
-            List<MatchResult> named = NAMED.matcher(row).results().toList();
-            assertThat(named).as(row).isNotEmpty();
-            for (MatchResult test : named) {
+            List<MatchResult> references = TEST_REFERENCE.matcher(row).results().toList();
+            assertThat(references).as(row).isNotEmpty();
+            for (MatchResult test : references) {
                 assertThat(tests.get(test.group(1) + ".java"))
                         .as(test.group())
                         .contains(" void " + test.group(2) + "(");
@@ -41,9 +41,9 @@ class CallsPageTest {
         }
     }
 
-    private static List<String> rows(String name, String from) throws IOException {
+    private static List<String> rows(String name, String heading) throws IOException {
         String page = Files.readString(ROOT.resolve(name));
-        return page.substring(page.indexOf(from))
+        return page.substring(page.indexOf(heading))
                 .lines()
                 .filter(line -> line.startsWith("| ") && !line.matches("(?i).*\\| (shown|tested) by \\|"))
                 .toList();

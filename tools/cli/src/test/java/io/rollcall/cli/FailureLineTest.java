@@ -10,25 +10,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that each failure is reported in one line, with the value, the rule and the next step. */
 class FailureLineTest {
     /** Nothing listens on port 1. */
-    private static final String DOWN = "http://127.0.0.1:1";
+    private static final String UNREACHABLE_URL = "http://127.0.0.1:1";
 
     private final Terminal terminal = new Terminal();
 
     @ParameterizedTest
     @ValueSource(strings = {"services", "instances user-service", "watch user-service", "explain user-service", "demo"})
-    void registryThatIsDown(String command) {
-        assertThat(terminal.run((command + " --registry " + DOWN).split(" "))).isEqualTo(1);
+    void reportsUnreachableRegistry(String command) {
+        assertThat(terminal.run((command + " --registry " + UNREACHABLE_URL).split(" ")))
+                .isEqualTo(1);
 
         assertThat(terminal.out()).isEmpty();
-        assertThat(terminal.err()).hasLineCount(1).startsWith("rollcall: ").contains(DOWN, "Next: ");
+        assertThat(terminal.err()).hasLineCount(1).startsWith("rollcall: ").contains(UNREACHABLE_URL, "Next: ");
     }
 
     @Test
-    void registrationWhereTheRegistryIsDown() {
-        assertThat(terminal.run("register", "a", "--port", "8080", "--host", "10.0.0.1", "--registry", DOWN))
+    void reportsUnreachableRegistryOnRegister() {
+        assertThat(terminal.run("register", "a", "--port", "8080", "--host", "10.0.0.1", "--registry", UNREACHABLE_URL))
                 .isEqualTo(1);
 
-        assertThat(terminal.err()).hasLineCount(1).contains(DOWN);
+        assertThat(terminal.err()).hasLineCount(1).contains(UNREACHABLE_URL);
     }
 
     @ParameterizedTest
@@ -54,7 +55,7 @@ class FailureLineTest {
             frobnicate                             | frobnicate | --help
             services --frob                        | --frob | --help
             """)
-    void impossibleArguments(String args, String value, String rule) {
+    void reportsInvalidArguments(String args, String value, String rule) {
         assertThat(terminal.run(args.split(" "))).isEqualTo(2);
 
         assertThat(terminal.out()).isEmpty();
@@ -69,13 +70,13 @@ class FailureLineTest {
 
     @Test
     void debugAddsTheStackTrace() {
-        terminal.run("services", "--registry", DOWN, "--debug");
+        terminal.run("services", "--registry", UNREACHABLE_URL, "--debug");
 
         assertThat(terminal.err()).startsWith("rollcall: ").contains("RegistryException", "\tat ");
     }
 
     @Test
-    void withoutACommandTheHelpIsNamed() {
+    void suggestsHelpWithoutCommand() {
         assertThat(terminal.run()).isEqualTo(2);
 
         assertThat(terminal.err()).hasLineCount(1).contains("rollcall --help");

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 class FaultsPageTest {
     private static final Path ROOT = Path.of("../..");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (F\\d\\d) \\|.*$");
-    private static final Pattern NAMED = Pattern.compile("`(\\w+Test)#(\\w+)`");
+    private static final Pattern TEST_REFERENCE = Pattern.compile("`(\\w+Test)#(\\w+)`");
 
     @Test
-    void everyRowIsThereOnceAndInOrder() throws IOException {
+    void listsEachRowOnceInOrder() throws IOException {
         assertThat(rows())
                 .extracting(row -> row.group(1))
                 .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, rows().size())
@@ -34,18 +34,19 @@ class FaultsPageTest {
     }
 
     @Test
-    void everyRowNamesATestThatShowsIt() throws IOException {
+    void everyRowNamesTaggedTest() throws IOException {
         Map<String, String> tests = tests();
         for (MatchResult row : rows()) {
-            List<MatchResult> named = NAMED.matcher(row.group()).results().toList();
-            assertThat(named)
+            List<MatchResult> references =
+                    TEST_REFERENCE.matcher(row.group()).results().toList();
+            assertThat(references)
                     .as(row.group(1))
                     .isNotEmpty()
                     .allSatisfy(test -> assertThat(tests)
                             .hasEntrySatisfying(
                                     test.group(1) + ".java",
                                     source -> assertThat(source).contains(" void " + test.group(2) + "(")));
-            assertThat(named)
+            assertThat(references)
                     .as("tests tagged %s", row.group(1))
                     .anySatisfy(test -> assertThat(
                                     annotations(tests.getOrDefault(test.group(1) + ".java", ""), test.group(2)))
@@ -55,8 +56,8 @@ class FaultsPageTest {
 
     /** Returns the source between the previous method and this one. */
     private static String annotations(String source, String method) {
-        String before = source.substring(0, source.indexOf(" void " + method + "("));
-        return before.substring(before.lastIndexOf("\n    }\n") + 1);
+        String precedingSource = source.substring(0, source.indexOf(" void " + method + "("));
+        return precedingSource.substring(precedingSource.lastIndexOf("\n    }\n") + 1);
     }
 
     private static List<MatchResult> rows() throws IOException {
@@ -70,9 +71,10 @@ class FaultsPageTest {
         try (Stream<Path> files = Files.find(
                 ROOT,
                 20,
-                (file, about) -> about.isRegularFile() && file.toString().endsWith("Test.java"))) {
+                (file, attributes) ->
+                        attributes.isRegularFile() && file.toString().endsWith("Test.java"))) {
             return files.collect(Collectors.toMap(
-                    file -> file.getFileName().toString(), FaultsPageTest::text, (one, other) -> one + other));
+                    file -> file.getFileName().toString(), FaultsPageTest::text, (first, second) -> first + second));
         }
     }
 

@@ -21,7 +21,7 @@ class GossipCommandTest {
                 first.close();
                 terminal.awaitOut(" left ");
 
-                assertThat(gossip.end()).isZero();
+                assertThat(gossip.stop()).isZero();
                 assertThat(terminal.out())
                         .containsPattern("(?m)^first +127.0.0.1:" + port + " +alive +\\d+ s +orders$")
                         .containsPattern("(?m)^first +127.0.0.1:" + port + " +left ");
@@ -30,7 +30,7 @@ class GossipCommandTest {
     }
 
     @Test
-    void fleetOfOtherMachinesNeedsItsKey() {
+    void requiresKeyForRemoteCluster() {
         assertThat(terminal.run("gossip", "--join", "10.0.0.1")).isEqualTo(2);
 
         assertThat(terminal.err()).contains("keyFile=FILE");

@@ -26,7 +26,7 @@ class HelpTest {
                 "explain",
                 "wasm"
             })
-    void everyCommandHasItsHelpAndIsInTheList(String command) {
+    void listsCommandAndPrintsItsHelp(String command) {
         assertThat(terminal.run("--help")).isZero();
         assertThat(terminal.run(command, "--help")).isZero();
 
@@ -42,7 +42,7 @@ class HelpTest {
     }
 
     @Test
-    void versionNamesTheJavaThatRuns() {
+    void printsJavaVersion() {
         assertThat(terminal.run("--version")).isZero();
 
         assertThat(terminal.out())

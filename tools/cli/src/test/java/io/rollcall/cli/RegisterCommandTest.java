@@ -11,7 +11,7 @@ class RegisterCommandTest {
     private final Terminal terminal = new Terminal();
 
     @Test
-    void holdsTheRegistrationUntilItIsEnded() {
+    void keepsRegistrationUntilStopped() {
         try (MockRegistry registry = MockRegistry.start();
                 Terminal.Running register = terminal.start(
                         ("register order-service --port 8080 --host 10.0.0.7 --id o-1 --version 1.4.0 --env prod"
@@ -25,7 +25,7 @@ class RegisterCommandTest {
             assertThat(instance.metadata())
                     .containsAllEntriesOf(
                             Map.of("version", "1.4.0", "env", "prod", "zone", "eu-1a", "weight", "50", "team", "shop"));
-            assertThat(register.end()).isZero();
+            assertThat(register.stop()).isZero();
             assertThat(registry.instances()).isEmpty();
         }
     }

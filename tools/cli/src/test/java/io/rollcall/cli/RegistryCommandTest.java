@@ -28,7 +28,7 @@ class RegistryCommandTest {
     private final Terminal terminal = new Terminal();
 
     @Test
-    void servesUntilItIsEnded() {
+    void servesUntilStopped() {
         try (Terminal.Running registry = terminal.start("registry", "--port", "0", "--json")) {
             terminal.awaitOut("}");
             String url = terminal.lastJson().get("registry").asString();
@@ -36,14 +36,14 @@ class RegistryCommandTest {
             try (Rollcall rollcall = connect(url)) {
                 assertThat(rollcall.services()).isEmpty();
             }
-            assertThat(registry.end()).isZero();
+            assertThat(registry.stop()).isZero();
             assertThat(new Terminal().run("services", "--registry", url)).isEqualTo(1);
         }
     }
 
     @Test
     @SuppressWarnings("try") // it only has to run
-    void namesTheAddressAndThePage() {
+    void printsRegistryAndWebUiUrls() {
         try (Terminal.Running registry =
                 terminal.start("registry", "--port", "0", "--ttl", "3s", "--heartbeat", "PT1S")) {
             terminal.awaitOut("Ctrl-C");
@@ -55,11 +55,11 @@ class RegistryCommandTest {
     }
 
     @Test
-    void withTokenAndCertificateTheOtherCommandsReachItByTheSameFiles() throws IOException {
-        HeldCertificate own = new HeldCertificate.Builder()
+    void servesClientCommandsWithTokenAndTls() throws IOException {
+        HeldCertificate serverCertificate = new HeldCertificate.Builder()
                 .addSubjectAlternativeName("127.0.0.1")
                 .build();
-        String certificate = file("own.pem", own.certificatePem());
+        String certificate = file("own.pem", serverCertificate.certificatePem());
         String token = file("token", "s3cret\n");
         String log = directory.resolve("access.log").toString();
         String services = file("rollcall.yaml", """
@@ -83,7 +83,7 @@ class RegistryCommandTest {
                 services,
                 "--tls",
                 certificate,
-                file("key.pem", own.privateKeyPkcs8Pem()))) {
+                file("key.pem", serverCertificate.privateKeyPkcs8Pem()))) {
             terminal.awaitOut("}");
             String url = terminal.lastJson().get("registry").asString();
             assertThat(url).startsWith("https://");
@@ -103,7 +103,7 @@ class RegistryCommandTest {
             assertThat(other.run("services", "--registry", url, "--trust", certificate))
                     .isEqualTo(1);
             assertThat(other.err()).contains("failed: 401");
-            assertThat(registry.end()).isZero();
+            assertThat(registry.stop()).isZero();
         }
         assertThat(Files.readString(Path.of(log))).contains("\"status\":200", "\"status\":401");
     }
@@ -112,10 +112,11 @@ class RegistryCommandTest {
     void keepsRegistrationsOverARestart() {
         String data = directory.resolve("data").toString();
         for (int run = 0; run < 2; run++) {
-            Terminal own = new Terminal();
-            try (Terminal.Running registry = own.start("registry", "--port", "0", "--json", "--data-dir", data)) {
-                own.awaitOut("}");
-                String url = own.lastJson().get("registry").asString();
+            Terminal serverTerminal = new Terminal();
+            try (Terminal.Running registry =
+                    serverTerminal.start("registry", "--port", "0", "--json", "--data-dir", data)) {
+                serverTerminal.awaitOut("}");
+                String url = serverTerminal.lastJson().get("registry").asString();
                 try (Rollcall rollcall = connect(url)) {
                     assertThat(rollcall.services()).hasSize(run);
                     if (run == 0) {
@@ -123,7 +124,7 @@ class RegistryCommandTest {
                         register(url);
                     }
                 }
-                assertThat(registry.end()).isZero();
+                assertThat(registry.stop()).isZero();
             }
         }
     }

@@ -21,7 +21,7 @@ class RelayCommandTest {
     private final Terminal terminal = new Terminal();
 
     @Test
-    void servesTheSiteWithATokenOfItsOwn() throws IOException {
+    void requiresSiteToken() throws IOException {
         Path token = Files.writeString(directory.resolve("token"), "of-the-site\n");
         try (MockRegistry upstream = MockRegistry.builder()
                         .refreshCallers(false)
@@ -53,7 +53,7 @@ class RelayCommandTest {
                 await().until(() -> upstream.instances("till-1").size() == 1);
             }
             assertThat(new Terminal().run("services", "--registry", url)).isEqualTo(1);
-            assertThat(relay.end()).isZero();
+            assertThat(relay.stop()).isZero();
         }
     }
 }

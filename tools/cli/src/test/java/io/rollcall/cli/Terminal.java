@@ -66,14 +66,14 @@ public final class Terminal {
 
     /** A running command. Closing it simulates Ctrl-C. */
     record Running(Thread thread, CompletableFuture<Integer> code) implements AutoCloseable {
-        int end() {
+        int stop() {
             thread.interrupt();
             return code.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
         }
 
         @Override
         public void close() {
-            end();
+            stop();
         }
     }
 }

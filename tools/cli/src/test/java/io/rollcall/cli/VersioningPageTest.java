@@ -28,7 +28,7 @@ class VersioningPageTest {
                 "mock-registry, mock-registry",
                 "mock-registry-junit, mock-registry/junit"
             })
-    void promisesWhatAModuleExports(String module, String folder) throws IOException {
+    void listsExportedPackages(String module, String folder) throws IOException {
         String page = Files.readString(Path.of("../..", "docs/reference/versioning.md"));
         String descriptor = Files.readString(Path.of("../..", folder, "src", "main", "java", "module-info.java"));
         String row = page.lines()
@@ -36,14 +36,14 @@ class VersioningPageTest {
                 .findFirst()
                 .orElseThrow();
 
-        assertThat(found(PACKAGE, row)).isEqualTo(found(EXPORT, descriptor));
+        assertThat(findAll(PACKAGE, row)).isEqualTo(findAll(EXPORT, descriptor));
     }
 
-    private static Set<String> found(Pattern pattern, String text) {
-        Set<String> found = new TreeSet<>();
+    private static Set<String> findAll(Pattern pattern, String text) {
+        Set<String> matches = new TreeSet<>();
         for (Matcher matcher = pattern.matcher(text); matcher.find(); ) {
-            found.add(matcher.group(1));
+            matches.add(matcher.group(1));
         }
-        return found;
+        return matches;
     }
 }

@@ -8,7 +8,7 @@ class WasmCommandTest {
     private final Terminal terminal = new Terminal();
 
     @Test
-    void aModuleThatWorksIsTimed() {
+    void printsPickTimeOfValidModule() {
         assertThat(terminal.run("wasm", "check", "../../loadbalancer/wasm/samples/p2c.wasm"))
                 .isZero();
 
@@ -18,7 +18,7 @@ class WasmCommandTest {
     }
 
     @Test
-    void aModuleThatIsRefusedIsExplained() {
+    void explainsRejectedModule() {
         assertThat(terminal.run("wasm", "check", "../../loadbalancer/wasm/src/test/modules/imports.wasm"))
                 .isEqualTo(1);
 

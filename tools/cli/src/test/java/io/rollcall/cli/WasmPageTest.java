@@ -33,7 +33,7 @@ class WasmPageTest {
     WasmPageTest() throws IOException {}
 
     @Test
-    void theCommandsFindTheMistakeAndMendIt() throws Exception {
+    void guideCommandsFindAndFixMistake() throws Exception {
         List<String> blocks = blocks("");
         String[] install = blocks.get(0).split("(?<=\n)", 2);
         String output = blocks.get(1);
@@ -45,9 +45,9 @@ class WasmPageTest {
                 run(install[0]).endsWith("exit 0\n"),
                 "npm ci in loadbalancer/wasm/samples does not work. Next: install Node.js 20, and go online once");
 
-        String printed = run(install[1] + blocks.get(2));
+        String actualOutput = run(install[1] + blocks.get(2));
 
-        assertThat(printed)
+        assertThat(actualOutput)
                 .contains(output)
                 .contains("turns.wasm works: strategy wasm:/")
                 .endsWith("exit 0\n");

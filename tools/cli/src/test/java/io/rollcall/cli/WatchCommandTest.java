@@ -27,30 +27,30 @@ class WatchCommandTest {
             registry.deregister("user-service", "u-1");
             terminal.awaitOut("removed ");
 
-            assertThat(watch.end()).isZero();
+            assertThat(watch.stop()).isZero();
             assertThat(terminal.lines()).hasSize(4);
             assertThat(terminal.lines().get(2)).contains("changed", "u-1", "1.5.0");
         }
     }
 
     @Test
-    void asJsonEachChangeIsALine() {
+    void printsEachChangeAsJsonLine() {
         register("1.4.0");
         try (registry;
                 Terminal.Running watch = watch("--json")) {
             terminal.awaitOut("}}");
 
-            assertThat(watch.end()).isZero();
+            assertThat(watch.stop()).isZero();
             assertThat(terminal.lastJson().get("what").asString()).isEqualTo("added");
             assertThat(terminal.lastJson().get("instance").get("version").asString())
                     .isEqualTo("1.4.0");
         }
     }
 
-    private Terminal.Running watch(String... more) {
+    private Terminal.Running watch(String... options) {
         List<String> args = new ArrayList<>(
                 List.of("watch", "user-service", "--registry", registry.uri().toString()));
-        args.addAll(List.of(more));
+        args.addAll(List.of(options));
         return terminal.start(args.toArray(String[]::new));
     }
 

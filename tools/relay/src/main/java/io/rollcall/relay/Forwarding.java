@@ -25,80 +25,82 @@ final class Forwarding implements AutoCloseable {
 
     private final WarnOnce warnings = new WarnOnce(LOG);
     private final Rollcall registry;
-    private final Predicate<String> names;
-    private final Map<String, Map<String, ManagedRegistration>> kept = new HashMap<>();
-    private final ExecutorService removals = Executors.newSingleThreadExecutor(task -> {
-        Thread daemon = new Thread(task, "rollcall-relay-removals");
-        daemon.setDaemon(true);
-        return daemon;
+    private final Predicate<String> serviceFilter;
+    private final Map<String, Map<String, ManagedRegistration>> registrationsByService = new HashMap<>();
+    private final ExecutorService removalExecutor = Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "rollcall-relay-removals");
+        thread.setDaemon(true);
+        return thread;
     });
 
-    /** Creates a forwarder that registers only the services that match {@code names}. */
-    Forwarding(Rollcall registry, Predicate<String> names) {
+    /** Creates a forwarder that registers only the services that match {@code serviceFilter}. */
+    Forwarding(Rollcall registry, Predicate<String> serviceFilter) {
         this.registry = registry;
-        this.names = names;
+        this.serviceFilter = serviceFilter;
     }
 
-    boolean concerns(String service) {
-        return names.test(service);
+    boolean isForwarded(String service) {
+        return serviceFilter.test(service);
     }
 
     /**
      * Registers, updates and removes the instances of {@code service} in the target registry.
      *
-     * @param here the instances that send their heartbeats to this relay, by id
-     * @param inSite the ids of all instances in the site, including the instances that the other relay forwards
+     * @param directInstances the instances that send their heartbeats to this relay, by id
+     * @param siteIds the ids of all instances in the site, including the instances that the other relay forwards
      */
-    void keep(String service, Map<String, ServiceInstance> here, Set<String> inSite) {
-        Map<String, ManagedRegistration> registrations = kept.getOrDefault(service, Map.of());
-        if (!concerns(service) || here.isEmpty() && registrations.isEmpty()) {
+    void synchronize(String service, Map<String, ServiceInstance> directInstances, Set<String> siteIds) {
+        Map<String, ManagedRegistration> registrations = registrationsByService.getOrDefault(service, Map.of());
+        if (!isForwarded(service) || directInstances.isEmpty() && registrations.isEmpty()) {
             return;
         }
-        Map<String, ManagedRegistration> next = new HashMap<>();
+        Map<String, ManagedRegistration> newRegistrations = new HashMap<>();
         registrations.forEach((id, registration) -> {
-            if (here.containsKey(id)) {
-                next.put(id, registration);
-            } else if (inSite.contains(id)) {
+            if (directInstances.containsKey(id)) {
+                newRegistrations.put(id, registration);
+            } else if (siteIds.contains(id)) {
                 registration.abandon();
             } else {
                 registration.closeWithoutLateRemoval(); // The instance may return through the other relay.
             }
         });
-        here.forEach((id, instance) -> next.compute(id, (key, registration) -> current(registration, instance)));
-        kept.put(service, next);
-        if (next.isEmpty()) {
-            kept.remove(service);
+        directInstances.forEach((id, instance) ->
+                newRegistrations.compute(id, (key, registration) -> registerOrUpdate(registration, instance)));
+        registrationsByService.put(service, newRegistrations);
+        if (newRegistrations.isEmpty()) {
+            registrationsByService.remove(service);
         }
     }
 
-    /** Returns the current registration of an instance, or {@code before} if the instance is no longer forwarded. */
+    /** Returns the current registration of an instance, or {@code fallback} if the instance is no longer forwarded. */
     @Nullable
-    ManagedRegistration registration(String service, String id, @Nullable ManagedRegistration before) {
-        ManagedRegistration now = kept.getOrDefault(service, Map.of()).get(id);
-        return now == null ? before : now;
+    ManagedRegistration registration(String service, String id, @Nullable ManagedRegistration fallback) {
+        ManagedRegistration registration =
+                registrationsByService.getOrDefault(service, Map.of()).get(id);
+        return registration == null ? fallback : registration;
     }
 
     /**
      * Deregisters an instance that has left the site but is still listed in the target registry. The instance can be
      * listed again if a delayed registration request reaches the registry after the deregistration.
      *
-     * @param whenDone a callback that is told whether the registry confirmed the removal. The callback runs on another
+     * @param callback a callback that is told whether the registry confirmed the removal. The callback runs on another
      *     thread.
      */
-    void remove(ManagedRegistration ended, Consumer<Boolean> whenDone) {
-        removals.execute(() -> {
-            boolean done = false;
+    void remove(ManagedRegistration registration, Consumer<Boolean> callback) {
+        removalExecutor.execute(() -> {
+            boolean removed = false;
             try {
-                ended.removeAgain();
-                done = true;
+                registration.removeAgain();
+                removed = true;
             } catch (RuntimeException e) {
-                LOG.debug("Failed to deregister {}", ended, e);
+                LOG.debug("Failed to deregister {}", registration, e);
             }
-            whenDone.accept(done);
+            callback.accept(removed);
         });
     }
 
-    private @Nullable ManagedRegistration current(
+    private @Nullable ManagedRegistration registerOrUpdate(
             @Nullable ManagedRegistration registration, ServiceInstance instance) {
         if (registration != null && registration.instance().generation() == instance.generation()) {
             update(registration, instance);
@@ -117,11 +119,11 @@ final class Forwarding implements AutoCloseable {
 
     /** Updates a registration. Does nothing if the registration has ended because a newer process took over its id. */
     private static void update(ManagedRegistration registration, ServiceInstance instance) {
-        ServiceInstance before = registration.instance();
-        if (!registration.state().isTerminal() && !before.equals(instance)) {
-            registration.update(changed -> {
-                before.metadata().keySet().forEach(changed::removeMetadata);
-                changed.host(instance.host())
+        ServiceInstance previousInstance = registration.instance();
+        if (!registration.state().isTerminal() && !previousInstance.equals(instance)) {
+            registration.update(builder -> {
+                previousInstance.metadata().keySet().forEach(builder::removeMetadata);
+                builder.host(instance.host())
                         .port(instance.port())
                         .secure(instance.secure())
                         .status(instance.status())
@@ -136,8 +138,10 @@ final class Forwarding implements AutoCloseable {
      */
     @Override
     public void close() {
-        removals.shutdownNow();
-        kept.values().forEach(registrations -> registrations.values().forEach(ManagedRegistration::abandon));
+        removalExecutor.shutdownNow();
+        registrationsByService
+                .values()
+                .forEach(registrations -> registrations.values().forEach(ManagedRegistration::abandon));
         registry.close();
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RelayBuilder {
     final RollcallBuilder upstream;
-    final List<String> registered = new ArrayList<>();
+    final List<String> forwardedServices = new ArrayList<>();
     final RelayServerOptions server = new RelayServerOptions();
     Duration heartbeat = Duration.ofSeconds(10);
 
@@ -36,15 +36,15 @@ public final class RelayBuilder {
      * Configures the server that the site's clients connect to, as in {@code server(options ->
      * options.port(8848).token(secret))}. By default, the server listens on a free loopback port and requires no token.
      */
-    public RelayBuilder server(Consumer<RelayServerOptions> change) {
-        change.accept(server);
+    public RelayBuilder server(Consumer<RelayServerOptions> customizer) {
+        customizer.accept(server);
         return this;
     }
 
     /** Sets the lease TTL and the heartbeat interval for the site's instances. The defaults are 30 s and 10 s. */
-    public RelayBuilder lease(Duration ttl, Duration newHeartbeat) {
-        server.registry.ttl(ttl).heartbeat(newHeartbeat);
-        this.heartbeat = newHeartbeat;
+    public RelayBuilder lease(Duration ttl, Duration heartbeat) {
+        server.registry.ttl(ttl).heartbeat(heartbeat);
+        this.heartbeat = heartbeat;
         return this;
     }
 
@@ -54,7 +54,7 @@ public final class RelayBuilder {
      * visible only within the site. By default, no service is registered upstream.
      */
     public RelayBuilder register(String... services) {
-        registered.addAll(List.of(services));
+        forwardedServices.addAll(List.of(services));
         return this;
     }
 
@@ -77,8 +77,8 @@ public final class RelayBuilder {
         return this;
     }
 
-    Predicate<String> isRegistered() {
-        List<String> names = List.copyOf(registered);
+    Predicate<String> forwardingFilter() {
+        List<String> names = List.copyOf(forwardedServices);
         return service -> names.stream()
                 .anyMatch(name -> name.endsWith("*")
                         ? service.startsWith(name.substring(0, name.length() - 1))

@@ -31,8 +31,8 @@ public final class RelayServerOptions {
     }
 
     /** Sets the port to listen on. The default is 0, which picks a free port. */
-    public RelayServerOptions port(int number) {
-        registry.port(number);
+    public RelayServerOptions port(int port) {
+        registry.port(port);
         return this;
     }
 

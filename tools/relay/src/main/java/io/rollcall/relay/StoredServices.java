@@ -27,10 +27,10 @@ final class StoredServices {
     private static final Logger LOG = LoggerFactory.getLogger(StoredServices.class);
 
     private final @Nullable Path file;
-    private boolean failed;
+    private boolean lastWriteFailed;
 
     /** An instance that has left the site. The address is the host and port, separated by a space. */
-    record Ended(String id, long generation, String address) {}
+    record Departure(String id, long generation, String address) {}
 
     /** Creates a store in {@code directory}, or a store that does nothing if the directory is null. */
     StoredServices(@Nullable Path directory) {
@@ -38,14 +38,14 @@ final class StoredServices {
     }
 
     /** Reads the watched services and the instances that have left each service. */
-    Map<String, Set<Ended>> read() {
-        Map<String, Set<Ended>> services = new TreeMap<>();
+    Map<String, Set<Departure>> read() {
+        Map<String, Set<Departure>> services = new TreeMap<>();
         try {
             for (String line : file == null ? List.<String>of() : Files.readAllLines(file)) {
                 String[] parts = line.split(" ", 4);
-                Set<Ended> ended = services.computeIfAbsent(parts[0], name -> new HashSet<>());
+                Set<Departure> departures = services.computeIfAbsent(parts[0], name -> new HashSet<>());
                 if (parts.length == 4) {
-                    ended.add(new Ended(parts[1], Long.parseLong(parts[2]), parts[3]));
+                    departures.add(new Departure(parts[1], Long.parseLong(parts[2]), parts[3]));
                 }
             }
         } catch (NoSuchFileException firstStart) {
@@ -56,38 +56,39 @@ final class StoredServices {
         return services;
     }
 
-    void write(Map<String, Set<Ended>> services) {
+    void write(Map<String, Set<Departure>> services) {
         if (file == null) {
             return;
         }
         List<String> lines = new ArrayList<>();
-        services.forEach((name, ended) -> {
+        services.forEach((name, departures) -> {
             lines.add(name);
-            ended.forEach(one -> lines.add(name + " " + one.id() + " " + one.generation() + " " + one.address()));
+            departures.forEach(departure ->
+                    lines.add(name + " " + departure.id() + " " + departure.generation() + " " + departure.address()));
         });
-        Path written = file.resolveSibling("services.new");
+        Path tempFile = file.resolveSibling("services.new");
         try {
-            Files.write(written, lines);
-            Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            if (failed) {
+            Files.write(tempFile, lines);
+            Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            if (lastWriteFailed) {
                 LOG.info("{} is up to date again.", file);
             }
-            failed = false;
+            lastWriteFailed = false;
         } catch (IOException e) {
-            if (!failed) {
+            if (!lastWriteFailed) {
                 LOG.warn(
                         "{} cannot be written ({}). If the relay restarts while the site is offline, it may miss new"
                                 + " services and list instances that have left.",
                         file,
                         e.toString());
             }
-            failed = true;
+            lastWriteFailed = true;
         }
     }
 
     /** Retries the write if the previous write failed. */
-    void writeIfMissed(Map<String, Set<Ended>> services) {
-        if (failed) {
+    void retryFailedWrite(Map<String, Set<Departure>> services) {
+        if (lastWriteFailed) {
             write(services);
         }
     }

@@ -12,14 +12,14 @@ final class WarnOnce {
     private static final int MAX_WARNINGS = 100;
 
     private final Logger log;
-    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+    private final Set<String> loggedMessages = ConcurrentHashMap.newKeySet();
 
     WarnOnce(Logger log) {
         this.log = log;
     }
 
     void warn(String message) {
-        if (logged.size() < MAX_WARNINGS && logged.add(message)) {
+        if (loggedMessages.size() < MAX_WARNINGS && loggedMessages.add(message)) {
             log.warn(message);
         }
     }

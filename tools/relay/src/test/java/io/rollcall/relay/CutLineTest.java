@@ -28,38 +28,38 @@ import org.junit.jupiter.api.Test;
 @Tag("process") // The short leases would expire on a busy machine.
 class CutLineTest {
     private static final Duration LEASE = Duration.ofMillis(1_500);
-    private static final Duration HEARTBEAT = Duration.ofMillis(400);
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(400);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(20);
 
-    private final Deque<AutoCloseable> open = new ArrayDeque<>();
-    private final MockRegistry upstream = opened(MockRegistry.builder()
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private final MockRegistry upstream = closeLater(MockRegistry.builder()
             .ttl(LEASE)
-            .heartbeat(HEARTBEAT)
+            .heartbeat(HEARTBEAT_INTERVAL)
             .selfPreservation(Duration.ZERO)
             .start());
-    private final TcpProxy line = opened(TcpProxy.to(upstream.uri()));
+    private final TcpProxy uplink = closeLater(TcpProxy.to(upstream.uri()));
     private final int[] ports = {ServerProcess.freePort(), ServerProcess.freePort()};
 
-    private <T extends AutoCloseable> T opened(T closeable) {
-        open.push(closeable);
+    private <T extends AutoCloseable> T closeLater(T closeable) {
+        resources.push(closeable);
         return closeable;
     }
 
     @AfterEach
     void closeAll() throws Exception {
-        while (!open.isEmpty()) {
-            open.pop().close();
+        while (!resources.isEmpty()) {
+            resources.pop().close();
         }
     }
 
     private Relay relay(int number) {
         RollcallBuilder other = Rollcall.builder().registry("http://127.0.0.1:" + ports[1 - number] + "/relayed");
-        return opened(Relay.to(Rollcall.builder()
-                        .registry(line.uri().toString())
-                        .heartbeatInterval(HEARTBEAT)
+        return closeLater(Relay.to(Rollcall.builder()
+                        .registry(uplink.uri().toString())
+                        .heartbeatInterval(HEARTBEAT_INTERVAL)
                         .registryTimeout(Duration.ofMillis(500)))
                 .server(options -> options.port(ports[number]).registry.selfPreservation(Duration.ZERO))
-                .lease(LEASE, HEARTBEAT)
+                .lease(LEASE, HEARTBEAT_INTERVAL)
                 .register("till")
                 .otherRelay(other)
                 .start());
@@ -74,12 +74,12 @@ class CutLineTest {
 
     /** Registers with the first relay while that relay is alive. The fixed randomness keeps the endpoints in order. */
     private Rollcall provider() {
-        return opened(process().randomness(() -> -1).build());
+        return closeLater(process().randomness(() -> -1).build());
     }
 
-    private Registration till(Rollcall process, String id) {
+    private Registration registerTill(Rollcall process, String id) {
         return process.register(
-                opened(HttpInstance.start("till", id)).instance().build());
+                closeLater(HttpInstance.start("till", id)).instance().build());
     }
 
     private List<String> upstreamIds() {
@@ -87,48 +87,48 @@ class CutLineTest {
     }
 
     private static void awaitServed(SteadyCaller calls, String id) {
-        Set<String> served = calls.servedFromNow();
-        await().atMost(LIMIT).until(() -> served.contains(id));
+        Set<String> servedIds = calls.servedFromNow();
+        await().atMost(AWAIT_TIMEOUT).until(() -> servedIds.contains(id));
     }
 
-    private static void pass(Duration time) {
-        await().pollDelay(time).atMost(time.plus(LIMIT)).until(() -> true);
+    private static void waitFor(Duration time) {
+        await().pollDelay(time).atMost(time.plus(AWAIT_TIMEOUT)).until(() -> true);
     }
 
     @Test
     void noCallFailsWhileSiteIsOffline() {
         Relay first = relay(0);
         relay(1);
-        till(provider(), "old");
-        Registration ending = till(provider(), "ending");
-        Rollcall caller = opened(process().build());
-        caller.service("till").awaitInstances(2, LIMIT);
-        await().atMost(LIMIT).until(() -> upstreamIds().equals(List.of("ending", "old")));
-        SteadyCaller calls = opened(new SteadyCaller(caller, "till"));
+        registerTill(provider(), "old");
+        Registration leavingRegistration = registerTill(provider(), "ending");
+        Rollcall caller = closeLater(process().build());
+        caller.service("till").awaitInstances(2, AWAIT_TIMEOUT);
+        await().atMost(AWAIT_TIMEOUT).until(() -> upstreamIds().equals(List.of("ending", "old")));
+        SteadyCaller calls = closeLater(new SteadyCaller(caller, "till"));
 
-        line.stall();
-        till(provider(), "new");
+        uplink.stall();
+        registerTill(provider(), "new");
         awaitServed(calls, "new");
-        ending.close();
+        leavingRegistration.close();
         first.close();
-        till(provider(), "newest");
+        registerTill(provider(), "newest");
         awaitServed(calls, "newest");
-        pass(LEASE.multipliedBy(3));
+        waitFor(LEASE.multipliedBy(3));
         assertThat(upstreamIds()).isEmpty();
         awaitServed(calls, "old");
-        line.stallResponses();
-        pass(LEASE.multipliedBy(2));
-        line.stallRequests();
-        pass(LEASE.multipliedBy(2));
+        uplink.stallResponses();
+        waitFor(LEASE.multipliedBy(2));
+        uplink.stallRequests();
+        waitFor(LEASE.multipliedBy(2));
         awaitServed(calls, "new");
-        line.heal();
+        uplink.heal();
 
-        await().atMost(LIMIT).until(() -> upstreamIds().equals(List.of("new", "newest", "old")));
-        pass(LEASE);
+        await().atMost(AWAIT_TIMEOUT).until(() -> upstreamIds().equals(List.of("new", "newest", "old")));
+        waitFor(LEASE);
         assertThat(upstreamIds()).containsExactly("new", "newest", "old");
-        Set<String> served = calls.servedFromNow();
-        await().atMost(LIMIT).until(() -> served.size() >= 3); // A new instance gets few calls at first.
-        assertThat(served).containsExactlyInAnyOrder("new", "newest", "old");
+        Set<String> servedIds = calls.servedFromNow();
+        await().atMost(AWAIT_TIMEOUT).until(() -> servedIds.size() >= 3); // A new instance gets few calls at first.
+        assertThat(servedIds).containsExactlyInAnyOrder("new", "newest", "old");
         assertThat(calls.failures()).isEmpty();
     }
 }

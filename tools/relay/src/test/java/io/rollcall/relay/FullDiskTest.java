@@ -1,12 +1,13 @@
 package io.rollcall.relay;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
-import io.rollcall.testing.Patient;
+import io.rollcall.testing.LongTimeouts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Tests what a relay logs while it cannot write its files. Directories at the file paths simulate a full disk. */
 @Isolated("reads what the process logs")
 class FullDiskTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir
     private Path data;
@@ -34,12 +34,12 @@ class FullDiskTest {
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
 
     @BeforeEach
-    void readLog() {
+    void captureLog() {
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
     }
 
     @AfterEach
-    void giveBack() {
+    void restoreStandardError() {
         System.setErr(console);
     }
 
@@ -52,7 +52,7 @@ class FullDiskTest {
 
     /** Waits for one log line per file. */
     private void awaitLines(String text) {
-        await().atMost(LIMIT)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(lines(text)).as("%s", log).hasSize(2));
     }
 
@@ -62,16 +62,16 @@ class FullDiskTest {
         Path snapshot = Files.createDirectories(data.resolve("upstream/rollcall-users.json"));
         try (MockRegistry upstream =
                         MockRegistry.builder().ttl(Duration.ofHours(1)).start();
-                Relay relay = Relay.to(Patient.to(upstream.uri()))
+                Relay relay = Relay.to(LongTimeouts.builder(upstream.uri()))
                         .dataDirectory(data)
                         .lease(Duration.ofSeconds(30), Duration.ofMillis(100))
                         .start();
-                Rollcall site = Patient.to(relay.uri()).build()) {
+                Rollcall site = LongTimeouts.builder(relay.uri()).build()) {
             for (int change = 1; change <= 3; change++) {
                 for (String service : List.of("users", "orders")) {
                     register(upstream, service, change);
                     int port = change;
-                    await().atMost(LIMIT)
+                    await().atMost(AWAIT_TIMEOUT)
                             .until(() -> site.service(service).instances().stream()
                                     .anyMatch(instance -> instance.port() == port));
                 }

@@ -26,12 +26,12 @@ class SiteServiceTest {
             .start();
     private final Rollcall connection = RelayBuilder.buildConnection(
             Rollcall.builder().registry(upstream.uri().toString()));
-    private final Forwarding above = new Forwarding(connection, service -> true);
+    private final Forwarding toUpstream = new Forwarding(connection, service -> true);
     private final SiteService service = new SiteService("till", Set.of());
 
     @AfterEach
     void close() {
-        above.close();
+        toUpstream.close();
         site.close();
         upstream.close();
     }
@@ -40,12 +40,12 @@ class SiteServiceTest {
     void neverReportsUpstreamOverrideAsInstanceStatus() {
         site.register(RegistrationRequest.of("till", "10.0.0.1", 1).build());
         refresh(null);
-        ServiceInstance till = connection.registrations().get(0).instance();
+        ServiceInstance instance = connection.registrations().get(0).instance();
 
-        for (InstanceStatus listed : List.of(InstanceStatus.UP, InstanceStatus.DRAINING, InstanceStatus.UP)) {
-            refresh(till.toBuilder().status(listed).build());
+        for (InstanceStatus upstreamStatus : List.of(InstanceStatus.UP, InstanceStatus.DRAINING, InstanceStatus.UP)) {
+            refresh(instance.toBuilder().status(upstreamStatus).build());
 
-            assertThat(site.instances("till").get(0).status().name()).isEqualTo(listed.name());
+            assertThat(site.instances("till").get(0).status().name()).isEqualTo(upstreamStatus.name());
             assertThat(connection.registrations().get(0).instance().status()).isEqualTo(InstanceStatus.UP);
         }
     }
@@ -54,9 +54,9 @@ class SiteServiceTest {
     void replicaThatIsALastResortUpstreamIsNotDrainedInTheSite() {
         site.register(RegistrationRequest.of("till", "10.0.0.1", 1).build());
         refresh(null);
-        ServiceInstance till = connection.registrations().get(0).instance();
+        ServiceInstance instance = connection.registrations().get(0).instance();
 
-        refresh(till.toBuilder()
+        refresh(instance.toBuilder()
                 .status(InstanceStatus.DRAINING)
                 .metadata(Metadata.LAST_RESORT, "true")
                 .build());
@@ -64,7 +64,7 @@ class SiteServiceTest {
         assertThat(site.instances("till").get(0).status().name()).isEqualTo("UP");
     }
 
-    private void refresh(@Nullable ServiceInstance listed) {
-        service.refresh(site, listed == null ? null : List.of(listed), above, null);
+    private void refresh(@Nullable ServiceInstance upstreamInstance) {
+        service.refresh(site, upstreamInstance == null ? null : List.of(upstreamInstance), toUpstream, null);
     }
 }

@@ -20,14 +20,14 @@ class SiteServicesTest {
             .start();
     private final MockRegistry site =
             MockRegistry.builder().refreshCallers(false).start();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+    private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
     private final Rollcall connection = RelayBuilder.buildConnection(
             Rollcall.builder().registry(upstream.uri().toString()));
-    private final AtomicInteger asked = new AtomicInteger();
-    private final AtomicBoolean fails = new AtomicBoolean();
-    private final Forwarding above = new Forwarding(connection, service -> {
-        asked.incrementAndGet();
-        if (fails.getAndSet(false)) {
+    private final AtomicInteger filterCalls = new AtomicInteger();
+    private final AtomicBoolean failNext = new AtomicBoolean();
+    private final Forwarding toUpstream = new Forwarding(connection, service -> {
+        filterCalls.incrementAndGet();
+        if (failNext.getAndSet(false)) {
             throw new StackOverflowError("of this test");
         }
         return true;
@@ -35,8 +35,8 @@ class SiteServicesTest {
 
     @AfterEach
     void close() {
-        thread.shutdownNow();
-        above.close();
+        executor.shutdownNow();
+        toUpstream.close();
         site.close();
         upstream.close();
     }
@@ -44,7 +44,7 @@ class SiteServicesTest {
     @Test
     void unknownNamesDoNotCrowdOutServices() {
         upstream.register(RegistrationRequest.of("users", "10.0.0.1", 80).build());
-        SiteServices services = new SiteServices(connection, above, null, new StoredServices(null), thread, 2);
+        SiteServices services = new SiteServices(connection, toUpstream, null, new StoredServices(null), executor, 2);
         services.start(site, Duration.ofMillis(10));
         services.load("misspelt-1");
         services.load("misspelt-2");
@@ -58,14 +58,14 @@ class SiteServicesTest {
     @Test
     void keepsRunningAfterFailedIteration() {
         site.register(RegistrationRequest.of("orders", "10.0.0.1", 80).build());
-        SiteServices services = new SiteServices(connection, above, null, new StoredServices(null), thread, 2);
+        SiteServices services = new SiteServices(connection, toUpstream, null, new StoredServices(null), executor, 2);
         services.start(site, Duration.ofMillis(10));
-        await().until(() -> asked.get() > 2);
+        await().until(() -> filterCalls.get() > 2);
 
-        fails.set(true);
+        failNext.set(true);
 
-        await().until(() -> !fails.get());
-        int before = asked.get();
-        await().until(() -> asked.get() > before + 2);
+        await().until(() -> !failNext.get());
+        int previousCalls = filterCalls.get();
+        await().until(() -> filterCalls.get() > previousCalls + 2);
     }
 }

@@ -23,10 +23,10 @@ import picocli.CommandLine.Parameters;
         description = "Measures the cost of picks and lookups against baselines and other libraries.",
         mixinStandardHelpOptions = true)
 public final class BenchCommand extends MeasuringCommand {
-    private static final Duration QUICK = Duration.ofSeconds(50);
+    private static final Duration QUICK_TIME_LIMIT = Duration.ofSeconds(50);
 
     @Option(names = "--quick", description = "Run fewer cases, with one JVM per case. Takes less than 60 s.")
-    private boolean quick;
+    private boolean quickRun;
 
     @Option(names = "--peers", description = "Measure other load balancers against Rollcall's equivalent strategies.")
     private boolean peers;
@@ -36,60 +36,60 @@ public final class BenchCommand extends MeasuringCommand {
             description = "Run only the cases whose names contain one of these strings, and their baselines.")
     private List<String> names = List.of();
 
-    private final Map<Case, Jmh.Cost> measured = new LinkedHashMap<>();
+    private final Map<Case, Jmh.Cost> costs = new LinkedHashMap<>();
     private final List<Row> rows = new ArrayList<>();
 
     @Override
     public Integer call() {
-        Catalogue all = peers ? Catalogue.peers(quick) : Catalogue.picks(quick);
-        Catalogue catalogue = all.named(names);
+        Catalogue fullCatalogue = peers ? Catalogue.peers(quickRun) : Catalogue.picks(quickRun);
+        Catalogue catalogue = fullCatalogue.filterByName(names);
         if (catalogue.cases().isEmpty()) {
-            throw refused("NAME: " + names + " (expected: a substring of one of " + all + ")");
+            throw usageError("NAME: " + names + " (expected: a substring of one of " + fullCatalogue + ")");
         }
         System.setProperty("jmh.ignoreLock", "true"); // Allow other JMH runs on this machine.
-        Machine machine = Machine.watched();
+        Machine machine = Machine.startMonitoring();
         TimeSource time = TimeSource.system();
         long start = time.nanoTime();
-        List<String> missing = new ArrayList<>();
-        out().print(Row.head());
-        for (Case next : catalogue.cases()) {
-            if (quick && time.nanoTime() - start > QUICK.toNanos()) {
-                missing.add(next.name());
-            } else if (!measure(next)) {
-                missing.add(next.name() + " (failed)");
+        List<String> unmeasuredCases = new ArrayList<>();
+        out().print(Row.header());
+        for (Case benchmark : catalogue.cases()) {
+            if (quickRun && time.nanoTime() - start > QUICK_TIME_LIMIT.toNanos()) {
+                unmeasuredCases.add(benchmark.name());
+            } else if (!measure(benchmark)) {
+                unmeasuredCases.add(benchmark.name() + " (failed)");
             }
             out().flush(); // Flush after each case, so that an interrupted run still shows its results.
         }
-        if (!missing.isEmpty()) {
-            out().println("not measured: " + String.join(", ", missing));
+        if (!unmeasuredCases.isEmpty()) {
+            out().println("not measured: " + String.join(", ", unmeasuredCases));
         }
-        out().println(machine.seen());
-        end(rows);
-        return missing.stream().anyMatch(name -> name.endsWith("(failed)")) ? 1 : 0;
+        out().println(machine.describe());
+        finishOutput(rows);
+        return unmeasuredCases.stream().anyMatch(name -> name.endsWith("(failed)")) ? 1 : 0;
     }
 
     /** Measures a case and returns whether it succeeded. A failed case does not stop the remaining cases. */
-    private boolean measure(Case next) {
+    private boolean measure(Case benchmark) {
         try {
-            Jmh.Cost cost = (quick ? Jmh.QUICK : Jmh.FULL).measure(next);
-            measured.put(next, cost);
-            if (measured.keySet().stream().noneMatch(other -> other.isBaselineOf(next))) {
-                print(next, cost, null, null);
+            Jmh.Cost cost = (quickRun ? Jmh.QUICK : Jmh.FULL).measure(benchmark);
+            costs.put(benchmark, cost);
+            if (costs.keySet().stream().noneMatch(other -> other.isBaselineOf(benchmark))) {
+                printRow(benchmark, cost, null, null);
             }
-            measured.forEach((other, itsCost) -> {
-                if (other.isBaselineOf(next)) {
-                    print(next, cost, other.name(), cost.nanos() / itsCost.nanos());
+            costs.forEach((other, otherCost) -> {
+                if (other.isBaselineOf(benchmark)) {
+                    printRow(benchmark, cost, other.name(), cost.nanos() / otherCost.nanos());
                 }
             });
             return true;
         } catch (RunnerException e) {
-            err().println(next + ": " + e.getMessage());
+            err().println(benchmark + ": " + e.getMessage());
             return false;
         }
     }
 
-    private void print(Case subject, Jmh.Cost cost, @Nullable String baseline, @Nullable Double ratio) {
-        Row row = new Row(subject.name(), subject.n(), cost.nanos(), cost.bytes(), baseline, ratio);
+    private void printRow(Case benchmark, Jmh.Cost cost, @Nullable String baseline, @Nullable Double ratio) {
+        Row row = new Row(benchmark.name(), benchmark.n(), cost.nanos(), cost.bytes(), baseline, ratio);
         rows.add(row);
         out().print(row);
     }

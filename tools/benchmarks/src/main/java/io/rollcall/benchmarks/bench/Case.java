@@ -22,14 +22,14 @@ record Case(String name, Class<?> type, String method, Map<String, String> param
         return new Case(name, type, method, Map.of(), 100, List.of(baselines));
     }
 
-    Case with(String param, String value) {
-        Map<String, String> all = new TreeMap<>(params);
-        all.put(param, value);
-        return new Case(name, type, method, Map.copyOf(all), n, baselines);
+    Case withParam(String param, String value) {
+        Map<String, String> newParams = new TreeMap<>(params);
+        newParams.put(param, value);
+        return new Case(name, type, method, Map.copyOf(newParams), n, baselines);
     }
 
-    Case at(int itsN) {
-        return new Case(name, type, method, params, itsN, baselines);
+    Case withInstanceCount(int instanceCount) {
+        return new Case(name, type, method, params, instanceCount, baselines);
     }
 
     boolean isBaselineOf(Case other) {

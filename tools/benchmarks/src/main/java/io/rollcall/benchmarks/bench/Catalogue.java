@@ -15,51 +15,56 @@ record Catalogue(Collection<Case> cases) {
     private static final List<Integer> SIZES = List.of(10, 100, 1_000);
 
     Catalogue {
-        cases = besideBaselines(cases);
+        cases = orderAfterBaselines(cases);
     }
 
     /** Returns the cases that measure Rollcall's picks and lookups. */
-    static Catalogue picks(boolean quick) {
-        return new Catalogue(quick ? PickCases.quick() : atAllSizes(PickCases.ALL));
+    static Catalogue picks(boolean quickRun) {
+        return new Catalogue(quickRun ? PickCases.quick() : atAllSizes(PickCases.ALL));
     }
 
     /** Returns the cases for other libraries, and for the equivalent Rollcall strategies. */
-    static Catalogue peers(boolean quick) {
-        List<Case> peers = PeerCases.of(quick);
-        return new Catalogue(quick ? peers : atAllSizes(peers));
+    static Catalogue peers(boolean quickRun) {
+        List<Case> peers = PeerCases.of(quickRun);
+        return new Catalogue(quickRun ? peers : atAllSizes(peers));
     }
 
     private static List<Case> atAllSizes(List<Case> cases) {
-        return SIZES.stream().flatMap(n -> cases.stream().map(one -> one.at(n))).toList();
+        return SIZES.stream()
+                .flatMap(n -> cases.stream().map(benchmark -> benchmark.withInstanceCount(n)))
+                .toList();
     }
 
-    private static Collection<Case> besideBaselines(Collection<Case> cases) {
-        Set<Case> ordered = new LinkedHashSet<>();
-        cases.stream().filter(one -> !one.baselines().isEmpty()).forEach(one -> addAfterBaselines(one, cases, ordered));
-        ordered.addAll(cases);
-        return List.copyOf(ordered);
-    }
-
-    private static void addAfterBaselines(Case subject, Collection<Case> cases, Set<Case> ordered) {
+    private static Collection<Case> orderAfterBaselines(Collection<Case> cases) {
+        Set<Case> orderedCases = new LinkedHashSet<>();
         cases.stream()
-                .filter(other -> other.isBaselineOf(subject))
-                .forEach(other -> addAfterBaselines(other, cases, ordered));
-        ordered.add(subject);
+                .filter(benchmark -> !benchmark.baselines().isEmpty())
+                .forEach(benchmark -> addAfterBaselines(benchmark, cases, orderedCases));
+        orderedCases.addAll(cases);
+        return List.copyOf(orderedCases);
+    }
+
+    private static void addAfterBaselines(Case benchmark, Collection<Case> cases, Set<Case> orderedCases) {
+        cases.stream()
+                .filter(other -> other.isBaselineOf(benchmark))
+                .forEach(other -> addAfterBaselines(other, cases, orderedCases));
+        orderedCases.add(benchmark);
     }
 
     /**
      * Returns the cases whose names contain one of the strings in {@code parts}. The result also includes the baselines
      * of those cases. Returns all cases if {@code parts} is empty.
      */
-    Catalogue named(List<String> parts) {
+    Catalogue filterByName(List<String> parts) {
         if (parts.isEmpty()) {
             return this;
         }
-        List<Case> selected = cases.stream()
-                .filter(one -> parts.stream().anyMatch(one.name()::contains))
+        List<Case> selectedCases = cases.stream()
+                .filter(benchmark -> parts.stream().anyMatch(benchmark.name()::contains))
                 .toList();
         return new Catalogue(cases.stream()
-                .filter(one -> selected.contains(one) || selected.stream().anyMatch(one::isBaselineOf))
+                .filter(benchmark -> selectedCases.contains(benchmark)
+                        || selectedCases.stream().anyMatch(benchmark::isBaselineOf))
                 .toList());
     }
 

@@ -17,13 +17,13 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * Runs each benchmark case with JMH in separate JVMs.
  *
  * @param forks the number of JVMs, which run sequentially
- * @param warmUps the number of 100 ms warm-up iterations. On a busy machine, the number is increased so that the JIT
- *     compiler can finish.
+ * @param warmUpIterations the number of 100 ms warm-up iterations. On a busy machine, the number is increased so that
+ *     the JIT compiler can finish.
  * @param iterations the number of measured iterations. With many short iterations, some are likely to run without
  *     interference from other processes.
- * @param millis the duration of each measured iteration
+ * @param iterationMillis the duration of each measured iteration
  */
-record Jmh(int forks, int warmUps, int iterations, int millis) {
+record Jmh(int forks, int warmUpIterations, int iterations, int iterationMillis) {
     static final Jmh FULL = new Jmh(5, 10, 20, 50);
     static final Jmh QUICK = new Jmh(1, 5, 12, 20);
 
@@ -37,23 +37,25 @@ record Jmh(int forks, int warmUps, int iterations, int millis) {
      *
      * @throws RunnerException if the benchmark fails
      */
-    Cost measure(Case what) throws RunnerException {
-        RunResult result = new Runner(options(what).build()).runSingle();
-        double elapsed = result.getPrimaryResult().getStatistics().getMin();
-        return new Cost(Math.min(elapsed, secondary(result, WorkerTime.NAME)), secondary(result, "gc.alloc.rate.norm"));
+    Cost measure(Case benchmark) throws RunnerException {
+        RunResult result = new Runner(options(benchmark).build()).runSingle();
+        double elapsedNanos = result.getPrimaryResult().getStatistics().getMin();
+        return new Cost(
+                Math.min(elapsedNanos, secondaryScore(result, WorkerTime.NAME)),
+                secondaryScore(result, "gc.alloc.rate.norm"));
     }
 
-    private ChainedOptionsBuilder options(Case what) {
+    private ChainedOptionsBuilder options(Case benchmark) {
         ChainedOptionsBuilder options = new OptionsBuilder()
-                .include("^" + what.type().getName().replace(".", "\\.") + "\\." + what.method() + "$")
-                .param("n", Integer.toString(what.n()))
+                .include("^" + benchmark.type().getName().replace(".", "\\.") + "\\." + benchmark.method() + "$")
+                .param("n", Integer.toString(benchmark.n()))
                 .mode(Mode.AverageTime)
                 .timeUnit(TimeUnit.NANOSECONDS)
                 .forks(forks)
-                .warmupIterations((int) (warmUps * busy()))
+                .warmupIterations((int) (warmUpIterations * loadPerCpu()))
                 .warmupTime(TimeValue.milliseconds(100))
                 .measurementIterations(iterations)
-                .measurementTime(TimeValue.milliseconds(millis))
+                .measurementTime(TimeValue.milliseconds(iterationMillis))
                 .addProfiler(GCProfiler.class)
                 .addProfiler(WorkerTime.class)
                 // Disable background compilation, because on a busy machine the code could run interpreted for seconds.
@@ -65,19 +67,19 @@ record Jmh(int forks, int warmUps, int iterations, int millis) {
                         "-Dcom.linecorp.armeria.warnNettyVersions=false")
                 .shouldFailOnError(true)
                 .verbosity(VerboseMode.SILENT);
-        what.params().forEach(options::param);
+        benchmark.params().forEach(options::param);
         return options;
     }
 
     /** Returns the load average per CPU, which is at least 1. */
-    private static double busy() {
+    private static double loadPerCpu() {
         double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
         return Math.min(
                 MAX_LOAD_PER_CPU, Math.max(1, load / Runtime.getRuntime().availableProcessors()));
     }
 
-    private static double secondary(RunResult result, String name) {
-        Result<?> secondary = result.getSecondaryResults().get(name);
-        return secondary == null ? Double.NaN : secondary.getScore();
+    private static double secondaryScore(RunResult result, String name) {
+        Result<?> secondaryResult = result.getSecondaryResults().get(name);
+        return secondaryResult == null ? Double.NaN : secondaryResult.getScore();
     }
 }

@@ -11,15 +11,21 @@ final class PeerCases {
     private PeerCases() {}
 
     /** Returns the cases for other libraries and their baselines. A quick run has only one or two cases per library. */
-    static List<Case> of(boolean quick) {
-        List<Case> cases = Peer.kinds().stream()
-                .filter(peer -> peer.isQuick() || !quick)
-                .map(peer -> Case.of("peer/" + peer.name(), PeerPicks.class, "pick", peer.ours())
-                        .with("peer", peer.name()))
+    static List<Case> of(boolean quickRun) {
+        List<Case> peerCases = Peer.kinds().stream()
+                .filter(peer -> peer.isQuick() || !quickRun)
+                .map(peer -> Case.of("peer/" + peer.name(), PeerPicks.class, "pick", peer.rollcallCase())
+                        .withParam("peer", peer.name()))
                 .toList();
-        Stream<Case> ours = PickCases.ALL.stream()
-                .filter(one -> cases.stream().anyMatch(one::isBaselineOf))
-                .map(one -> new Case(one.name(), one.type(), one.method(), one.params(), one.n(), List.of()));
-        return Stream.concat(ours, cases.stream()).toList();
+        Stream<Case> rollcallCases = PickCases.ALL.stream()
+                .filter(benchmark -> peerCases.stream().anyMatch(benchmark::isBaselineOf))
+                .map(benchmark -> new Case(
+                        benchmark.name(),
+                        benchmark.type(),
+                        benchmark.method(),
+                        benchmark.params(),
+                        benchmark.n(),
+                        List.of()));
+        return Stream.concat(rollcallCases, peerCases.stream()).toList();
     }
 }

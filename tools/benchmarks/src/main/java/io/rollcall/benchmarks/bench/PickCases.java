@@ -31,70 +31,72 @@ final class PickCases {
             Case.of(HASH_TABLE, RequestPicks.class, "hashTable"),
             Case.of(SUBSET, Baselines.class, "cachedSubset"),
             Case.of(P2C, Baselines.class, "p2c"),
-            pick("choose", "round-robin", ARRAY),
-            pick("select", "round-robin", ARRAY_CALL),
-            pick("choose", "random", ARRAY),
-            pick("choose", "weighted-random", ALIAS, ARRAY),
-            pick("choose", "smooth-weighted-round-robin", ARRAY),
-            pick("choose", "least-request", P2C, ARRAY),
-            pick("select", "least-request", EWMA_CALL),
-            pick("choose", "peak-ewma", EWMA),
-            pick("select", "peak-ewma", EWMA_CALL),
-            keyed("maglev"),
-            keyed("maglev-bounded"),
-            keyed("rendezvous"),
-            routed("canary"),
-            routed("zone"),
-            lanes(20),
-            lanes(1_000),
-            informed("least-request", false),
-            informed("least-request", true),
-            informed("peak-ewma", false),
-            informed("peak-ewma", true),
+            pickCase("choose", "round-robin", ARRAY),
+            pickCase("select", "round-robin", ARRAY_CALL),
+            pickCase("choose", "random", ARRAY),
+            pickCase("choose", "weighted-random", ALIAS, ARRAY),
+            pickCase("choose", "smooth-weighted-round-robin", ARRAY),
+            pickCase("choose", "least-request", P2C, ARRAY),
+            pickCase("select", "least-request", EWMA_CALL),
+            pickCase("choose", "peak-ewma", EWMA),
+            pickCase("select", "peak-ewma", EWMA_CALL),
+            hashKeyCase("maglev"),
+            hashKeyCase("maglev-bounded"),
+            hashKeyCase("rendezvous"),
+            routeCase("canary"),
+            routeCase("zone"),
+            laneCase(20),
+            laneCase(1_000),
+            loadReportCase("least-request", false),
+            loadReportCase("least-request", true),
+            loadReportCase("peak-ewma", false),
+            loadReportCase("peak-ewma", true),
             Case.of("choose/cached/round-robin", CachedPicks.class, "choose", "choose/round-robin"),
             Case.of("choose/wasm/p2c", Picks.class, "choose", "choose/least-request")
-                    .with("strategy", "wasm:" + Checkout.folder().resolve("loadbalancer/wasm/samples/p2c.wasm")));
+                    .withParam("strategy", "wasm:" + Checkout.folder().resolve("loadbalancer/wasm/samples/p2c.wasm")));
 
     /**
      * The cases that a quick run skips to save time. The result for {@code select/least-request} is reliable only in a
      * full run. A quick run may end before the JIT compiler has optimized that case.
      */
-    private static final Set<String> SLOW =
+    private static final Set<String> FULL_RUN_ONLY =
             Set.of("choose/random", "choose/smooth-weighted-round-robin", "select/peak-ewma", "choose/rendezvous");
 
     private PickCases() {}
 
     static List<Case> quick() {
-        return ALL.stream().filter(one -> !SLOW.contains(one.name())).toList();
+        return ALL.stream()
+                .filter(benchmark -> !FULL_RUN_ONLY.contains(benchmark.name()))
+                .toList();
     }
 
-    private static Case pick(String method, String strategy, String... baselines) {
-        return Case.of(method + "/" + strategy, Picks.class, method, baselines).with("strategy", strategy);
+    private static Case pickCase(String method, String strategy, String... baselines) {
+        return Case.of(method + "/" + strategy, Picks.class, method, baselines).withParam("strategy", strategy);
     }
 
     /** Creates a case that picks by the request's hash key. */
-    private static Case keyed(String strategy) {
+    private static Case hashKeyCase(String strategy) {
         return Case.of("choose/" + strategy, RequestPicks.class, "keyed", HASH_TABLE)
-                .with("strategy", strategy);
+                .withParam("strategy", strategy);
     }
 
-    private static Case routed(String route) {
+    private static Case routeCase(String route) {
         return Case.of("choose/route/" + route, RequestPicks.class, "routed", SUBSET, ARRAY)
-                .with("route", route);
+                .withParam("route", route);
     }
 
-    private static Case lanes(int number) {
-        return Case.of("choose/lanes/" + number, RequestPicks.class, "routed", "choose/route/canary")
-                .with("route", "lane")
-                .with("lanes", Integer.toString(number));
+    private static Case laneCase(int laneCount) {
+        return Case.of("choose/lanes/" + laneCount, RequestPicks.class, "routed", "choose/route/canary")
+                .withParam("route", "lane")
+                .withParam("lanes", Integer.toString(laneCount));
     }
 
     /** Creates a case in which instances report their load or reject calls. */
-    private static Case informed(String strategy, boolean refusals) {
+    private static Case loadReportCase(String strategy, boolean refusals) {
         String name = "choose/" + strategy;
         return Case.of(name + (refusals ? "/refusals" : "/load"), Picks.class, "choose", name)
-                .with("strategy", strategy)
-                .with("load", "true")
-                .with("refusals", Boolean.toString(refusals));
+                .withParam("strategy", strategy)
+                .withParam("load", "true")
+                .withParam("refusals", Boolean.toString(refusals));
     }
 }

@@ -24,7 +24,7 @@ record Row(
         @Nullable Double ratio) {
     private static final String FORMAT = "%-36s %8s %12s %10s  %-30s %8s%n";
 
-    static String head() {
+    static String header() {
         return String.format(Locale.ROOT, FORMAT, "name", "n", "ns/op", "B/op", "baseline", "ratio");
     }
 

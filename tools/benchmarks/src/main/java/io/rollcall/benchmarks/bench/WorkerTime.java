@@ -21,10 +21,10 @@ public final class WorkerTime implements InternalProfiler {
     /** The name of this profiler's result. */
     public static final String NAME = "worker.time.norm";
 
-    private static final String WORKER = "jmh-worker";
+    private static final String WORKER_THREAD_NAME = "jmh-worker";
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    private long before;
+    private long startCpuNanos;
 
     @Override
     public String getDescription() {
@@ -33,20 +33,21 @@ public final class WorkerTime implements InternalProfiler {
 
     @Override
     public void beforeIteration(BenchmarkParams benchmark, IterationParams iteration) {
-        before = nanos();
+        startCpuNanos = workerCpuNanos();
     }
 
     @Override
     public Collection<ScalarResult> afterIteration(
             BenchmarkParams benchmark, IterationParams iteration, IterationResult result) {
         double operations = Math.max(1, result.getMetadata().getAllOps());
-        return List.of(new ScalarResult(NAME, (nanos() - before) / operations, "ns/op", AggregationPolicy.MIN));
+        return List.of(new ScalarResult(
+                NAME, (workerCpuNanos() - startCpuNanos) / operations, "ns/op", AggregationPolicy.MIN));
     }
 
-    private static long nanos() {
+    private static long workerCpuNanos() {
         long sum = 0;
         for (ThreadInfo thread : THREADS.getThreadInfo(THREADS.getAllThreadIds())) {
-            if (thread != null && thread.getThreadName().contains(WORKER)) {
+            if (thread != null && thread.getThreadName().contains(WORKER_THREAD_NAME)) {
                 sum += THREADS.getThreadCpuTime(thread.getThreadId());
             }
         }

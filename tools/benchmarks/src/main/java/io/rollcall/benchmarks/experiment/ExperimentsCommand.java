@@ -17,43 +17,43 @@ public abstract class ExperimentsCommand extends MeasuringCommand {
     @Parameters(paramLabel = "NAME", description = "The experiments to run. Default: all.")
     private List<String> names = List.of();
 
-    private final Map<String, Experiment> all;
+    private final Map<String, Experiment> experiments;
 
     /**
      * Creates a command that runs the given experiments in the map's iteration order. The map's keys are the experiment
      * names.
      */
-    protected ExperimentsCommand(Map<String, Experiment> all) {
-        this.all = all;
+    protected ExperimentsCommand(Map<String, Experiment> experiments) {
+        this.experiments = experiments;
     }
 
     @Override
     public final Integer call() throws Exception {
-        Machine machine = Machine.watched();
+        Machine machine = Machine.startMonitoring();
         List<MeasuredValue> figures = new ArrayList<>();
         out().printf(FORMAT, "experiment", "figure", "value", "", "floor", "ratio", "target", "");
-        for (Map.Entry<String, Experiment> experiment : selected().entrySet()) {
+        for (Map.Entry<String, Experiment> experiment : selectExperiments().entrySet()) {
             for (MeasuredValue value : experiment.getValue().run(err()::println)) {
-                figures.add(value.of(experiment.getKey()));
-                out().print(row(value.of(experiment.getKey())));
+                figures.add(value.withExperiment(experiment.getKey()));
+                out().print(formatRow(value.withExperiment(experiment.getKey())));
             }
             out().flush(); // Flush after each experiment, so that an interrupted run still shows its results.
         }
-        out().println(machine.seen());
-        end(figures);
+        out().println(machine.describe());
+        finishOutput(figures);
         return figures.stream().allMatch(MeasuredValue::pass) ? 0 : 1;
     }
 
-    private static String row(MeasuredValue figure) {
+    private static String formatRow(MeasuredValue figure) {
         return String.format(
                 Locale.ROOT,
                 FORMAT,
                 figure.experiment(),
                 figure.figure(),
-                number(figure.value(), "%.3f"),
+                formatNumber(figure.value(), "%.3f"),
                 figure.unit(),
-                number(figure.floor(), "%.3f"),
-                number(figure.ratio(), "%.3f×"),
+                formatNumber(figure.floor(), "%.3f"),
+                formatNumber(figure.ratio(), "%.3f×"),
                 figure.target() == null ? "" : figure.target(),
                 figure.target() == null ? "" : verdictOf(figure));
     }
@@ -62,16 +62,19 @@ public abstract class ExperimentsCommand extends MeasuringCommand {
         return figure.pass() ? "ok" : "MISSED";
     }
 
-    private static String number(@Nullable Double value, String format) {
+    private static String formatNumber(@Nullable Double value, String format) {
         return value == null ? "" : String.format(Locale.ROOT, format, value);
     }
 
-    private Map<String, Experiment> selected() {
-        names.stream().filter(name -> !all.containsKey(name)).findFirst().ifPresent(name -> {
-            throw refused("NAME: \"" + name + "\" (expected: one of " + all.keySet() + ")");
-        });
-        Map<String, Experiment> selected = new LinkedHashMap<>(all);
-        selected.keySet().removeIf(name -> !names.isEmpty() && !names.contains(name));
-        return selected;
+    private Map<String, Experiment> selectExperiments() {
+        names.stream()
+                .filter(name -> !experiments.containsKey(name))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw usageError("NAME: \"" + name + "\" (expected: one of " + experiments.keySet() + ")");
+                });
+        Map<String, Experiment> selection = new LinkedHashMap<>(experiments);
+        selection.keySet().removeIf(name -> !names.isEmpty() && !names.contains(name));
+        return selection;
     }
 }

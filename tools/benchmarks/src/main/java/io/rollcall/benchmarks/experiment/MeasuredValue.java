@@ -33,34 +33,34 @@ public record MeasuredValue(
         return new MeasuredValue("", figure, value, unit, null, null, null, true);
     }
 
-    /** Creates a result whose value must not exceed {@code most}. */
-    public static MeasuredValue atMost(double most, String figure, double value, String unit) {
-        return new MeasuredValue("", figure, value, unit, null, null, "<= " + number(most), value <= most);
+    /** Creates a result whose value must not exceed {@code max}. */
+    public static MeasuredValue atMost(double max, String figure, double value, String unit) {
+        return new MeasuredValue("", figure, value, unit, null, null, "<= " + formatNumber(max), value <= max);
     }
 
-    /** Creates a result whose value must be at least {@code least}. */
-    public static MeasuredValue atLeast(double least, String figure, double value, String unit) {
-        return new MeasuredValue("", figure, value, unit, null, null, ">= " + number(least), value >= least);
+    /** Creates a result whose value must be at least {@code min}. */
+    public static MeasuredValue atLeast(double min, String figure, double value, String unit) {
+        return new MeasuredValue("", figure, value, unit, null, null, ">= " + formatNumber(min), value >= min);
     }
 
     /** Returns a copy with the given experiment name. */
-    public MeasuredValue of(String itsExperiment) {
-        return new MeasuredValue(itsExperiment, figure, value, unit, floor, ratio, target, pass);
+    public MeasuredValue withExperiment(String experimentName) {
+        return new MeasuredValue(experimentName, figure, value, unit, floor, ratio, target, pass);
     }
 
     /** Returns a copy with the given baseline. */
-    public MeasuredValue over(double least) {
-        return new MeasuredValue(experiment, figure, value, unit, least, value / least, null, true);
+    public MeasuredValue withBaseline(double baseline) {
+        return new MeasuredValue(experiment, figure, value, unit, baseline, value / baseline, null, true);
     }
 
-    /** Returns a copy whose ratio to the baseline must not exceed {@code highest}. */
-    public MeasuredValue atMost(double highest) {
-        return withTarget("<= " + number(highest), reached -> reached <= highest);
+    /** Returns a copy whose ratio to the baseline must not exceed {@code maxRatio}. */
+    public MeasuredValue atMost(double maxRatio) {
+        return withTarget("<= " + formatNumber(maxRatio), actualRatio -> actualRatio <= maxRatio);
     }
 
-    /** Returns a copy whose ratio to the baseline must be at least {@code lowest}. */
-    public MeasuredValue atLeast(double lowest) {
-        return withTarget(">= " + number(lowest), reached -> reached >= lowest);
+    /** Returns a copy whose ratio to the baseline must be at least {@code minRatio}. */
+    public MeasuredValue atLeast(double minRatio) {
+        return withTarget(">= " + formatNumber(minRatio), actualRatio -> actualRatio >= minRatio);
     }
 
     private MeasuredValue withTarget(String range, DoublePredicate inRange) {
@@ -71,7 +71,7 @@ public record MeasuredValue(
         return new MeasuredValue(experiment, figure, value, unit, floor, ratio, range, inRange.test(ratio));
     }
 
-    private static String number(double value) {
+    private static String formatNumber(double value) {
         return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
     }
 }

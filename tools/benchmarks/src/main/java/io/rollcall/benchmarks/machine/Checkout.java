@@ -10,11 +10,11 @@ public final class Checkout {
 
     /**
      * Returns a copy of {@code command} that runs the code in another checkout. The paths in the command are changed to
-     * point to {@code other}. The benchmarks must already be built in that checkout.
+     * point to {@code otherCheckout}. The benchmarks must already be built in that checkout.
      */
-    public static List<String> command(List<String> command, Path other) {
+    public static List<String> relocateCommand(List<String> command, Path otherCheckout) {
         return command.stream()
-                .map(part -> part.replace(folder().toString(), other.toString()))
+                .map(part -> part.replace(folder().toString(), otherCheckout.toString()))
                 .toList();
     }
 

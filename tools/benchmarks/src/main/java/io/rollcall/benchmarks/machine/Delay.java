@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 public final class Delay {
     private Delay() {}
 
-    /** Sleeps for {@code time}. Returns immediately if {@code time} is zero or negative. */
-    public static void of(Duration time) throws InterruptedException {
-        if (new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS)) {
+    /** Sleeps for {@code duration}. Returns immediately if {@code duration} is zero or negative. */
+    public static void sleep(Duration duration) throws InterruptedException {
+        if (new CountDownLatch(1).await(duration.toNanos(), TimeUnit.NANOSECONDS)) {
             throw new IllegalStateException("Interrupted while sleeping");
         }
     }

@@ -12,19 +12,19 @@ public final class Heap {
     private Heap() {}
 
     /** Returns the bytes in use after garbage collection. */
-    public static long used() {
+    public static long usedBytes() {
         for (int i = 0; i < COLLECTIONS; i++) {
             System.gc();
         }
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
-    /** Returns the retained size, in bytes, of the object that {@code holding} creates. */
-    public static long of(Supplier<?> holding) {
-        long before = used();
-        Object held = holding.get();
-        long bytes = used() - before;
-        Reference.reachabilityFence(held);
+    /** Returns the retained size, in bytes, of the object that {@code factory} creates. */
+    public static long measureRetainedBytes(Supplier<?> factory) {
+        long initialBytes = usedBytes();
+        Object object = factory.get();
+        long bytes = usedBytes() - initialBytes;
+        Reference.reachabilityFence(object);
         return bytes;
     }
 }

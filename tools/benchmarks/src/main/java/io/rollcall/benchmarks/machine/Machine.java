@@ -15,42 +15,44 @@ import org.jspecify.annotations.Nullable;
 public final class Machine {
     private static final Path CPU_INFO = Path.of("/proc/cpuinfo");
 
-    private final double loadBefore = load();
-    private final @Nullable CpuTime before = CpuTime.read();
+    private final double initialLoad = loadAverage();
+    private final @Nullable CpuTime initialCpuTime = CpuTime.read();
 
     private Machine() {}
 
     /** Starts measuring the background load. */
-    public static Machine watched() {
+    public static Machine startMonitoring() {
         return new Machine();
     }
 
-    /** Returns one line that describes the machine, the JDK and the background load since {@link #watched()}. */
-    public String seen() {
+    /**
+     * Returns one line that describes the machine, the JDK and the background load since {@link #startMonitoring()}.
+     */
+    public String describe() {
         return String.format(
                 Locale.ROOT,
                 "machine: %d × %s, %s %s; %s %s; load %.1f before, %.1f after; %s",
                 Runtime.getRuntime().availableProcessors(),
-                processor(),
+                readCpuModel(),
                 System.getProperty("os.name"),
                 System.getProperty("os.arch"),
                 System.getProperty("java.vm.name"),
                 System.getProperty("java.vm.version"),
-                loadBefore,
-                load(),
-                taken());
+                initialLoad,
+                loadAverage(),
+                describeCpuContention());
     }
 
-    private String taken() {
-        CpuTime now = CpuTime.read();
-        return before == null || now == null ? "steal unknown" : now.since(before);
+    private String describeCpuContention() {
+        CpuTime cpuTime = CpuTime.read();
+        return initialCpuTime == null || cpuTime == null ? "steal unknown" : cpuTime.describeSince(initialCpuTime);
     }
 
-    private static double load() {
+    private static double loadAverage() {
         return ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
     }
 
-    private static String processor() {
+    private static String readCpuModel() {
         try (Stream<String> lines = Files.lines(CPU_INFO)) {
             return lines.filter(line -> line.startsWith("model name"))
                     .map(line -> line.substring(line.indexOf(':') + 1).strip())

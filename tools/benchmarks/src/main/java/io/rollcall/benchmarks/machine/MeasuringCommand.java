@@ -28,7 +28,7 @@ public abstract class MeasuringCommand implements Callable<Integer> {
     }
 
     /** Finishes the output, and prints {@code result} as a line of JSON if {@code --json} is set. */
-    protected final void end(Object result) {
+    protected final void finishOutput(Object result) {
         if (json) {
             out().println(JsonMapper.shared().writeValueAsString(result));
         }
@@ -36,7 +36,7 @@ public abstract class MeasuringCommand implements Callable<Integer> {
     }
 
     /** Returns an exception for invalid arguments, which causes exit code 2. */
-    protected final ParameterException refused(String message) {
+    protected final ParameterException usageError(String message) {
         return new ParameterException(spec.commandLine(), message);
     }
 }

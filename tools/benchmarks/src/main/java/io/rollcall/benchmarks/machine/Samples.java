@@ -15,10 +15,10 @@ public final class Samples {
         nanos[count++] = sample;
     }
 
-    /** Adds all samples of {@code others}, which must not be modified concurrently. */
-    public synchronized void add(Samples others) {
-        for (int i = 0; i < others.count; i++) {
-            add(others.nanos[i]);
+    /** Adds all samples of {@code other}, which must not be modified concurrently. */
+    public synchronized void add(Samples other) {
+        for (int i = 0; i < other.count; i++) {
+            add(other.nanos[i]);
         }
     }
 
@@ -39,25 +39,25 @@ public final class Samples {
     }
 
     /**
-     * Returns a percentile in nanoseconds. For example, a {@code share} of 0.99 returns the p99.
+     * Returns a percentile in nanoseconds. For example, a {@code quantile} of 0.99 returns the p99.
      *
      * @throws IllegalStateException if there are no samples
      */
-    public synchronized long percentile(double share) {
+    public synchronized long percentile(double quantile) {
         if (count == 0) {
             throw new IllegalStateException("No samples were recorded.");
         }
         Arrays.sort(nanos, 0, count); // Sorting on every call is cheap, because the samples are usually sorted already.
-        return nanos[Math.max(0, (int) Math.ceil(share * count) - 1)];
+        return nanos[Math.max(0, (int) Math.ceil(quantile * count) - 1)];
     }
 
     /** Returns a percentile in milliseconds. */
-    public double millis(double share) {
-        return percentile(share) / 1e6;
+    public double millis(double quantile) {
+        return percentile(quantile) / 1e6;
     }
 
     /** Returns a percentile in microseconds. */
-    public double micros(double share) {
-        return percentile(share) / 1e3;
+    public double micros(double quantile) {
+        return percentile(quantile) / 1e3;
     }
 }

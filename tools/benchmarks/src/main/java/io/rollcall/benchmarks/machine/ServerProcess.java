@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  */
 public record ServerProcess(Process process, int port) implements AutoCloseable {
     /**
-     * Runs the class {@code main} in a child process, and waits until its server is listening. The class must call
+     * Runs the class {@code mainClass} in a child process, and waits until its server is listening. The class must call
      * {@link #serve}.
      *
      * @throws IOException if the process exits before the server is listening. The process prints the cause.
      */
-    public static ServerProcess start(Class<?> main, Object... arguments) throws IOException {
-        List<String> command = new ArrayList<>(java(main, arguments));
+    public static ServerProcess start(Class<?> mainClass, Object... arguments) throws IOException {
+        List<String> command = new ArrayList<>(javaCommand(mainClass, arguments));
         // Use the serial garbage collector, because several processes share the machine. The other options
         // restrict Undertow's logging to warnings and give Netty native access.
         command.addAll(
@@ -36,7 +36,7 @@ public record ServerProcess(Process process, int port) implements AutoCloseable 
                 .start();
         String port = process.inputReader().readLine();
         if (port == null) {
-            throw new IOException(main.getSimpleName() + " exited before its server started");
+            throw new IOException(mainClass.getSimpleName() + " exited before its server started");
         }
         return new ServerProcess(process, Integer.parseInt(port));
     }
@@ -52,7 +52,7 @@ public record ServerProcess(Process process, int port) implements AutoCloseable 
                 .setHandler(handler)
                 .build();
         server.start();
-        serves(port(server));
+        reportPortAndWait(port(server));
     }
 
     /** Returns the port of a server that has one listener. */
@@ -64,7 +64,7 @@ public record ServerProcess(Process process, int port) implements AutoCloseable 
      * Reports {@code port} to the parent process, and waits for the parent to exit. Call this method in the child
      * process.
      */
-    public static void serves(int port) throws IOException {
+    public static void reportPortAndWait(int port) throws IOException {
         System.out.println(port);
         while (System.in.read() >= 0) {
             continue; // The parent never writes to standard input, so this loop only waits for the stream to close.
@@ -72,15 +72,15 @@ public record ServerProcess(Process process, int port) implements AutoCloseable 
         System.exit(0);
     }
 
-    /** Returns the command that runs {@code main} in a new JVM. */
-    public static List<String> java(Class<?> main, Object... arguments) {
+    /** Returns the command that runs {@code mainClass} in a new JVM. */
+    public static List<String> javaCommand(Class<?> mainClass, Object... arguments) {
         return Stream.concat(
                         Stream.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java")
                                         .toString(),
                                 "-cp",
                                 System.getProperty("java.class.path"),
-                                main.getName()),
+                                mainClass.getName()),
                         Stream.of(arguments).map(Object::toString))
                 .toList();
     }

@@ -17,8 +17,8 @@ public record Spent(long cpuNanos, long bytes) {
         return new Spent(THREADS.getCurrentThreadCpuTime(), THREADS.getCurrentThreadAllocatedBytes());
     }
 
-    /** Returns the difference between this reading and {@code earlier}. */
-    public Spent since(Spent earlier) {
-        return new Spent(cpuNanos - earlier.cpuNanos, bytes - earlier.bytes);
+    /** Returns the difference between this reading and {@code start}. */
+    public Spent since(Spent start) {
+        return new Spent(cpuNanos - start.cpuNanos, bytes - start.bytes);
     }
 }

@@ -23,21 +23,21 @@ public final class Workers {
 
     /** Runs {@code work} on {@code count} new threads, and waits for all threads to finish. */
     public static void run(int count, Work work) throws InterruptedException, ExecutionException {
-        ExecutorService threads = Executors.newFixedThreadPool(count);
+        ExecutorService executor = Executors.newFixedThreadPool(count);
         try {
-            List<Future<?>> running = new ArrayList<>();
+            List<Future<?>> futures = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 int worker = i;
-                running.add(threads.submit((Callable<?>) () -> {
+                futures.add(executor.submit((Callable<?>) () -> {
                     work.run(worker);
                     return null;
                 }));
             }
-            for (Future<?> one : running) {
-                one.get();
+            for (Future<?> future : futures) {
+                future.get();
             }
         } finally {
-            threads.shutdownNow();
+            executor.shutdownNow();
         }
     }
 }

@@ -5,8 +5,8 @@ import static io.rollcall.benchmarks.experiment.MeasuredValue.reported;
 import io.rollcall.Rollcall;
 import io.rollcall.benchmarks.experiment.Experiment;
 import io.rollcall.benchmarks.experiment.MeasuredValue;
-import io.rollcall.benchmarks.measure.CallLoad.Compared;
-import io.rollcall.benchmarks.measure.CallLoad.Way;
+import io.rollcall.benchmarks.measure.CallLoad.Comparison;
+import io.rollcall.benchmarks.measure.CallLoad.Workload;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.upstream.Upstream;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import okhttp3.OkHttpClient;
 final class BalancedCalls implements Experiment {
     private static final String SERVICE = "user-service";
     private static final int INSTANCES = 3;
-    private static final List<Integer> CALLERS = List.of(1, 8, 64);
+    private static final List<Integer> CALLER_COUNTS = List.of(1, 8, 64);
     private static final double MAX_CPU_RATIO = 1.03;
     /**
      * The target for POST latency, as a multiple of plain OkHttp's latency. A load-balanced POST is slightly slower,
@@ -33,10 +33,10 @@ final class BalancedCalls implements Experiment {
      */
     private static final double MAX_LATENCY_RATIO = 1.05;
 
-    private static final Duration PAUSE = Duration.ofMillis(1);
+    private static final Duration POST_DELAY = Duration.ofMillis(1);
     private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(20);
 
-    private final int warmUp;
+    private final int warmUpCalls;
     private final int calls;
 
     BalancedCalls() {
@@ -46,17 +46,17 @@ final class BalancedCalls implements Experiment {
     /**
      * Creates the experiment.
      *
-     * @param warmUp the number of warm-up calls
+     * @param warmUpCalls the number of warm-up calls
      * @param calls the number of measured calls at each concurrency level
      */
-    BalancedCalls(int warmUp, int calls) {
-        this.warmUp = warmUp;
+    BalancedCalls(int warmUpCalls, int calls) {
+        this.warmUpCalls = warmUpCalls;
         this.calls = calls;
     }
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
-        OkHttpClient plain = new OkHttpClient.Builder()
+        OkHttpClient plainClient = new OkHttpClient.Builder()
                 .connectionPool(new ConnectionPool(256, 15, TimeUnit.SECONDS))
                 .build();
         try (MockRegistry registry =
@@ -70,72 +70,75 @@ final class BalancedCalls implements Experiment {
             String[] urls = users.instances().stream()
                     .map(instance -> instance.uri() + "/users/42")
                     .toArray(String[]::new);
-            return compared(new CallLoad(new Way(plain, urls), balanced(rollcall)), progress);
+            return compareClients(new CallLoad(new Workload(plainClient, urls), balancedWorkload(rollcall)), progress);
         } finally {
-            plain.connectionPool().evictAll();
-            plain.dispatcher().executorService().shutdown();
+            plainClient.connectionPool().evictAll();
+            plainClient.dispatcher().executorService().shutdown();
         }
     }
 
-    private static Way balanced(Rollcall rollcall) {
-        return new Way(rollcall.httpClient(), "http://" + SERVICE + "/users/42");
+    private static Workload balancedWorkload(Rollcall rollcall) {
+        return new Workload(rollcall.httpClient(), "http://" + SERVICE + "/users/42");
     }
 
-    private List<MeasuredValue> compared(CallLoad load, Consumer<String> progress)
+    private List<MeasuredValue> compareClients(CallLoad load, Consumer<String> progress)
             throws InterruptedException, ExecutionException {
         List<MeasuredValue> values = new ArrayList<>();
-        load.run(1, warmUp);
+        load.run(1, warmUpCalls);
         progress.accept("calls: warm-up finished");
-        for (int callers : CALLERS) {
-            Compared compared = load.run(callers, calls);
-            String who = callers == 1 ? "1 caller" : callers + " callers";
-            values.addAll(latencies(who, compared));
-            values.addAll(spent(who, compared));
-            progress.accept("calls: " + who);
+        for (int callers : CALLER_COUNTS) {
+            Comparison comparison = load.run(callers, calls);
+            String label = callers == 1 ? "1 caller" : callers + " callers";
+            values.addAll(latencies(label, comparison));
+            values.addAll(resourceUsage(label, comparison));
+            progress.accept("calls: " + label);
         }
-        load.posting(Duration.ZERO).run(1, warmUp / 2);
-        values.addAll(posts("POST", load.posting(Duration.ZERO).run(1, calls)));
-        values.addAll(posts("POST after 1 ms", load.posting(PAUSE).run(1, calls / 16)));
+        load.withPosts(Duration.ZERO).run(1, warmUpCalls / 2);
+        values.addAll(postFigures("POST", load.withPosts(Duration.ZERO).run(1, calls)));
+        values.addAll(postFigures("POST after 1 ms", load.withPosts(POST_DELAY).run(1, calls / 16)));
         progress.accept("calls: POST");
         return values;
     }
 
-    private List<MeasuredValue> posts(String what, Compared compared) {
+    private List<MeasuredValue> postFigures(String label, Comparison comparison) {
         return List.of(
-                latency(what, 0.5, compared).atMost(MAX_LATENCY_RATIO),
-                latency(what, 0.99, compared),
-                cpu(what, compared));
+                latency(label, 0.5, comparison).atMost(MAX_LATENCY_RATIO),
+                latency(label, 0.99, comparison),
+                cpu(label, comparison));
     }
 
-    private List<MeasuredValue> latencies(String who, Compared compared) {
+    private List<MeasuredValue> latencies(String label, Comparison comparison) {
         List<MeasuredValue> values = new ArrayList<>();
-        for (double share : new double[] {0.5, 0.99, 0.999}) {
-            values.add(latency(who, share, compared));
+        for (double quantile : new double[] {0.5, 0.99, 0.999}) {
+            values.add(latency(label, quantile, comparison));
         }
         return values;
     }
 
-    private MeasuredValue latency(String who, double share, Compared compared) {
-        String percentile = "p" + (share == 0.999 ? "99.9" : Math.round(100 * share));
-        return reported(who + ", " + percentile, compared.balanced().latencies().micros(share), "µs")
-                .over(compared.fixed().latencies().micros(share));
-    }
-
-    private List<MeasuredValue> spent(String who, Compared compared) {
-        double more = compared.balanced().bytes().percentile(0.5)
-                - compared.fixed().bytes().percentile(0.5);
-        return List.of(
-                cpu(who, compared).atMost(MAX_CPU_RATIO),
-                reported(who + ", allocated", compared.balanced().bytes().percentile(0.5), "B")
-                        .over(compared.fixed().bytes().percentile(0.5)),
-                reported(who + ", allocated in addition to plain OkHttp", more, "B"));
-    }
-
-    private MeasuredValue cpu(String who, Compared compared) {
+    private MeasuredValue latency(String label, double quantile, Comparison comparison) {
+        String percentile = "p" + (quantile == 0.999 ? "99.9" : Math.round(100 * quantile));
         return reported(
-                        who + ", CPU of the caller's thread",
-                        compared.balanced().cpu().micros(0.5),
+                        label + ", " + percentile,
+                        comparison.balanced().latencies().micros(quantile),
                         "µs")
-                .over(compared.fixed().cpu().micros(0.5));
+                .withBaseline(comparison.fixed().latencies().micros(quantile));
+    }
+
+    private List<MeasuredValue> resourceUsage(String label, Comparison comparison) {
+        double extraBytes = comparison.balanced().bytes().percentile(0.5)
+                - comparison.fixed().bytes().percentile(0.5);
+        return List.of(
+                cpu(label, comparison).atMost(MAX_CPU_RATIO),
+                reported(label + ", allocated", comparison.balanced().bytes().percentile(0.5), "B")
+                        .withBaseline(comparison.fixed().bytes().percentile(0.5)),
+                reported(label + ", allocated in addition to plain OkHttp", extraBytes, "B"));
+    }
+
+    private MeasuredValue cpu(String label, Comparison comparison) {
+        return reported(
+                        label + ", CPU of the caller's thread",
+                        comparison.balanced().cpu().micros(0.5),
+                        "µs")
+                .withBaseline(comparison.fixed().cpu().micros(0.5));
     }
 }

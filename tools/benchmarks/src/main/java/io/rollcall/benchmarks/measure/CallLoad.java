@@ -22,27 +22,27 @@ import okhttp3.Response;
  * Background load therefore affects both kinds of call equally. By default, callers do not wait between calls.
  */
 final class CallLoad {
-    private static final int BLOCK = 50;
-    private static final RequestBody ORDER = RequestBody.create("an order", MediaType.get("text/plain"));
+    private static final int BLOCK_SIZE = 50;
+    private static final RequestBody POST_BODY = RequestBody.create("an order", MediaType.get("text/plain"));
 
-    private final Way fixed;
-    private final Way balanced;
-    private final Duration pause;
+    private final Workload fixed;
+    private final Workload balanced;
+    private final Duration delay;
     private final TimeSource time = TimeSource.system();
 
-    CallLoad(Way fixed, Way balanced) {
+    CallLoad(Workload fixed, Workload balanced) {
         this(fixed, balanced, Duration.ZERO);
     }
 
-    private CallLoad(Way fixed, Way balanced, Duration pause) {
+    private CallLoad(Workload fixed, Workload balanced, Duration delay) {
         this.fixed = fixed;
         this.balanced = balanced;
-        this.pause = pause;
+        this.delay = delay;
     }
 
     /** A client, and the requests that a caller sends with that client. */
-    record Way(OkHttpClient client, List<Request> requests) {
-        Way(OkHttpClient client, String... urls) {
+    record Workload(OkHttpClient client, List<Request> requests) {
+        Workload(OkHttpClient client, String... urls) {
             this(
                     client,
                     List.of(urls).stream()
@@ -51,25 +51,25 @@ final class CallLoad {
         }
 
         /** Returns a copy that sends POST requests. */
-        Way posting() {
-            return new Way(
+        Workload withPosts() {
+            return new Workload(
                     client,
                     requests.stream()
-                            .map(request -> request.newBuilder().post(ORDER).build())
+                            .map(request -> request.newBuilder().post(POST_BODY).build())
                             .toList());
         }
 
-        void call(int turn) throws IOException {
+        void call(int index) throws IOException {
             try (Response response =
-                    client.newCall(requests.get(turn % requests.size())).execute()) {
+                    client.newCall(requests.get(index % requests.size())).execute()) {
                 response.body().bytes();
             }
         }
     }
 
-    /** Returns a copy that sends POST requests, and waits for {@code pause} before each request. */
-    CallLoad posting(Duration pause) {
-        return new CallLoad(fixed.posting(), balanced.posting(), pause);
+    /** Returns a copy that sends POST requests, and waits for {@code delay} before each request. */
+    CallLoad withPosts(Duration delay) {
+        return new CallLoad(fixed.withPosts(), balanced.withPosts(), delay);
     }
 
     /**
@@ -83,40 +83,40 @@ final class CallLoad {
     }
 
     /** The costs of plain calls and of load-balanced calls. */
-    record Compared(Cost fixed, Cost balanced) {}
+    record Comparison(Cost fixed, Cost balanced) {}
 
     /**
      * Makes {@code calls} plain calls and {@code calls} load-balanced calls, spread over {@code callers} concurrent
      * threads.
      */
-    Compared run(int callers, int calls) throws InterruptedException, ExecutionException {
-        Compared compared = new Compared(new Cost(), new Cost());
+    Comparison run(int callers, int calls) throws InterruptedException, ExecutionException {
+        Comparison comparison = new Comparison(new Cost(), new Cost());
         Workers.run(callers, caller -> {
-            for (int block = 0; block < 2 * calls / callers / BLOCK; block++) {
+            for (int block = 0; block < 2 * calls / callers / BLOCK_SIZE; block++) {
                 if ((caller + block) % 2 == 0) {
-                    block(fixed, compared.fixed);
+                    measureBlock(fixed, comparison.fixed);
                 } else {
-                    block(balanced, compared.balanced);
+                    measureBlock(balanced, comparison.balanced);
                 }
             }
         });
-        return compared;
+        return comparison;
     }
 
-    private void block(Way way, Cost cost) throws IOException {
-        long[] nanos = new long[BLOCK];
-        Spent before = Spent.now();
-        for (int i = 0; i < BLOCK; i++) {
-            if (!pause.isZero()) {
-                LockSupport.parkNanos(pause.toNanos());
+    private void measureBlock(Workload workload, Cost cost) throws IOException {
+        long[] nanos = new long[BLOCK_SIZE];
+        Spent initialUsage = Spent.now();
+        for (int i = 0; i < BLOCK_SIZE; i++) {
+            if (!delay.isZero()) {
+                LockSupport.parkNanos(delay.toNanos());
             }
             long start = time.nanoTime();
-            way.call(i);
+            workload.call(i);
             nanos[i] = time.nanoTime() - start;
         }
-        Spent spent = Spent.now().since(before);
+        Spent usage = Spent.now().since(initialUsage);
         LongStream.of(nanos).forEach(cost.latencies::add);
-        cost.cpu.add(spent.cpuNanos() / BLOCK);
-        cost.bytes.add(spent.bytes() / BLOCK);
+        cost.cpu.add(usage.cpuNanos() / BLOCK_SIZE);
+        cost.bytes.add(usage.bytes() / BLOCK_SIZE);
     }
 }

@@ -6,14 +6,14 @@ import io.rollcall.time.TimeSource;
 /**
  * A subscriber that records how long each registry change takes to arrive.
  *
- * <p><em>Concurrency:</em> only one thread at a time may call {@link #heard}. Read the samples only while no changes
- * are arriving.
+ * <p><em>Concurrency:</em> only one thread at a time may call {@link #latestRevision}. Read the samples only while no
+ * changes are arriving.
  */
 abstract class Caller implements AutoCloseable {
     private final Changes changes;
     private final TimeSource time;
     private volatile Samples samples = new Samples();
-    private volatile long heard;
+    private volatile long latestRevision;
     private volatile long deliveries;
 
     Caller(Changes changes, TimeSource time) {
@@ -23,18 +23,19 @@ abstract class Caller implements AutoCloseable {
 
     /** Records that all changes up to {@code revision} have arrived. */
     @SuppressWarnings("NonAtomicOperationOnVolatileField") // Only one thread writes the volatile fields.
-    final void heard(long revision) {
+    final void onDelivery(long revision) {
         long now = time.nanoTime();
-        for (long each = heard == 0 ? revision : heard + 1; each <= revision; each++) {
-            samples.add(now - changes.madeAt(each));
+        for (long newRevision = latestRevision == 0 ? revision : latestRevision + 1;
+                newRevision <= revision;
+                newRevision++) {
+            samples.add(now - changes.timestampOf(newRevision));
         }
         deliveries++;
-        heard = revision;
+        latestRevision = revision;
     }
 
-    /** Returns the latest revision that has arrived. */
-    final long newest() {
-        return heard;
+    final long latestRevision() {
+        return latestRevision;
     }
 
     /** Returns the number of deliveries. One delivery may contain several changes. */
@@ -44,9 +45,9 @@ abstract class Caller implements AutoCloseable {
 
     /** Returns the samples that were recorded since the previous call. */
     final Samples takeSamples() {
-        Samples taken = samples;
+        Samples result = samples;
         samples = new Samples();
-        return taken;
+        return result;
     }
 
     @Override

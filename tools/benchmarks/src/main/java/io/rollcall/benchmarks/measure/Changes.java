@@ -20,11 +20,11 @@ final class Changes {
      * The number of recent changes whose timestamps are kept. This number is large enough that even the slowest caller
      * still finds the timestamp of each change it receives.
      */
-    private static final int KEPT = 1 << 14;
+    private static final int HISTORY_SIZE = 1 << 14;
 
     private final MockRegistry registry;
     private final TimeSource time;
-    private final AtomicLongArray madeAt = new AtomicLongArray(KEPT);
+    private final AtomicLongArray timestamps = new AtomicLongArray(HISTORY_SIZE);
     private long revision;
     private int count;
 
@@ -38,22 +38,22 @@ final class Changes {
     }
 
     /** Makes {@code perSecond} changes per second for the given duration, and returns the last revision. */
-    long make(int perSecond, int seconds) throws InterruptedException {
+    long makeChanges(int perSecond, int seconds) throws InterruptedException {
         long start = time.nanoTime();
-        long period = TimeUnit.SECONDS.toNanos(1) / perSecond;
+        long periodNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
         for (int i = 1; i <= perSecond * seconds; i++) {
-            Delay.of(Duration.ofNanos(start + i * period - time.nanoTime()));
+            Delay.sleep(Duration.ofNanos(start + i * periodNanos - time.nanoTime()));
             // Store the time before making the change, because callers read the time as soon as they are notified. Only
             // this class changes the registry, so the revision number of the change is known in advance.
-            madeAt.set((int) (++revision % KEPT), time.nanoTime());
+            timestamps.set((int) (++revision % HISTORY_SIZE), time.nanoTime());
             registry.register(instance(++count % INSTANCES, count));
         }
         return revision;
     }
 
     /** Returns the time of the change that created {@code revision}. */
-    long madeAt(long revision) {
-        return madeAt.get((int) (revision % KEPT));
+    long timestampOf(long revision) {
+        return timestamps.get((int) (revision % HISTORY_SIZE));
     }
 
     private static RegistrationRequest instance(int i, int change) {

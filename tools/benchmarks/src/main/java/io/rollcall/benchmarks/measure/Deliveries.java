@@ -22,9 +22,9 @@ final class Deliveries {
      * The threshold for ending the measurement. Rounds are repeated while the CPU time keeps falling. The measurement
      * ends when a round needs at least this fraction of the previous round's CPU time.
      */
-    private static final double AS_CHEAP = 0.95;
+    private static final double CONVERGENCE_RATIO = 0.95;
 
-    private static final int SECONDS = 5;
+    private static final int ROUND_SECONDS = 5;
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(30);
 
     private final TimeSource time = TimeSource.system();
@@ -39,7 +39,7 @@ final class Deliveries {
         }
 
         boolean isBehind(long revision) {
-            return callers.stream().anyMatch(caller -> caller.newest() < revision);
+            return callers.stream().anyMatch(caller -> caller.latestRevision() < revision);
         }
 
         Samples takeSamples() {
@@ -57,7 +57,7 @@ final class Deliveries {
      *
      * @param registryMicros the registry's CPU time per delivery, averaged over both groups of callers
      */
-    record Round(Cost floor, Cost sdk, double registryMicros) {}
+    record Round(Cost baseline, Cost sdk, double registryMicros) {}
 
     Deliveries(MockRegistry registry, Consumer<String> progress) {
         this.registry = registry;
@@ -69,71 +69,74 @@ final class Deliveries {
      * Repeats the measurement up to {@code rounds} times, and returns the result with the lowest CPU time. Stops early
      * if the CPU time no longer decreases.
      *
-     * @param parsing the number of callers that only parse events
-     * @param planning the number of SDK callers
-     * @param warmUp the warm-up time in seconds
+     * @param parsingCallers the number of callers that only parse events
+     * @param sdkCallers the number of SDK callers
+     * @param warmUpSeconds the warm-up time in seconds
      */
-    Round measure(int parsing, int planning, int warmUp, int rounds) throws InterruptedException, IOException {
-        Group floor = new Group(Owner.FLOOR, new ArrayList<>());
+    Round measure(int parsingCallers, int sdkCallers, int warmUpSeconds, int rounds)
+            throws InterruptedException, IOException {
+        Group baseline = new Group(Owner.BASELINE, new ArrayList<>());
         Group sdk = new Group(Owner.CALLER, new ArrayList<>());
         try {
-            for (int i = 0; i < parsing; i++) {
-                floor.callers.add(new ParsingCaller(registry.uri(), changes, time));
+            for (int i = 0; i < parsingCallers; i++) {
+                baseline.callers.add(new ParsingCaller(registry.uri(), changes, time));
             }
-            for (int i = 0; i < planning; i++) {
+            for (int i = 0; i < sdkCallers; i++) {
                 sdk.callers.add(new PlanningCaller(registry, changes, time));
             }
-            make(warmUp, floor, sdk);
-            Round best = round(floor, sdk);
+            deliverChanges(warmUpSeconds, baseline, sdk);
+            Round bestRound = measureRound(baseline, sdk);
             for (int i = 1; i < rounds; i++) {
-                Round next = round(floor, sdk);
-                if (next.sdk.micros >= AS_CHEAP * best.sdk.micros) {
-                    return next.sdk.micros < best.sdk.micros ? next : best;
+                Round round = measureRound(baseline, sdk);
+                if (round.sdk.micros >= CONVERGENCE_RATIO * bestRound.sdk.micros) {
+                    return round.sdk.micros < bestRound.sdk.micros ? round : bestRound;
                 }
-                best = next;
+                bestRound = round;
             }
-            return best;
+            return bestRound;
         } finally {
-            floor.callers.forEach(Caller::close);
+            baseline.callers.forEach(Caller::close);
             sdk.callers.forEach(Caller::close);
         }
     }
 
-    private Round round(Group floor, Group sdk) throws InterruptedException {
-        floor.takeSamples();
+    private Round measureRound(Group baseline, Group sdk) throws InterruptedException {
+        baseline.takeSamples();
         sdk.takeSamples();
-        long toFloor = floor.deliveries();
-        long toSdk = sdk.deliveries();
-        Consumption before = Consumption.soFar();
-        make(SECONDS, floor, sdk);
-        Consumption spent = Consumption.soFar().since(before);
-        long deliveries = floor.deliveries() - toFloor + sdk.deliveries() - toSdk;
+        long initialBaselineDeliveries = baseline.deliveries();
+        long initialSdkDeliveries = sdk.deliveries();
+        Consumption initialUsage = Consumption.snapshot();
+        deliverChanges(ROUND_SECONDS, baseline, sdk);
+        Consumption usage = Consumption.snapshot().since(initialUsage);
+        long deliveries = baseline.deliveries() - initialBaselineDeliveries + sdk.deliveries() - initialSdkDeliveries;
         Round round = new Round(
-                cost(floor, toFloor, spent), cost(sdk, toSdk, spent), spent.nanos(Owner.REGISTRY) / 1e3 / deliveries);
+                cost(baseline, initialBaselineDeliveries, usage),
+                cost(sdk, initialSdkDeliveries, usage),
+                usage.nanos(Owner.REGISTRY) / 1e3 / deliveries);
         progress.accept(String.format(
                 "propagation: %d SDK callers: %.1f µs CPU each, p99 %.1f ms; %d parse-only callers: %.1f µs",
                 sdk.callers.size(),
                 round.sdk.micros,
                 round.sdk.samples.millis(0.99),
-                floor.callers.size(),
-                round.floor.micros));
+                baseline.callers.size(),
+                round.baseline.micros));
         return round;
     }
 
-    private static Cost cost(Group group, long deliveriesBefore, Consumption spent) {
+    private static Cost cost(Group group, long deliveriesBefore, Consumption usage) {
         double deliveries = Math.max(1, group.deliveries() - deliveriesBefore);
         return new Cost(
                 group.takeSamples(),
-                spent.nanos(group.owner) / 1e3 / deliveries,
-                spent.bytes(group.owner) / deliveries);
+                usage.nanos(group.owner) / 1e3 / deliveries,
+                usage.bytes(group.owner) / deliveries);
     }
 
     /** Makes changes, and waits until all callers have received them. */
-    private void make(int seconds, Group... groups) throws InterruptedException {
-        long revision = changes.make(CHANGES_PER_SECOND, seconds);
-        long end = time.nanoTime() + DELIVERY_TIMEOUT.toNanos();
-        while (time.nanoTime() < end && Stream.of(groups).anyMatch(group -> group.isBehind(revision))) {
-            Delay.of(Duration.ofMillis(5));
+    private void deliverChanges(int seconds, Group... groups) throws InterruptedException {
+        long revision = changes.makeChanges(CHANGES_PER_SECOND, seconds);
+        long deadlineNanos = time.nanoTime() + DELIVERY_TIMEOUT.toNanos();
+        while (time.nanoTime() < deadlineNanos && Stream.of(groups).anyMatch(group -> group.isBehind(revision))) {
+            Delay.sleep(Duration.ofMillis(5));
         }
     }
 }

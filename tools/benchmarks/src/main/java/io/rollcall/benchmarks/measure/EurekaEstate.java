@@ -12,7 +12,7 @@ import java.util.List;
  * application is a separate process with default settings. This class is not thread-safe.
  */
 final class EurekaEstate implements AutoCloseable {
-    private static final String EUREKA = "registries/eureka/test-server/target/app.jar";
+    private static final String EUREKA_JAR = "registries/eureka/test-server/target/app.jar";
 
     /** The discovery client that a gateway uses. */
     enum Client {
@@ -23,24 +23,24 @@ final class EurekaEstate implements AutoCloseable {
                 "--spring.cloud.gateway.server.webflux.default-filters=Retry"),
         ROLLCALL("Rollcall", "--eureka.client.enabled=false");
 
-        final String text;
+        final String label;
         private final List<String> options;
 
-        Client(String text, String... options) {
-            this.text = text;
+        Client(String label, String... options) {
+            this.label = label;
             this.options = List.of(options);
         }
     }
 
     private final TemporaryFolder folder;
     private final List<SpringProcess> processes = new ArrayList<>();
-    private final int eureka;
+    private final int eurekaPort;
 
     EurekaEstate() throws IOException, InterruptedException {
         this.folder = TemporaryFolder.create("rollcall-estate");
         // The server application is tuned for fast tests, so restore Eureka's default settings.
-        this.eureka = start(
-                        EUREKA,
+        this.eurekaPort = start(
+                        EUREKA_JAR,
                         "--server.port=0",
                         "--eureka.server.enable-self-preservation=true",
                         "--eureka.server.eviction-interval-timer-in-ms=60000",
@@ -53,11 +53,11 @@ final class EurekaEstate implements AutoCloseable {
      * Starts an instance of user-service. The instance registers through the Eureka client, and responds to requests
      * with its name.
      */
-    SpringProcess instance(String name, int port) throws IOException {
+    SpringProcess startInstance(String name, int port) throws IOException {
         Path root = folder.path().resolve(name);
         Files.writeString(Files.createDirectories(root.resolve("users")).resolve("7"), name);
         return start(
-                SpringProcess.GATEWAY,
+                SpringProcess.GATEWAY_JAR,
                 "--spring.cloud.gateway.server.webflux.enabled=false", // The instance only serves static files.
                 "--server.port=" + port,
                 "--spring.application.name=user-service",
@@ -68,16 +68,16 @@ final class EurekaEstate implements AutoCloseable {
     }
 
     /** Starts a gateway that forwards {@code /users/…} to user-service. */
-    SpringProcess gateway(Client client) throws IOException {
+    SpringProcess startGateway(Client client) throws IOException {
         List<String> options = new ArrayList<>(client.options);
-        options.add("--rollcall.registry=eureka://127.0.0.1:" + eureka);
-        return start(SpringProcess.GATEWAY, options.toArray(String[]::new));
+        options.add("--rollcall.registry=eureka://127.0.0.1:" + eurekaPort);
+        return start(SpringProcess.GATEWAY_JAR, options.toArray(String[]::new));
     }
 
     private SpringProcess start(String jar, String... options) throws IOException {
-        List<String> all = new ArrayList<>(List.of(options));
-        all.add("--eureka.client.service-url.defaultZone=http://127.0.0.1:" + eureka + "/eureka/");
-        SpringProcess process = SpringProcess.start(folder.path(), jar, all);
+        List<String> arguments = new ArrayList<>(List.of(options));
+        arguments.add("--eureka.client.service-url.defaultZone=http://127.0.0.1:" + eurekaPort + "/eureka/");
+        SpringProcess process = SpringProcess.start(folder.path(), jar, arguments);
         processes.add(process);
         return process;
     }

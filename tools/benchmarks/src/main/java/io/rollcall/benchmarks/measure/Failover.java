@@ -22,26 +22,26 @@ import org.jspecify.annotations.Nullable;
  * needs Linux, iproute2 and nftables, but not root.
  */
 final class Failover implements Experiment {
-    private static final double MAX_MOVE_SECONDS = 4;
-    private static final double MAX_END_SECONDS = 35;
+    private static final double MAX_FAILOVER_SECONDS = 4;
+    private static final double MAX_CALL_SECONDS = 35;
 
-    private final @Nullable Path other;
+    private final @Nullable Path otherCheckout;
 
     /**
-     * The end of one call.
+     * The result of one call.
      *
      * @param outcome {@code succeeds}, {@code fails} or {@code still waits}
-     * @param received how often an instance received the request
+     * @param receivedCount how often an instance received the request
      */
-    private record Ending(double seconds, String outcome, int received) {}
+    private record CallResult(double seconds, String outcome, int receivedCount) {}
 
     /**
      * Creates the experiment.
      *
-     * @param other the checkout of another build to compare with, or null
+     * @param otherCheckout the checkout of another build to compare with, or null
      */
-    Failover(@Nullable Path other) {
-        this.other = other;
+    Failover(@Nullable Path otherCheckout) {
+        this.otherCheckout = otherCheckout;
     }
 
     @Override
@@ -51,50 +51,51 @@ final class Failover implements Experiment {
             return List.of();
         }
         progress.accept("failover: waiting up to " + FailoverCaller.MAX_WAIT.toSeconds() + " s for each call");
-        Process own = start(ServerProcess.java(FailoverCaller.class, (Object[]) Client.values()));
-        Process beside = other == null ? null : start(inOtherBuild(other));
-        Map<String, Ending> ours = endings(own);
-        Map<String, Ending> theirs = beside == null ? Map.of() : endings(beside);
+        Process process = startInNamespace(ServerProcess.javaCommand(FailoverCaller.class, (Object[]) Client.values()));
+        Process otherProcess = otherCheckout == null ? null : startInNamespace(otherBuildCommand(otherCheckout));
+        Map<String, CallResult> results = readResults(process);
+        Map<String, CallResult> otherResults = otherProcess == null ? Map.of() : readResults(otherProcess);
         List<MeasuredValue> figures = new ArrayList<>();
         for (Situation situation : Situation.values()) {
             for (Client client : Client.values()) {
                 String key = FailoverCaller.key(situation, client);
-                String figure = situation.text + ", " + client.text;
-                Ending ending = Objects.requireNonNull(ours.get(key), key);
-                figures.add(client == Client.JDK ? reported(figure, ending) : judged(figure, situation, ending));
-                if (theirs.containsKey(key)) {
-                    figures.add(reported("  the other build", theirs.get(key)));
+                String figure = situation.label + ", " + client.label;
+                CallResult result = Objects.requireNonNull(results.get(key), key);
+                figures.add(client == Client.JDK ? reported(figure, result) : checkTarget(figure, situation, result));
+                if (otherResults.containsKey(key)) {
+                    figures.add(reported("  the other build", otherResults.get(key)));
                 }
             }
         }
         return figures;
     }
 
-    private static MeasuredValue reported(String figure, Ending ending) {
-        return MeasuredValue.reported(figure + ": " + ending.outcome, ending.seconds, "s");
+    private static MeasuredValue reported(String figure, CallResult result) {
+        return MeasuredValue.reported(figure + ": " + result.outcome, result.seconds, "s");
     }
 
     /** A call misses its target if it ends too late, if a GET is not retried, or if a POST is received twice. */
-    private static MeasuredValue judged(String figure, Situation situation, Ending ending) {
-        double limit = situation == Situation.BEFORE_GET ? MAX_MOVE_SECONDS : MAX_END_SECONDS;
-        boolean correct = situation.isRetried() ? ending.outcome.equals("succeeds") : ending.received <= 1;
-        MeasuredValue time = MeasuredValue.atMost(limit, figure + ": " + ending.outcome, ending.seconds, "s");
+    private static MeasuredValue checkTarget(String figure, Situation situation, CallResult result) {
+        double limit = situation == Situation.BEFORE_GET ? MAX_FAILOVER_SECONDS : MAX_CALL_SECONDS;
+        boolean correct = situation.isRetried() ? result.outcome.equals("succeeds") : result.receivedCount <= 1;
+        MeasuredValue time = MeasuredValue.atMost(limit, figure + ": " + result.outcome, result.seconds, "s");
         return new MeasuredValue(
                 "", time.figure(), time.value(), "s", null, null, time.target(), time.pass() && correct);
     }
 
     /** The other build may not have this experiment, so its class path gets this jar as its last entry. */
-    private static List<String> inOtherBuild(Path other) {
-        List<String> own = ServerProcess.java(FailoverCaller.class, Client.JAVA_HTTP_CLIENT, Client.HTTP_CLIENT);
-        List<String> command = new ArrayList<>(Checkout.command(own, other));
-        int classPath = own.indexOf("-cp") + 1;
-        command.set(classPath, command.get(classPath) + ":" + own.get(classPath));
+    private static List<String> otherBuildCommand(Path otherCheckout) {
+        List<String> localCommand =
+                ServerProcess.javaCommand(FailoverCaller.class, Client.JAVA_HTTP_CLIENT, Client.HTTP_CLIENT);
+        List<String> command = new ArrayList<>(Checkout.relocateCommand(localCommand, otherCheckout));
+        int classPathIndex = localCommand.indexOf("-cp") + 1;
+        command.set(classPathIndex, command.get(classPathIndex) + ":" + localCommand.get(classPathIndex));
         return command;
     }
 
     private static boolean hasNamespaces() throws InterruptedException {
         try {
-            return start(List.of("true")).waitFor() == 0;
+            return startInNamespace(List.of("true")).waitFor() == 0;
         } catch (IOException e) {
             return false;
         }
@@ -103,31 +104,31 @@ final class Failover implements Experiment {
     /**
      * Runs {@code command} in a new network namespace that has a loopback device and an empty set of vanished hosts.
      */
-    private static Process start(List<String> command) throws IOException {
-        List<String> all = new ArrayList<>(List.of("unshare", "-rn", "sh", "-ec", """
+    private static Process startInNamespace(List<String> command) throws IOException {
+        List<String> fullCommand = new ArrayList<>(List.of("unshare", "-rn", "sh", "-ec", """
                 PATH=$PATH:/usr/sbin
                 ip link set lo up
                 nft 'table ip faults { set vanished { type ipv4_addr; }; chain in { type filter hook input priority 0;
                   ip daddr @vanished drop; ip saddr @vanished drop; }; }'
                 exec "$@"
                 """, "sh"));
-        all.addAll(command);
-        return new ProcessBuilder(all)
+        fullCommand.addAll(command);
+        return new ProcessBuilder(fullCommand)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }
 
-    private static Map<String, Ending> endings(Process caller) throws IOException, InterruptedException {
-        Map<String, Ending> endings = new HashMap<>();
+    private static Map<String, CallResult> readResults(Process caller) throws IOException, InterruptedException {
+        Map<String, CallResult> results = new HashMap<>();
         caller.inputReader()
                 .lines()
                 .map(line -> line.split("\t"))
-                .forEach(columns -> endings.put(
+                .forEach(columns -> results.put(
                         columns[0],
-                        new Ending(Double.parseDouble(columns[1]), columns[2], Integer.parseInt(columns[3]))));
+                        new CallResult(Double.parseDouble(columns[1]), columns[2], Integer.parseInt(columns[3]))));
         if (caller.waitFor() != 0) {
             throw new IOException("The caller failed. It has printed the cause.");
         }
-        return endings;
+        return results;
     }
 }

@@ -37,11 +37,11 @@ final class FailoverCaller {
     static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     /** The time in which the host acknowledges a request that it has received. */
-    private static final Duration SETTLING = Duration.ofMillis(300);
+    private static final Duration ACK_DELAY = Duration.ofMillis(300);
 
     private static final int PORT = 8080;
-    private static final ExecutorService THREADS = Executors.newCachedThreadPool();
-    private static final AtomicInteger HOSTS = new AtomicInteger(1);
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
+    private static final AtomicInteger HOST_COUNTER = new AtomicInteger(1);
 
     /** The moment at which the host vanishes. */
     enum Situation {
@@ -51,12 +51,12 @@ final class FailoverCaller {
         DURING_POST("during a POST", "POST", "/work"),
         DURING_BODY("during the body", "GET", "/body");
 
-        final String text;
+        final String label;
         private final String method;
         private final String path;
 
-        Situation(String text, String method, String path) {
-            this.text = text;
+        Situation(String label, String method, String path) {
+            this.label = label;
             this.method = method;
             this.path = path;
         }
@@ -71,31 +71,31 @@ final class FailoverCaller {
         HTTP_CLIENT("httpClient()"),
         JDK("the JDK's client");
 
-        final String text;
+        final String label;
 
-        Client(String text) {
-            this.text = text;
+        Client(String label) {
+            this.label = label;
         }
     }
 
     private final Situation situation;
     private final Client client;
-    private final String first = "127.0.0." + HOSTS.incrementAndGet();
-    private final String second = "127.0.0." + HOSTS.incrementAndGet();
-    private final HttpClient plain =
+    private final String firstHost = "127.0.0." + HOST_COUNTER.incrementAndGet();
+    private final String secondHost = "127.0.0." + HOST_COUNTER.incrementAndGet();
+    private final HttpClient plainClient =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final AtomicInteger received = new AtomicInteger();
-    private final CountDownLatch arrived = new CountDownLatch(1);
+    private final AtomicInteger requestCount = new AtomicInteger();
+    private final CountDownLatch requestArrived = new CountDownLatch(1);
     private final Rollcall rollcall;
-    private volatile String lastCalled = "";
+    private volatile String lastCalledHost = "";
 
     private FailoverCaller(Situation situation, Client client) throws IOException {
         this.situation = situation;
         this.client = client;
-        serve(first);
-        serve(second);
+        startServer(firstHost);
+        startServer(secondHost);
         this.rollcall = Rollcall.builder()
-                .registry("static:users=" + first + ":" + PORT + "," + second + ":" + PORT)
+                .registry("static:users=" + firstHost + ":" + PORT + "," + secondHost + ":" + PORT)
                 .service("users", policy -> policy.strategy("round-robin"))
                 .build();
     }
@@ -111,7 +111,7 @@ final class FailoverCaller {
                     calls.add(caller::measure);
                 }
             }
-            for (Future<String> line : THREADS.invokeAll(calls)) {
+            for (Future<String> line : EXECUTOR.invokeAll(calls)) {
                 System.out.println(line.get());
             }
         } catch (Exception e) {
@@ -127,34 +127,34 @@ final class FailoverCaller {
 
     /** Leaves a pooled connection to each instance. With round robin, the next call goes to the first instance. */
     private void warmUp() throws Exception {
-        for (int i = 0; i < 4 || (client != Client.JDK && !lastCalled.equals(second)); i++) {
+        for (int i = 0; i < 4 || (client != Client.JDK && !lastCalledHost.equals(secondHost)); i++) {
             send("GET", "/");
         }
-        received.set(0);
+        requestCount.set(0);
     }
 
     private String measure() throws Exception {
         warmUp();
-        boolean before = situation.path.equals("/");
-        if (before) {
-            vanish();
+        boolean vanishesBeforeCall = situation.path.equals("/");
+        if (vanishesBeforeCall) {
+            blackholeFirstHost();
         }
-        Future<?> call = THREADS.submit(() -> send(situation.method, situation.path));
-        if (!before) {
-            arrived.await();
+        Future<?> call = EXECUTOR.submit(() -> send(situation.method, situation.path));
+        if (!vanishesBeforeCall) {
+            requestArrived.await();
             CompletableFuture.runAsync(
                             () -> {},
-                            CompletableFuture.delayedExecutor(SETTLING.toMillis(), TimeUnit.MILLISECONDS, THREADS))
+                            CompletableFuture.delayedExecutor(ACK_DELAY.toMillis(), TimeUnit.MILLISECONDS, EXECUTOR))
                     .join();
-            vanish();
+            blackholeFirstHost();
         }
         long start = TimeSource.system().nanoTime();
-        String outcome = outcome(call);
+        String outcome = awaitOutcome(call);
         double seconds = (TimeSource.system().nanoTime() - start) / 1e9;
-        return key(situation, client) + "\t" + seconds + "\t" + outcome + "\t" + received;
+        return key(situation, client) + "\t" + seconds + "\t" + outcome + "\t" + requestCount;
     }
 
-    private static String outcome(Future<?> call) throws InterruptedException {
+    private static String awaitOutcome(Future<?> call) throws InterruptedException {
         try {
             call.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
             return "succeeds";
@@ -165,18 +165,18 @@ final class FailoverCaller {
         }
     }
 
-    private void vanish() throws IOException, InterruptedException {
-        if (new ProcessBuilder("nft", "add element ip faults vanished { " + first + " }")
+    private void blackholeFirstHost() throws IOException, InterruptedException {
+        if (new ProcessBuilder("nft", "add element ip faults vanished { " + firstHost + " }")
                         .start()
                         .waitFor()
                 != 0) {
-            throw new IOException("nft failed to drop the packets of " + first);
+            throw new IOException("nft failed to drop the packets of " + firstHost);
         }
     }
 
     /** Sends a request, and returns the response body. */
     private String send(String method, String path) throws IOException, InterruptedException {
-        String url = "http://" + (client == Client.JDK ? first + ":" + PORT : "users") + path;
+        String url = "http://" + (client == Client.JDK ? firstHost + ":" + PORT : "users") + path;
         if (client == Client.HTTP_CLIENT) {
             RequestBody body = method.equals("POST") ? RequestBody.EMPTY : null;
             Request request =
@@ -188,12 +188,12 @@ final class FailoverCaller {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url))
                 .method(method, BodyPublishers.noBody())
                 .build();
-        return (client == Client.JDK ? plain : rollcall.javaHttpClient())
+        return (client == Client.JDK ? plainClient : rollcall.javaHttpClient())
                 .send(request, BodyHandlers.ofString())
                 .body();
     }
 
-    private void serve(String host) throws IOException {
+    private void startServer(String host) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(host, PORT), 0);
         server.createContext("/", exchange -> respond(host, exchange));
         server.start();
@@ -201,17 +201,17 @@ final class FailoverCaller {
 
     /** The first instance leaves the exchange open at the point at which its host will vanish. */
     private void respond(String host, HttpExchange exchange) throws IOException {
-        lastCalled = host;
-        received.incrementAndGet();
+        lastCalledHost = host;
+        requestCount.incrementAndGet();
         String path = exchange.getRequestURI().getPath();
-        boolean stops = host.equals(first) && !path.equals("/");
-        if (!stops || path.equals("/body")) {
+        boolean hangs = host.equals(firstHost) && !path.equals("/");
+        if (!hangs || path.equals("/body")) {
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write('a');
             exchange.getResponseBody().flush();
         }
-        if (stops) {
-            arrived.countDown();
+        if (hangs) {
+            requestArrived.countDown();
         } else {
             exchange.close();
         }

@@ -19,45 +19,48 @@ import java.util.function.Consumer;
  * Also measures the heap usage of one caller.
  */
 final class HeapPerInstance implements Experiment {
-    static final int REGISTERED = 100_000;
-    private static final int CACHED = 10_000;
-    static final int PER_SERVICE = 100;
+    static final int REGISTERED_INSTANCES = 100_000;
+    private static final int CACHED_INSTANCES = 10_000;
+    static final int INSTANCES_PER_SERVICE = 100;
     private static final int CALLERS = 100;
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) {
-        Fleet.balancers(PER_SERVICE, PER_SERVICE); // Load the classes before measuring.
-        double cached = (double) Heap.of(() -> Fleet.balancers(CACHED, PER_SERVICE)) / CACHED;
+        Fleet.balancers(INSTANCES_PER_SERVICE, INSTANCES_PER_SERVICE); // Load the classes before measuring.
+        double cacheBytes =
+                (double) Heap.measureRetainedBytes(() -> Fleet.balancers(CACHED_INSTANCES, INSTANCES_PER_SERVICE))
+                        / CACHED_INSTANCES;
         try (MockRegistry registry = MockRegistry.builder()
                 .refreshCallers(false)
                 .ttl(Duration.ofHours(1))
                 .start()) {
             registry.register(instance(0));
-            double caller = ofACaller(registry);
-            long before = Heap.used();
-            for (int i = 0; i < REGISTERED; i++) {
+            double callerBytes = measureBytesPerCaller(registry);
+            long initialBytes = Heap.usedBytes();
+            for (int i = 0; i < REGISTERED_INSTANCES; i++) {
                 registry.register(instance(i));
             }
-            double registered = (double) (Heap.used() - before) / REGISTERED;
+            double registryBytes = (double) (Heap.usedBytes() - initialBytes) / REGISTERED_INSTANCES;
             return List.of(
-                    reported("per instance with 4 metadata entries, in the registry", registered, "B"),
-                    reported("per instance, in a caller's cache", cached, "B"),
-                    reported("per caller of one service, with both ends of its connection", caller / 1e3, "KB"));
+                    reported("per instance with 4 metadata entries, in the registry", registryBytes, "B"),
+                    reported("per instance, in a caller's cache", cacheBytes, "B"),
+                    reported("per caller of one service, with both ends of its connection", callerBytes / 1e3, "KB"));
         }
     }
 
-    private static double ofACaller(MockRegistry registry) {
-        List<Rollcall> callers = new ArrayList<>(List.of(connected(registry))); // Load the classes before measuring.
-        long before = Heap.used();
+    private static double measureBytesPerCaller(MockRegistry registry) {
+        List<Rollcall> callers =
+                new ArrayList<>(List.of(connectCaller(registry))); // Load the classes before measuring.
+        long initialBytes = Heap.usedBytes();
         for (int i = 0; i < CALLERS; i++) {
-            callers.add(connected(registry));
+            callers.add(connectCaller(registry));
         }
-        double bytes = (double) (Heap.used() - before) / CALLERS;
+        double bytes = (double) (Heap.usedBytes() - initialBytes) / CALLERS;
         callers.forEach(Rollcall::close);
         return bytes;
     }
 
-    private static Rollcall connected(MockRegistry registry) {
+    private static Rollcall connectCaller(MockRegistry registry) {
         Rollcall caller = Rollcall.connect(registry.uri().toString());
         caller.service("service-0").awaitInstances(1, Duration.ofMinutes(1));
         return caller;
@@ -65,7 +68,8 @@ final class HeapPerInstance implements Experiment {
 
     /** Returns an instance that shares no strings with other instances. */
     static RegistrationRequest instance(int i) {
-        return RegistrationRequest.of("service-" + i / PER_SERVICE, "10.0." + i / 250 % 250 + "." + (i % 250 + 1), 8080)
+        return RegistrationRequest.of(
+                        "service-" + i / INSTANCES_PER_SERVICE, "10.0." + i / 250 % 250 + "." + (i % 250 + 1), 8080)
                 .id("instance-" + i)
                 .metadata("version", "1.4." + i)
                 .metadata("env", "prod-" + i)

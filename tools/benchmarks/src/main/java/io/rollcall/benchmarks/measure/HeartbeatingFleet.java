@@ -36,31 +36,38 @@ final class HeartbeatingFleet implements Experiment {
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
         try (MockRegistry registry =
                 MockRegistry.builder().refreshCallers(false).start()) {
-            for (int i = 0; i < HeapPerInstance.REGISTERED; i++) {
+            for (int i = 0; i < HeapPerInstance.REGISTERED_INSTANCES; i++) {
                 registry.register(HeapPerInstance.instance(i));
             }
             progress.accept("heartbeats: all instances are registered");
-            Consumption before = Consumption.soFar();
+            Consumption initialUsage = Consumption.snapshot();
             long start = time.nanoTime();
-            Workers.run(CONNECTIONS, first -> send(registry, first, start));
-            double busy = (double) Consumption.soFar().since(before).nanos(Owner.REGISTRY) / (time.nanoTime() - start);
-            int alive = registry.services().stream()
+            Workers.run(CONNECTIONS, connectionIndex -> sendHeartbeats(registry, connectionIndex, start));
+            double busyCpus =
+                    (double) Consumption.snapshot().since(initialUsage).nanos(Owner.REGISTRY)
+                            / (time.nanoTime() - start);
+            int liveInstances = registry.services().stream()
                     .mapToInt(service -> registry.instances(service.name()).size())
                     .sum();
             return List.of(
-                    atMost(0, "instances expired after 60 s, out of 100,000", HeapPerInstance.REGISTERED - alive, ""),
-                    atMost(1, "CPUs used for 10,000 heartbeats per second", busy, ""));
+                    atMost(
+                            0,
+                            "instances expired after 60 s, out of 100,000",
+                            HeapPerInstance.REGISTERED_INSTANCES - liveInstances,
+                            ""),
+                    atMost(1, "CPUs used for 10,000 heartbeats per second", busyCpus, ""));
         }
     }
 
     /** Sends every fifth heartbeat at its scheduled time, over a dedicated connection. */
-    private void send(MockRegistry registry, int first, long start) throws IOException, InterruptedException {
+    private void sendHeartbeats(MockRegistry registry, int connectionIndex, long start)
+            throws IOException, InterruptedException {
         OkHttpClient client = new OkHttpClient();
-        for (int beat = first; beat < PERIODS * HeapPerInstance.REGISTERED; beat += CONNECTIONS) {
-            int i = beat % HeapPerInstance.REGISTERED;
-            long due = start + PERIOD.toNanos() / HeapPerInstance.REGISTERED * beat;
-            Delay.of(Duration.ofNanos(due - time.nanoTime()));
-            String path = "/services/service-" + i / HeapPerInstance.PER_SERVICE + "/instances/instance-" + i;
+        for (int beat = connectionIndex; beat < PERIODS * HeapPerInstance.REGISTERED_INSTANCES; beat += CONNECTIONS) {
+            int i = beat % HeapPerInstance.REGISTERED_INSTANCES;
+            long dueNanos = start + PERIOD.toNanos() / HeapPerInstance.REGISTERED_INSTANCES * beat;
+            Delay.sleep(Duration.ofNanos(dueNanos - time.nanoTime()));
+            String path = "/services/service-" + i / HeapPerInstance.INSTANCES_PER_SERVICE + "/instances/instance-" + i;
             Request request = new Request.Builder()
                     .url(registry.uri() + path + "/heartbeat")
                     .put(RequestBody.EMPTY)

@@ -21,24 +21,24 @@ import picocli.CommandLine.Option;
         subcommands = OverloadCommand.class,
         mixinStandardHelpOptions = true)
 public final class MeasureCommand extends ExperimentsCommand {
-    private static final Map<String, Experiment> ALL = new LinkedHashMap<>();
+    private static final Map<String, Experiment> EXPERIMENTS = new LinkedHashMap<>();
 
     static {
-        ALL.put("clients", new SpringClients());
-        ALL.put("calls", new BalancedCalls());
-        ALL.put("propagation", new Propagation());
-        ALL.put("heap", new HeapPerInstance());
-        ALL.put("heartbeats", new HeartbeatingFleet());
-        ALL.put("start", new Start(false, null));
-        ALL.put("start-cloud", new Start(true, null));
-        ALL.put("restart", new Restart());
-        ALL.put("failover", new Failover(null));
-        ServiceLoader.load(PeerExperiment.class).forEach(experiment -> ALL.put(experiment.name(), experiment));
+        EXPERIMENTS.put("clients", new SpringClients());
+        EXPERIMENTS.put("calls", new BalancedCalls());
+        EXPERIMENTS.put("propagation", new Propagation());
+        EXPERIMENTS.put("heap", new HeapPerInstance());
+        EXPERIMENTS.put("heartbeats", new HeartbeatingFleet());
+        EXPERIMENTS.put("start", new Start(false, null));
+        EXPERIMENTS.put("start-cloud", new Start(true, null));
+        EXPERIMENTS.put("restart", new Restart());
+        EXPERIMENTS.put("failover", new Failover(null));
+        ServiceLoader.load(PeerExperiment.class).forEach(experiment -> EXPERIMENTS.put(experiment.name(), experiment));
     }
 
     /** Creates the command with its defaults. */
     public MeasureCommand() {
-        super(ALL);
+        super(EXPERIMENTS);
     }
 
     @Option(
@@ -48,8 +48,8 @@ public final class MeasureCommand extends ExperimentsCommand {
                 "Another checkout to compare with in the start and failover experiments.",
                 "To build that checkout, run this command in it: ./rollcall measure --help"
             })
-    void beside(Path folder) {
-        ALL.put("failover", new Failover(folder.toAbsolutePath()));
-        ALL.put("start", new Start(false, folder.toAbsolutePath()));
+    void setOtherCheckout(Path folder) {
+        EXPERIMENTS.put("failover", new Failover(folder.toAbsolutePath()));
+        EXPERIMENTS.put("start", new Start(false, folder.toAbsolutePath()));
     }
 }

@@ -17,8 +17,7 @@ import tools.jackson.core.json.JsonFactory;
  * events from a socket, parses them with Jackson's streaming parser, and discards them.
  */
 final class ParsingCaller extends Caller {
-    /** The name of the reader thread. */
-    static final String THREAD = "floor";
+    static final String THREAD_NAME = "floor";
 
     private static final JsonFactory JSON = new JsonFactory();
 
@@ -28,27 +27,27 @@ final class ParsingCaller extends Caller {
             .getBytes(StandardCharsets.US_ASCII);
 
     private final Socket socket;
-    private byte[] read = new byte[1 << 16];
+    private byte[] buffer = new byte[1 << 16];
     private int length;
 
     ParsingCaller(URI registry, Changes changes, TimeSource time) throws IOException {
         super(changes, time);
         this.socket = new Socket(registry.getHost(), registry.getPort());
         socket.getOutputStream().write(REQUEST);
-        Thread thread = new Thread(this::readAll, THREAD);
+        Thread thread = new Thread(this::readEvents, THREAD_NAME);
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void readAll() {
+    private void readEvents() {
         try (InputStream in = socket.getInputStream()) {
-            for (int count; (count = in.read(read, length, read.length - length)) > 0; ) {
+            for (int count; (count = in.read(buffer, length, buffer.length - length)) > 0; ) {
                 length += count;
-                if (read[length - 1] == '\n' && read[length - 2] == '\n') {
+                if (buffer[length - 1] == '\n' && buffer[length - 2] == '\n') {
                     parseEvents();
                     length = 0;
-                } else if (length == read.length) {
-                    read = Arrays.copyOf(read, 2 * length);
+                } else if (length == buffer.length) {
+                    buffer = Arrays.copyOf(buffer, 2 * length);
                 }
             }
         } catch (IOException closed) {
@@ -57,16 +56,16 @@ final class ParsingCaller extends Caller {
     }
 
     private void parseEvents() {
-        for (int at = 0; at < length; at++) {
-            if (read[at] == '{') {
-                at += parse(at);
+        for (int offset = 0; offset < length; offset++) {
+            if (buffer[offset] == '{') {
+                offset += parse(offset);
             }
         }
     }
 
     /** Parses the JSON object at {@code start} and returns its length. */
     private int parse(int start) {
-        try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), read, start, length - start)) {
+        try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), buffer, start, length - start)) {
             long revision = 0;
             int depth = 0;
             do {
@@ -80,7 +79,7 @@ final class ParsingCaller extends Caller {
                     revision = json.getLongValue();
                 }
             } while (depth > 0);
-            heard(revision);
+            onDelivery(revision);
             return (int) json.currentLocation().getByteOffset();
         }
     }

@@ -24,8 +24,8 @@ final class PlanningCaller extends Caller implements InstrumentationListener {
 
     @Override
     public void onPlanCompiled(PlanCompiledEvent event) {
-        if (event.revision() > newest()) {
-            heard(event.revision());
+        if (event.revision() > latestRevision()) {
+            onDelivery(event.revision());
         }
     }
 

@@ -37,36 +37,36 @@ final class Propagation implements Experiment {
                 .ttl(Duration.ofMinutes(10))
                 .start()) {
             Deliveries deliveries = new Deliveries(registry, progress);
-            Round both = deliveries.measure(CLIENTS, CLIENTS, WARM_UP_SECONDS, MAX_ROUNDS);
-            int half = clientsOfHalfTheMachine(both);
-            Round atHalf = deliveries.measure(0, half, WARM_UP_SECONDS, MAX_ROUNDS);
-            Cost floor = both.floor();
-            Cost sdk = both.sdk();
+            Round mixedRound = deliveries.measure(CLIENTS, CLIENTS, WARM_UP_SECONDS, MAX_ROUNDS);
+            int halfLoadClients = clientsForHalfLoad(mixedRound);
+            Round halfLoadRound = deliveries.measure(0, halfLoadClients, WARM_UP_SECONDS, MAX_ROUNDS);
+            Cost baseline = mixedRound.baseline();
+            Cost sdk = mixedRound.sdk();
             return List.of(
-                    reported("parsing only, CPU per delivery", floor.micros(), "µs"),
+                    reported("parsing only, CPU per delivery", baseline.micros(), "µs"),
                     reported("change to plan, CPU per delivery", sdk.micros(), "µs")
-                            .over(floor.micros()),
-                    reported("parsing only, allocated per delivery", floor.bytes(), "B"),
+                            .withBaseline(baseline.micros()),
+                    reported("parsing only, allocated per delivery", baseline.bytes(), "B"),
                     reported("change to plan, allocated per delivery", sdk.bytes(), "B"),
-                    reported("registry, CPU per delivery", both.registryMicros(), "µs"),
-                    reported("parsing only, p50", floor.samples().millis(0.5), "ms"),
-                    reported("parsing only, p99", floor.samples().millis(0.99), "ms"),
+                    reported("registry, CPU per delivery", mixedRound.registryMicros(), "µs"),
+                    reported("parsing only, p50", baseline.samples().millis(0.5), "ms"),
+                    reported("parsing only, p99", baseline.samples().millis(0.99), "ms"),
                     reported("change to plan, p50", sdk.samples().millis(0.5), "ms"),
                     atMost(MAX_P99_MILLIS, "change to plan, p99", sdk.samples().millis(0.99), "ms"),
                     reported("change to plan, p99.9", sdk.samples().millis(0.999), "ms"),
-                    reported("parse-only clients that use 50% of the machine", half, ""),
+                    reported("parse-only clients that use 50% of the machine", halfLoadClients, ""),
                     atMost(
                             MAX_P99_MILLIS,
                             "change to plan, p99, with that many clients",
-                            atHalf.sdk().samples().millis(0.99),
+                            halfLoadRound.sdk().samples().millis(0.99),
                             "ms"));
         }
     }
 
-    private static int clientsOfHalfTheMachine(Round round) {
+    private static int clientsForHalfLoad(Round round) {
         double cores = Runtime.getRuntime().availableProcessors();
-        double perSecond =
-                cores / 2 * 1e6 / (round.registryMicros() + round.floor().micros());
-        return Math.min(MAX_CLIENTS, (int) perSecond / Deliveries.CHANGES_PER_SECOND);
+        double deliveriesPerSecond =
+                cores / 2 * 1e6 / (round.registryMicros() + round.baseline().micros());
+        return Math.min(MAX_CLIENTS, (int) deliveriesPerSecond / Deliveries.CHANGES_PER_SECOND);
     }
 }

@@ -44,23 +44,23 @@ final class SpringClients implements Experiment {
      * The number of warm-up calls per caller. 2,000 calls would be too few, because the JIT compiler still uses a third
      * of the CPU time at that point.
      */
-    private static final int WARM_UP = 7_000;
+    private static final int WARM_UP_CALLS = 7_000;
     /**
      * The number of calls per caller in each measurement. With only 1,000 calls, a single garbage collection would
      * distort the result.
      */
-    private static final int TURN = 4_000;
+    private static final int CALLS_PER_TURN = 4_000;
 
     /** The number of calls per caller in the measurement with a slow instance. */
-    private static final int SLOW_TURN = 100;
+    private static final int CALLS_PER_SLOW_TURN = 100;
 
     private static final Duration LATENCY = Duration.ofMillis(10);
-    private static final Duration SLOW = Duration.ofMillis(100);
+    private static final Duration SLOW_LATENCY = Duration.ofMillis(100);
 
     private final TimeSource time = TimeSource.system();
     private final OkHttpClient http =
             new OkHttpClient.Builder().readTimeout(Duration.ofMinutes(10)).build();
-    private final Map<Way, Calls> made = new HashMap<>();
+    private final Map<Setup, Calls> measurements = new HashMap<>();
 
     private enum Balancer {
         SPRING,
@@ -77,10 +77,10 @@ final class SpringClients implements Experiment {
         FEIGN("Feign"),
         GATEWAY("gateway");
 
-        private final String text;
+        private final String label;
 
-        Client(String text) {
-            this.text = text;
+        Client(String label) {
+            this.label = label;
         }
     }
 
@@ -89,7 +89,7 @@ final class SpringClients implements Experiment {
      *
      * @param slow whether one instance takes 100 ms to respond, and the other instances take 10 ms
      */
-    private record Way(Client client, Balancer balancer, boolean slow) {}
+    private record Setup(Client client, Balancer balancer, boolean slow) {}
 
     /**
      * The measurements of several turns.
@@ -120,19 +120,23 @@ final class SpringClients implements Experiment {
                         .respond(200, "ok")
                         .start()) {
             for (int pair = 1; pair <= PAIRS; pair++) {
-                try (SpringProcess spring = start(folder.path(), withoutRollcall(users));
+                try (SpringProcess spring = start(folder.path(), springCloudOptions(users));
                         SpringProcess rollcall =
                                 start(folder.path(), List.of("--rollcall.registry=" + registry.uri()))) {
                     List<SpringProcess> applications = List.of(spring, rollcall);
                     for (int turn = 0; turn <= TURNS; turn++) {
-                        turn(applications, turn == 0 ? WARM_UP : TURN, turn > 0 ? made : new HashMap<>(), false);
+                        runTurn(
+                                applications,
+                                turn == 0 ? WARM_UP_CALLS : CALLS_PER_TURN,
+                                turn > 0 ? measurements : new HashMap<>(),
+                                false);
                     }
                     progress.accept("clients: processes " + pair + " of " + PAIRS);
                     if (pair == PAIRS) {
                         for (int i = 0; i < INSTANCES; i++) {
-                            users.instance(i).latency(i == 0 ? SLOW : LATENCY);
+                            users.instance(i).latency(i == 0 ? SLOW_LATENCY : LATENCY);
                         }
-                        turn(applications, SLOW_TURN, made, true);
+                        runTurn(applications, CALLS_PER_SLOW_TURN, measurements, true);
                     }
                 }
             }
@@ -143,7 +147,7 @@ final class SpringClients implements Experiment {
         return Stream.of(Client.values()).flatMap(this::figures).toList();
     }
 
-    private static List<String> withoutRollcall(Upstream users) {
+    private static List<String> springCloudOptions(Upstream users) {
         List<String> options = new ArrayList<>(List.of("--rollcall.enabled=false"));
         for (int i = 0; i < INSTANCES; i++) {
             options.add("--spring.cloud.discovery.client.simple.instances.user-service[" + i + "].uri="
@@ -153,30 +157,30 @@ final class SpringClients implements Experiment {
     }
 
     private static SpringProcess start(Path folder, List<String> options) throws IOException {
-        List<String> all = new ArrayList<>(options);
-        all.add("--eureka.client.enabled=false");
-        return SpringProcess.start(folder, SpringProcess.GATEWAY, all);
+        List<String> arguments = new ArrayList<>(options);
+        arguments.add("--eureka.client.enabled=false");
+        return SpringProcess.start(folder, SpringProcess.GATEWAY_JAR, arguments);
     }
 
     /** Runs each HTTP client with Spring Cloud LoadBalancer, and then with Rollcall. */
-    private void turn(List<SpringProcess> applications, int count, Map<Way, Calls> calls, boolean slow)
+    private void runTurn(List<SpringProcess> applications, int count, Map<Setup, Calls> calls, boolean slow)
             throws Exception {
         for (Client client : Client.values()) {
             for (Balancer balancer : Balancer.values()) {
-                call(
+                measureCalls(
                         applications.get(balancer.ordinal()),
                         client == Client.BUILT_IN && balancer == Balancer.SPRING ? Client.REST_CLIENT : client,
                         count,
-                        calls.computeIfAbsent(new Way(client, balancer, slow), any -> new Calls()));
+                        calls.computeIfAbsent(new Setup(client, balancer, slow), setup -> new Calls()));
             }
         }
     }
 
-    private void call(SpringProcess application, Client client, int count, Calls calls) throws Exception {
+    private void measureCalls(SpringProcess application, Client client, int count, Calls calls) throws Exception {
         String url = "http://127.0.0.1:" + application.awaitPort();
         Samples latencies = new Samples();
-        Consumption before = Consumption.soFar();
-        Duration cpu = application.cpu();
+        Consumption initialUsage = Consumption.snapshot();
+        Duration initialCpu = application.cpuTime();
         Workers.run(CALLERS, caller -> {
             if (client == Client.GATEWAY) {
                 for (int i = 0; i < count; i++) {
@@ -185,15 +189,15 @@ final class SpringClients implements Experiment {
                     latencies.add(time.nanoTime() - start);
                 }
             } else {
-                String nanos = get(url + "/calls/" + client.text + "?count=" + count);
-                LongStream.of(JsonMapper.shared().readValue(nanos, long[].class))
+                String latenciesJson = get(url + "/calls/" + client.label + "?count=" + count);
+                LongStream.of(JsonMapper.shared().readValue(latenciesJson, long[].class))
                         .forEach(latencies::add);
             }
         });
-        int all = latencies.count();
-        calls.cpu.add(application.cpu().minus(cpu).toNanos() / all);
-        calls.instancesCpu.add(Consumption.soFar().since(before).nanos(Owner.REGISTRY) / all);
-        calls.means.add(latencies.sum() / all);
+        int callCount = latencies.count();
+        calls.cpu.add(application.cpuTime().minus(initialCpu).toNanos() / callCount);
+        calls.instancesCpu.add(Consumption.snapshot().since(initialUsage).nanos(Owner.REGISTRY) / callCount);
+        calls.means.add(latencies.sum() / callCount);
         calls.latencies.add(latencies);
     }
 
@@ -209,28 +213,28 @@ final class SpringClients implements Experiment {
     }
 
     private Stream<MeasuredValue> figures(Client client) {
-        Calls spring = made(client, Balancer.SPRING, false);
-        Calls rollcall = made(client, Balancer.ROLLCALL, false);
-        MeasuredValue perSecond = reported(client.text + ", calls per second", rollcall.perSecond(), "")
-                .over(spring.perSecond());
-        Calls springSlow = made(client, Balancer.SPRING, true);
-        Calls rollcallSlow = made(client, Balancer.ROLLCALL, true);
+        Calls spring = measurementsOf(client, Balancer.SPRING, false);
+        Calls rollcall = measurementsOf(client, Balancer.ROLLCALL, false);
+        MeasuredValue throughput = reported(client.label + ", calls per second", rollcall.perSecond(), "")
+                .withBaseline(spring.perSecond());
+        Calls springSlow = measurementsOf(client, Balancer.SPRING, true);
+        Calls rollcallSlow = measurementsOf(client, Balancer.ROLLCALL, true);
         return Stream.of(
-                reported(client.text + ", CPU time per call", rollcall.cpu.micros(0.5), "µs")
-                        .over(spring.cpu.micros(0.5))
+                reported(client.label + ", CPU time per call", rollcall.cpu.micros(0.5), "µs")
+                        .withBaseline(spring.cpu.micros(0.5))
                         .atMost(1.05),
-                reported(client.text + ", CPU time of the instance", rollcall.instancesCpu.micros(0.5), "µs")
-                        .over(spring.instancesCpu.micros(0.5)),
-                client == Client.GATEWAY ? perSecond.atLeast(0.95) : perSecond,
-                reported(client.text + ", one of 3 is slow: calls per second", rollcallSlow.perSecond(), "")
-                        .over(springSlow.perSecond())
+                reported(client.label + ", CPU time of the instance", rollcall.instancesCpu.micros(0.5), "µs")
+                        .withBaseline(spring.instancesCpu.micros(0.5)),
+                client == Client.GATEWAY ? throughput.atLeast(0.95) : throughput,
+                reported(client.label + ", one of 3 is slow: calls per second", rollcallSlow.perSecond(), "")
+                        .withBaseline(springSlow.perSecond())
                         .atLeast(1.8),
-                reported(client.text + ", one of 3 is slow: p90", rollcallSlow.latencies.millis(0.9), "ms")
-                        .over(springSlow.latencies.millis(0.9))
+                reported(client.label + ", one of 3 is slow: p90", rollcallSlow.latencies.millis(0.9), "ms")
+                        .withBaseline(springSlow.latencies.millis(0.9))
                         .atMost(0.33));
     }
 
-    private Calls made(Client client, Balancer balancer, boolean slow) {
-        return made.getOrDefault(new Way(client, balancer, slow), new Calls());
+    private Calls measurementsOf(Client client, Balancer balancer, boolean slow) {
+        return measurements.getOrDefault(new Setup(client, balancer, slow), new Calls());
     }
 }

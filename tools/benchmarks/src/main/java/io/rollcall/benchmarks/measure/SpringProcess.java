@@ -20,11 +20,11 @@ record SpringProcess(Process process, Path log) implements AutoCloseable {
     /**
      * A gateway application that forwards {@code /users/…} to user-service, and can also call that service directly.
      */
-    static final String GATEWAY = "tests/spring-apps/boot-4.1-gateway/target/app.jar";
+    static final String GATEWAY_JAR = "tests/spring-apps/boot-4.1-gateway/target/app.jar";
 
-    private static final Pattern PORT = Pattern.compile("(?:Tomcat|Netty) started on port (\\d+)");
+    private static final Pattern PORT_LINE = Pattern.compile("(?:Tomcat|Netty) started on port (\\d+)");
     /** Matches Spring Boot's startup log message. */
-    private static final Pattern STARTED = Pattern.compile("Started \\S+ in ([0-9.]+) seconds");
+    private static final Pattern STARTED_LINE = Pattern.compile("Started \\S+ in ([0-9.]+) seconds");
 
     static SpringProcess start(List<String> command, Path log) throws IOException {
         Process process = new ProcessBuilder(command)
@@ -47,30 +47,30 @@ record SpringProcess(Process process, Path log) implements AutoCloseable {
 
     /** Waits for the application to start, and returns the startup time in seconds that Spring Boot logs. */
     double awaitStart() throws IOException, InterruptedException {
-        return Double.parseDouble(awaitLine(STARTED));
+        return Double.parseDouble(awaitLine(STARTED_LINE));
     }
 
     /** Waits until the server is listening, and returns its port. */
     int awaitPort() throws IOException, InterruptedException {
-        return Integer.parseInt(awaitLine(PORT));
+        return Integer.parseInt(awaitLine(PORT_LINE));
     }
 
     /** Returns the CPU time that the process has used so far. */
-    Duration cpu() {
+    Duration cpuTime() {
         return process.info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
-    private String awaitLine(Pattern wanted) throws IOException, InterruptedException {
+    private String awaitLine(Pattern pattern) throws IOException, InterruptedException {
         while (true) {
             boolean alive = process.isAlive();
-            Matcher found = wanted.matcher(Files.readString(log));
-            if (found.find()) {
-                return found.group(1);
+            Matcher matcher = pattern.matcher(Files.readString(log));
+            if (matcher.find()) {
+                return matcher.group(1);
             }
             if (!alive) {
                 throw new IllegalStateException("The application did not start. It printed:\n" + Files.readString(log));
             }
-            Delay.of(Duration.ofMillis(5));
+            Delay.sleep(Duration.ofMillis(5));
         }
     }
 

@@ -26,10 +26,10 @@ interface Caller extends AutoCloseable {
      * Returns a Rollcall caller, followed by one plain OkHttp caller for each of the other load balancers in this
      * build.
      */
-    static List<Caller> all(List<Integer> ports) {
+    static List<Caller> createAll(List<Integer> ports) {
         List<Caller> callers = new ArrayList<>();
         callers.add(new RollcallCaller());
-        Picker.all().forEach((name, picker) -> callers.add(new PickingCaller(name, picker)));
+        Picker.createAll().forEach((name, picker) -> callers.add(new PickingCaller(name, picker)));
         callers.forEach(caller -> caller.update(ports));
         return callers;
     }

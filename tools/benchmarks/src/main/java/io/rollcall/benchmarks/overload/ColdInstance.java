@@ -18,44 +18,44 @@ import java.util.function.Consumer;
 final class ColdInstance implements Experiment {
     private static final int INSTANCES = 3;
     private static final int JOINS = 5;
-    private static final Duration TURN = Duration.ofSeconds(4);
-    private static final double PER_SECOND = 0.6 * INSTANCES * Instance.CAPACITY;
-    private static final double SLOWER = 1.25;
+    private static final Duration TURN_DURATION = Duration.ofSeconds(4);
+    private static final double CALLS_PER_SECOND = 0.6 * INSTANCES * Instance.CAPACITY;
+    private static final double MAX_P99_RATIO = 1.25;
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
-        try (Fleet fleet = Fleet.warm(INSTANCES, Work.measured());
+        try (Fleet fleet = Fleet.startAndWarmUp(INSTANCES, Work.calibrate());
                 Caller rollcall = new RollcallCaller();
-                Caller plain = new PickingCaller("OkHttp, round robin", new Picker.RoundRobin())) {
-            List<MeasuredValue> ofRollcall = new ArrayList<>();
-            List<MeasuredValue> ofPlain = new ArrayList<>();
+                Caller plainCaller = new PickingCaller("OkHttp, round robin", new Picker.RoundRobin())) {
+            List<MeasuredValue> rollcallResults = new ArrayList<>();
+            List<MeasuredValue> plainResults = new ArrayList<>();
             for (int join = 1; join <= JOINS; join++) {
-                ofRollcall.add(join(rollcall, fleet));
-                ofPlain.add(join(plain, fleet));
+                rollcallResults.add(measureJoin(rollcall, fleet));
+                plainResults.add(measureJoin(plainCaller, fleet));
                 progress.accept("cold: " + join + " of " + JOINS);
             }
-            return List.of(median(ofRollcall).atMost(SLOWER), median(ofPlain));
+            return List.of(median(rollcallResults).atMost(MAX_P99_RATIO), median(plainResults));
         }
     }
 
-    private static MeasuredValue join(Caller caller, Fleet fleet) throws Exception {
-        Traffic traffic = new Traffic(PER_SECOND, TURN);
+    private static MeasuredValue measureJoin(Caller caller, Fleet fleet) throws Exception {
+        Traffic traffic = new Traffic(CALLS_PER_SECOND, TURN_DURATION);
         Traffic.Outcome before = new Traffic.Outcome();
         Traffic.Outcome after = new Traffic.Outcome();
-        try (ServerProcess newcomer = fleet.another()) {
+        try (ServerProcess coldInstance = fleet.startInstance()) {
             List<Integer> ports = new ArrayList<>(fleet.ports());
             caller.update(ports);
-            traffic.run(() -> caller.call(Instance.SHEDDING), before);
-            ports.add(newcomer.port());
+            traffic.run(() -> caller.call(Instance.SHEDDING_PATH), before);
+            ports.add(coldInstance.port());
             caller.update(ports);
-            traffic.run(() -> caller.call(Instance.SHEDDING), after);
+            traffic.run(() -> caller.call(Instance.SHEDDING_PATH), after);
             caller.update(fleet.ports());
         }
         return reported(
                         "p99 after a cold instance joined: " + caller.name(),
-                        after.served().millis(0.99),
+                        after.successLatencies().millis(0.99),
                         "ms")
-                .over(before.served().millis(0.99));
+                .withBaseline(before.successLatencies().millis(0.99));
     }
 
     private static MeasuredValue median(List<MeasuredValue> values) {

@@ -11,7 +11,7 @@ record Counts(long first, long second) {
     /** The endpoint that returns the counters. */
     static final String PATH = "/counts";
 
-    static Counts of(int port) throws IOException {
+    static Counts fetch(int port) throws IOException {
         try (InputStream response =
                 URI.create("http://127.0.0.1:" + port + PATH).toURL().openStream()) {
             String[] numbers = new String(response.readAllBytes(), US_ASCII).split(" ", 2);

@@ -25,7 +25,7 @@ final class Fleet implements AutoCloseable {
      *
      * @param work the CPU work for each call
      */
-    static Fleet warm(int instances, Work work) throws Exception {
+    static Fleet startAndWarmUp(int instances, Work work) throws Exception {
         Fleet fleet = new Fleet(work);
         try (Caller caller = new PickingCaller("warm-up", new Picker.RoundRobin())) {
             for (int i = 0; i < instances; i++) {
@@ -33,7 +33,7 @@ final class Fleet implements AutoCloseable {
             }
             caller.update(fleet.ports());
             new Traffic(WARM_UP_LOAD * instances * Instance.CAPACITY, WARM_UP)
-                    .run(() -> caller.call(Instance.SHEDDING), new Traffic.Outcome());
+                    .run(() -> caller.call(Instance.SHEDDING_PATH), new Traffic.Outcome());
             return fleet;
         } catch (Exception e) {
             fleet.close();
@@ -43,23 +43,23 @@ final class Fleet implements AutoCloseable {
 
     /** Returns the typical CPU time of a call, in milliseconds. */
     double workMillis() throws IOException {
-        return Counts.of(ports().get(0)).second() / 1e6;
+        return Counts.fetch(ports().get(0)).second() / 1e6;
     }
 
     /** Starts an additional instance, which the caller must close. */
-    ServerProcess another() throws IOException {
+    ServerProcess startInstance() throws IOException {
         return ServerProcess.start(Instance.class, work.documents(), false);
     }
 
     /** Adds an instance to the fleet and returns its port. */
-    int add() throws IOException {
-        processes.add(another());
+    int addInstance() throws IOException {
+        processes.add(startInstance());
         return processes.get(processes.size() - 1).port();
     }
 
     void kill(Collection<Integer> ports) {
-        processes.stream().filter(one -> ports.contains(one.port())).forEach(ServerProcess::close);
-        processes.removeIf(one -> ports.contains(one.port()));
+        processes.stream().filter(process -> ports.contains(process.port())).forEach(ServerProcess::close);
+        processes.removeIf(process -> ports.contains(process.port()));
     }
 
     List<Integer> ports() {

@@ -21,79 +21,86 @@ import java.util.function.Consumer;
 final class FullFleet implements Experiment {
     private static final int INSTANCES = 3;
     private static final int ROUNDS = 3;
-    private static final Duration TURN = Duration.ofSeconds(3);
-    private static final double SERVED = 95;
-    private static final double SLOWER = 2;
+    private static final Duration TURN_DURATION = Duration.ofSeconds(3);
+    private static final double MIN_SERVED_PERCENT = 95;
+    private static final double MAX_P99_RATIO = 2;
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
-        try (Fleet fleet = Fleet.warm(INSTANCES, Work.measured())) {
-            double capacity = capacity(fleet);
+        try (Fleet fleet = Fleet.startAndWarmUp(INSTANCES, Work.calibrate())) {
+            double capacity = measureCapacity(fleet);
             progress.accept("full: capacity measured");
             List<MeasuredValue> values = new ArrayList<>();
             values.add(atLeast(1, "capacity", capacity, "/s"));
-            List<Seen> all = Caller.all(fleet.ports()).stream().map(Seen::new).toList();
-            Caller plain = all.get(1).caller;
-            Traffic.Outcome mixed = new Traffic.Outcome();
-            new Traffic(300, TURN.multipliedBy(ROUNDS)).run(() -> plain.call(Instance.MIXED), mixed);
-            values.add(atMost(1, "rejected with mixed work and no overload", 100 * mixed.refused(), "%"));
+            List<CallerResult> results = Caller.createAll(fleet.ports()).stream()
+                    .map(CallerResult::new)
+                    .toList();
+            Caller plainCaller = results.get(1).caller;
+            Traffic.Outcome mixedOutcome = new Traffic.Outcome();
+            new Traffic(300, TURN_DURATION.multipliedBy(ROUNDS))
+                    .run(() -> plainCaller.call(Instance.MIXED_PATH), mixedOutcome);
+            values.add(atMost(1, "rejected with mixed work and no overload", 100 * mixedOutcome.rejectedShare(), "%"));
             new Traffic(
                             2 * capacity,
-                            TURN.multipliedBy(2)) // Give the instances time to adjust their concurrency limits.
-                    .run(() -> plain.call(Instance.SHEDDING), new Traffic.Outcome());
+                            TURN_DURATION.multipliedBy(
+                                    2)) // Give the instances time to adjust their concurrency limits.
+                    .run(() -> plainCaller.call(Instance.SHEDDING_PATH), new Traffic.Outcome());
             for (int round = 1; round <= ROUNDS; round++) {
-                for (Seen seen : all) {
-                    new Traffic(0.8 * capacity, TURN).run(() -> seen.caller.call(Instance.SHEDDING), seen.below);
-                    new Traffic(2 * capacity, TURN).run(() -> seen.caller.call(Instance.SHEDDING), seen.above);
+                for (CallerResult result : results) {
+                    new Traffic(0.8 * capacity, TURN_DURATION)
+                            .run(() -> result.caller.call(Instance.SHEDDING_PATH), result.normalLoad);
+                    new Traffic(2 * capacity, TURN_DURATION)
+                            .run(() -> result.caller.call(Instance.SHEDDING_PATH), result.overload);
                 }
                 progress.accept("full: round " + round + " of " + ROUNDS);
             }
-            for (Seen seen : all) {
-                values.addAll(seen.values(capacity));
+            for (CallerResult result : results) {
+                values.addAll(result.values(capacity));
             }
-            Traffic.Outcome waiting = new Traffic.Outcome();
-            new Traffic(2 * capacity, TURN.multipliedBy(2)).run(() -> plain.call(Instance.WAITING), waiting);
+            Traffic.Outcome queueingOutcome = new Traffic.Outcome();
+            new Traffic(2 * capacity, TURN_DURATION.multipliedBy(2))
+                    .run(() -> plainCaller.call(Instance.QUEUEING_PATH), queueingOutcome);
             values.add(reported(
-                    "served at 2 × capacity, without shedding: " + plain.name(),
-                    100 * waiting.perSecond(TURN.multipliedBy(2)) / capacity,
+                    "served at 2 × capacity, without shedding: " + plainCaller.name(),
+                    100 * queueingOutcome.perSecond(TURN_DURATION.multipliedBy(2)) / capacity,
                     "%"));
-            all.forEach(seen -> seen.caller.close());
+            results.forEach(result -> result.caller.close());
             return values;
         }
     }
 
     /** Returns the total requests per second that the instances serve when they are saturated. */
-    private static double capacity(Fleet fleet) throws Exception {
+    private static double measureCapacity(Fleet fleet) throws Exception {
         TimeSource time = TimeSource.system();
         AtomicInteger calls = new AtomicInteger();
-        long begin = time.nanoTime();
+        long startNanos = time.nanoTime();
         try (Caller caller = new PickingCaller("capacity", new Picker.RoundRobin())) {
             caller.update(fleet.ports());
             Workers.run(3 * INSTANCES * Instance.WORKERS, worker -> {
-                while (time.nanoTime() - begin < TURN.toNanos()) {
-                    calls.addAndGet(Traffic.status(() -> caller.call(Instance.WAITING)) == 200 ? 1 : 0);
+                while (time.nanoTime() - startNanos < TURN_DURATION.toNanos()) {
+                    calls.addAndGet(Traffic.callForStatus(() -> caller.call(Instance.QUEUEING_PATH)) == 200 ? 1 : 0);
                 }
             });
         }
-        return calls.get() / ((time.nanoTime() - begin) / 1e9);
+        return calls.get() / ((time.nanoTime() - startNanos) / 1e9);
     }
 
-    private record Seen(Caller caller, Traffic.Outcome below, Traffic.Outcome above) {
-        Seen(Caller caller) {
+    private record CallerResult(Caller caller, Traffic.Outcome normalLoad, Traffic.Outcome overload) {
+        CallerResult(Caller caller) {
             this(caller, new Traffic.Outcome(), new Traffic.Outcome());
         }
 
         List<MeasuredValue> values(double capacity) {
-            String share = "served at 2 × capacity: " + caller.name();
-            double percent = 100 * above.perSecond(TURN.multipliedBy(ROUNDS)) / capacity;
-            MeasuredValue slower = reported(
+            String label = "served at 2 × capacity: " + caller.name();
+            double percent = 100 * overload.perSecond(TURN_DURATION.multipliedBy(ROUNDS)) / capacity;
+            MeasuredValue p99 = reported(
                             "p99 of served calls, vs. 0.8 × capacity: " + caller.name(),
-                            above.served().millis(0.99),
+                            overload.successLatencies().millis(0.99),
                             "ms")
-                    .over(below.served().millis(0.99));
+                    .withBaseline(normalLoad.successLatencies().millis(0.99));
             return caller instanceof RollcallCaller
-                    ? List.of(atLeast(SERVED, share, percent, "%"), slower.atMost(SLOWER))
-                    : List.of(reported(share, percent, "%"), slower);
+                    ? List.of(atLeast(MIN_SERVED_PERCENT, label, percent, "%"), p99.atMost(MAX_P99_RATIO))
+                    : List.of(reported(label, percent, "%"), p99);
         }
     }
 }

@@ -24,45 +24,46 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Instance {
     static final int WORKERS = 2;
-    static final int MILLIS = 40;
+    static final int SERVICE_TIME_MILLIS = 40;
     /** The number of requests per second that an instance can serve. */
-    static final double CAPACITY = 1_000.0 * WORKERS / MILLIS;
+    static final double CAPACITY = 1_000.0 * WORKERS / SERVICE_TIME_MILLIS;
 
     /** On this path, the instance sheds load and reports its load. */
-    static final String SHEDDING = "/shedding";
+    static final String SHEDDING_PATH = "/shedding";
     /**
      * The path on which an instance can simulate a rate limit. An instance that is configured to reject requests
-     * returns 429 for traffic above 20% of its capacity. In all other respects, this path works like {@link #SHEDDING}.
+     * returns 429 for traffic above 20% of its capacity. In all other respects, this path works like
+     * {@link #SHEDDING_PATH}.
      */
-    static final String LIMITED = "/limited";
+    static final String RATE_LIMITED_PATH = "/limited";
     /**
      * The path on which an instance can reject every third request with 429, if it is configured to reject requests. In
-     * all other respects, this path works like {@link #SHEDDING}.
+     * all other respects, this path works like {@link #SHEDDING_PATH}.
      */
-    static final String EVERY_THIRD = "/every-third";
+    static final String EVERY_THIRD_PATH = "/every-third";
     /**
      * On this path, load shedding is enabled but the instance is not overloaded. Two of three requests wait for a
      * simulated dependency.
      */
-    static final String MIXED = "/mixed";
+    static final String MIXED_PATH = "/mixed";
     /** On this path, the instance accepts and queues all requests. */
-    static final String WAITING = "/waiting";
+    static final String QUEUEING_PATH = "/waiting";
 
     private static final int TOO_MANY_REQUESTS = 429;
-    private static final double ACCEPTED = CAPACITY / 5;
+    private static final double RATE_LIMIT = CAPACITY / 5;
 
     private final TimeSource time = TimeSource.system();
     private final LoadShedder shedder = new LoadShedder();
-    private final Samples spent = new Samples();
-    private final AtomicInteger received = new AtomicInteger();
+    private final Samples cpuTimes = new Samples();
+    private final AtomicInteger requestCount = new AtomicInteger();
     private final Work work;
-    private final boolean refuses;
-    private long secondBegan = time.nanoTime();
-    private int inSecond;
+    private final boolean rejectsRequests;
+    private long windowStartNanos = time.nanoTime();
+    private int requestsInWindow;
 
-    private Instance(Work work, boolean refuses) {
+    private Instance(Work work, boolean rejectsRequests) {
         this.work = work;
-        this.refuses = refuses;
+        this.rejectsRequests = rejectsRequests;
     }
 
     /**
@@ -76,20 +77,20 @@ final class Instance {
     private void handle(HttpServerExchange exchange) {
         String path = exchange.getRequestPath();
         if (path.equals(Counts.PATH)) {
-            Counts counts = new Counts(received.get(), spent.count() == 0 ? 0 : spent.percentile(0.5));
+            Counts counts = new Counts(requestCount.get(), cpuTimes.count() == 0 ? 0 : cpuTimes.percentile(0.5));
             exchange.getResponseSender().send(counts.toString());
             return;
         }
-        int count = received.incrementAndGet();
-        if (refuses && isRefused(path, count)) {
+        int count = requestCount.incrementAndGet();
+        if (rejectsRequests && shouldReject(path, count)) {
             exchange.setStatusCode(TOO_MANY_REQUESTS).endExchange();
-        } else if (path.equals(WAITING) || isAdmitted(exchange)) {
-            if (path.equals(MIXED)) {
-                Runnable end = () -> exchange.getResponseSender().send("done");
+        } else if (path.equals(QUEUEING_PATH) || tryAdmit(exchange)) {
+            if (path.equals(MIXED_PATH)) {
+                Runnable sendResponse = () -> exchange.getResponseSender().send("done");
                 exchange.dispatch(
                         SameThreadExecutor.INSTANCE,
                         () -> exchange.getIoThread()
-                                .executeAfter(end, count % 3 == 0 ? 0 : 500, TimeUnit.MILLISECONDS));
+                                .executeAfter(sendResponse, count % 3 == 0 ? 0 : 500, TimeUnit.MILLISECONDS));
             } else {
                 exchange.dispatch(this::serve);
             }
@@ -97,28 +98,28 @@ final class Instance {
     }
 
     /** Returns whether to reject a request. Only the reader thread calls this method. */
-    private boolean isRefused(String path, int count) {
-        if (path.equals(EVERY_THIRD)) {
+    private boolean shouldReject(String path, int count) {
+        if (path.equals(EVERY_THIRD_PATH)) {
             return count % 3 == 0;
         }
         long now = time.nanoTime();
-        if (now - secondBegan >= TimeUnit.SECONDS.toNanos(1)) {
-            secondBegan = now;
-            inSecond = 0;
+        if (now - windowStartNanos >= TimeUnit.SECONDS.toNanos(1)) {
+            windowStartNanos = now;
+            requestsInWindow = 0;
         }
-        return path.equals(LIMITED) && ++inSecond > ACCEPTED;
+        return path.equals(RATE_LIMITED_PATH) && ++requestsInWindow > RATE_LIMIT;
     }
 
-    private boolean isAdmitted(HttpServerExchange exchange) {
-        Optional<LoadShedder.Admitted> admitted = shedder.admit(exchange.getRequestHeaders()::getFirst);
-        if (admitted.isEmpty()) {
+    private boolean tryAdmit(HttpServerExchange exchange) {
+        Optional<LoadShedder.Admitted> admission = shedder.admit(exchange.getRequestHeaders()::getFirst);
+        if (admission.isEmpty()) {
             LoadShedder.setRejectionHeaders(
                     (name, value) -> exchange.getResponseHeaders().put(new HttpString(name), value));
             exchange.setStatusCode(503).endExchange();
             return false;
         }
-        exchange.addExchangeCompleteListener((completed, next) -> {
-            admitted.get().end(completed.getStatusCode());
+        exchange.addExchangeCompleteListener((completedExchange, next) -> {
+            admission.get().end(completedExchange.getStatusCode());
             next.proceed();
         });
         return true;
@@ -126,12 +127,14 @@ final class Instance {
 
     private void serve(HttpServerExchange exchange) {
         long start = time.nanoTime();
-        Spent before = Spent.now();
+        Spent initialUsage = Spent.now();
         work.run();
-        spent.add(Spent.now().since(before).cpuNanos());
-        long end = start + TimeUnit.MILLISECONDS.toNanos(MILLIS);
-        for (long left = end - time.nanoTime(); left > 0; left = end - time.nanoTime()) {
-            LockSupport.parkNanos(left);
+        cpuTimes.add(Spent.now().since(initialUsage).cpuNanos());
+        long endNanos = start + TimeUnit.MILLISECONDS.toNanos(SERVICE_TIME_MILLIS);
+        for (long remainingNanos = endNanos - time.nanoTime();
+                remainingNanos > 0;
+                remainingNanos = endNanos - time.nanoTime()) {
+            LockSupport.parkNanos(remainingNanos);
         }
         String report = shedder.report();
         if (report != null) {

@@ -24,43 +24,43 @@ import java.util.function.Consumer;
  */
 final class LostZone implements Experiment {
     private static final List<String> ZONES = List.of("a", "b", "c");
-    private static final int IN_ZONE = 3;
-    private static final int INSTANCES = IN_ZONE * ZONES.size();
+    private static final int INSTANCES_PER_ZONE = 3;
+    private static final int INSTANCES = INSTANCES_PER_ZONE * ZONES.size();
     private static final int ROUNDS = 3;
-    private static final Duration TURN = Duration.ofSeconds(5);
+    private static final Duration TURN_DURATION = Duration.ofSeconds(5);
     /**
      * How long an overloaded instance needs to work through its queue. The queue still contains requests whose callers
      * have already timed out.
      */
-    private static final Duration BACKLOG = Duration.ofSeconds(3);
+    private static final Duration QUEUE_DRAIN_TIME = Duration.ofSeconds(3);
 
-    private static final double PER_SECOND = 0.4 * INSTANCES * Instance.CAPACITY;
+    private static final double CALLS_PER_SECOND = 0.4 * INSTANCES * Instance.CAPACITY;
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
-        Traffic traffic = new Traffic(PER_SECOND, TURN);
+        Traffic traffic = new Traffic(CALLS_PER_SECOND, TURN_DURATION);
         Map<Integer, String> zones = new ConcurrentHashMap<>();
-        try (Fleet fleet = Fleet.warm(INSTANCES, new Work(0))) {
+        try (Fleet fleet = Fleet.startAndWarmUp(INSTANCES, new Work(0))) {
             List<Integer> ports = fleet.ports();
-            ports.forEach(port -> zones.put(port, ZONES.get(ports.indexOf(port) / IN_ZONE)));
-            List<Callers> all = Callers.all(zones);
-            Callers rollcall = all.get(0);
+            ports.forEach(port -> zones.put(port, ZONES.get(ports.indexOf(port) / INSTANCES_PER_ZONE)));
+            List<Callers> groups = Callers.createAll(zones);
+            Callers rollcall = groups.get(0);
             rollcall.update(ports);
             traffic.run(rollcall.calls(), outcomes());
             List<MeasuredValue> values = new ArrayList<>();
-            values.add(atLeast(95, "bytes that stay in their zone", rollcall.percentThatStays(), "%"));
-            fleet.kill(ports.subList(1, IN_ZONE));
-            all.forEach(callers -> callers.update(fleet.ports()));
+            values.add(atLeast(95, "bytes that stay in their zone", rollcall.localBytesPercent(), "%"));
+            fleet.kill(ports.subList(1, INSTANCES_PER_ZONE));
+            groups.forEach(callers -> callers.update(fleet.ports()));
             for (int round = 1; round <= ROUNDS; round++) {
-                for (Callers callers : all) {
+                for (Callers callers : groups) {
                     traffic.run(callers.calls(), callers.outcomes);
-                    Delay.of(BACKLOG);
+                    Delay.sleep(QUEUE_DRAIN_TIME);
                 }
                 progress.accept("zones: round " + round + " of " + ROUNDS);
             }
-            all.forEach(callers -> values.addAll(callers.values()));
-            values.addAll(emptied(fleet, rollcall, traffic, zones));
-            all.forEach(Callers::close);
+            groups.forEach(callers -> values.addAll(callers.values()));
+            values.addAll(measureEmptyZone(fleet, rollcall, traffic, zones));
+            groups.forEach(Callers::close);
             return values;
         }
     }
@@ -69,34 +69,34 @@ final class LostZone implements Experiment {
      * Kills the first zone's last instance under load, and deregisters the instance after a delay. Then adds three new
      * instances to the zone.
      */
-    private static List<MeasuredValue> emptied(
+    private static List<MeasuredValue> measureEmptyZone(
             Fleet fleet, Callers rollcall, Traffic traffic, Map<Integer, String> zones) throws Exception {
-        List<Traffic.Outcome> empty = outcomes();
-        Future<?> calls = Traffic.THREADS.submit(() -> {
-            traffic.run(rollcall.calls(), empty);
+        List<Traffic.Outcome> outageOutcomes = outcomes();
+        Future<?> calls = Traffic.EXECUTOR.submit(() -> {
+            traffic.run(rollcall.calls(), outageOutcomes);
             return null;
         });
         fleet.kill(fleet.ports().subList(0, 1));
         calls.get();
         rollcall.update(fleet.ports());
-        traffic.run(rollcall.calls(), empty);
-        List<Integer> joined = new ArrayList<>();
-        for (int i = 0; i < IN_ZONE; i++) {
-            joined.add(fleet.add());
-            zones.put(joined.get(i), ZONES.get(0));
+        traffic.run(rollcall.calls(), outageOutcomes);
+        List<Integer> newPorts = new ArrayList<>();
+        for (int i = 0; i < INSTANCES_PER_ZONE; i++) {
+            newPorts.add(fleet.addInstance());
+            zones.put(newPorts.get(i), ZONES.get(0));
         }
         rollcall.update(fleet.ports());
-        List<Traffic.Outcome> returned = outcomes();
-        traffic.run(rollcall.calls(), returned);
-        double received = 0;
-        for (int port : joined) {
-            received += Counts.of(port).first();
+        List<Traffic.Outcome> recoveryOutcomes = outcomes();
+        traffic.run(rollcall.calls(), recoveryOutcomes);
+        double receivedCalls = 0;
+        for (int port : newPorts) {
+            receivedCalls += Counts.fetch(port).first();
         }
-        Traffic.Outcome after = Traffic.Outcome.of(returned);
-        int failed = Traffic.Outcome.of(empty).failed() + after.failed();
+        Traffic.Outcome recovery = Traffic.Outcome.merge(recoveryOutcomes);
+        int failedCalls = Traffic.Outcome.merge(outageOutcomes).failures() + recovery.failures();
         return List.of(
-                atMost(0, "a zone is empty, then returns: failed calls", failed, ""),
-                atMost(34, "share of all calls after the zone returns", 100 * received / after.calls(), "%"));
+                atMost(0, "a zone is empty, then returns: failed calls", failedCalls, ""),
+                atMost(34, "share of all calls after the zone returns", 100 * receivedCalls / recovery.calls(), "%"));
     }
 
     private static List<Traffic.Outcome> outcomes() {
@@ -104,58 +104,61 @@ final class LostZone implements Experiment {
     }
 
     /** A group of callers that use the same load balancer, with one caller in each zone. */
-    private record Callers(String name, List<Caller> inZones, List<Traffic.Outcome> outcomes) {
+    private record Callers(String name, List<Caller> members, List<Traffic.Outcome> outcomes) {
         /** Returns the callers for Rollcall and for the other libraries in this build. */
-        static List<Callers> all(Map<Integer, String> zones) {
-            Map<String, List<Caller>> all = new LinkedHashMap<>();
+        static List<Callers> createAll(Map<Integer, String> zones) {
+            Map<String, List<Caller>> callersByName = new LinkedHashMap<>();
             for (String zone : ZONES) {
-                all.computeIfAbsent("Rollcall", first -> new ArrayList<>()).add(new RollcallCaller(zone, zones));
+                callersByName
+                        .computeIfAbsent("Rollcall", key -> new ArrayList<>())
+                        .add(new RollcallCaller(zone, zones));
                 ServiceLoader.load(Picker.Provider.class)
                         .forEach(provider -> provider.pickersIn(zone, zones)
-                                .forEach((name, picker) -> all.computeIfAbsent(name, first -> new ArrayList<>())
+                                .forEach((name, picker) -> callersByName
+                                        .computeIfAbsent(name, key -> new ArrayList<>())
                                         .add(new PickingCaller(name, picker))));
             }
-            return all.entrySet().stream()
-                    .map(kind -> new Callers(kind.getKey(), kind.getValue(), LostZone.outcomes()))
+            return callersByName.entrySet().stream()
+                    .map(entry -> new Callers(entry.getKey(), entry.getValue(), LostZone.outcomes()))
                     .toList();
         }
 
         void update(List<Integer> ports) {
-            inZones.forEach(caller -> caller.update(ports));
+            members.forEach(caller -> caller.update(ports));
         }
 
         List<Traffic.Call> calls() {
-            return inZones.stream()
-                    .<Traffic.Call>map(caller -> () -> caller.call(Instance.WAITING))
+            return members.stream()
+                    .<Traffic.Call>map(caller -> () -> caller.call(Instance.QUEUEING_PATH))
                     .toList();
         }
 
-        double percentThatStays() {
+        double localBytesPercent() {
             Counts bytes = new Counts(0, 0);
-            for (Caller caller : inZones) {
+            for (Caller caller : members) {
                 bytes = bytes.plus(((RollcallCaller) caller).bytes());
             }
             return 100.0 * bytes.first() / bytes.second();
         }
 
         List<MeasuredValue> values() {
-            Traffic.Outcome others = Traffic.Outcome.of(outcomes.subList(1, outcomes.size()));
-            MeasuredValue slower = reported(
+            Traffic.Outcome otherZones = Traffic.Outcome.merge(outcomes.subList(1, outcomes.size()));
+            MeasuredValue p99 = reported(
                             "p99 after losing 2 of 3 instances: " + name,
-                            outcomes.get(0).served().millis(0.99),
+                            outcomes.get(0).successLatencies().millis(0.99),
                             "ms")
-                    .over(others.served().millis(0.99));
-            boolean own = inZones.get(0) instanceof RollcallCaller;
+                    .withBaseline(otherZones.successLatencies().millis(0.99));
+            boolean isRollcall = members.get(0) instanceof RollcallCaller;
             return List.of(
-                    own ? slower.atMost(1.2) : slower,
+                    isRollcall ? p99.atMost(1.2) : p99,
                     reported(
                             "failed calls after losing 2 of 3 instances: " + name,
-                            outcomes.get(0).failed(),
+                            outcomes.get(0).failures(),
                             ""));
         }
 
         void close() {
-            inZones.forEach(Caller::close);
+            members.forEach(Caller::close);
         }
     }
 }

@@ -32,76 +32,80 @@ final class ModelFleet implements Experiment {
     private static final int SERVERS = 3;
     private static final int CONVERSATIONS = 24;
     private static final int TURNS = 10;
-    private static final int FOLLOWING = CONVERSATIONS * (TURNS - 1);
+    private static final int FOLLOW_UP_REQUESTS = CONVERSATIONS * (TURNS - 1);
     private static final int CALLERS = 5;
-    private static final int QUESTIONS = 300;
+    private static final int REQUESTS = 300;
 
     /**
      * A client of the model. If the client does not balance requests itself, {@code url} selects the server for each
      * request.
      */
-    private record Asker(String name, OkHttpClient client, IntFunction<String> url, Samples times) {
+    private record ModelClient(String name, OkHttpClient client, IntFunction<String> url, Samples latencies) {
 
-        boolean isOurs() {
+        boolean isRollcall() {
             return name.equals("Rollcall");
         }
 
-        boolean ask(int number, String messages) throws IOException {
+        boolean sendPrompt(int requestNumber, String messages) throws IOException {
             long start = System.nanoTime();
             RequestBody body = RequestBody.create(
                     "{\"model\":\"m\",\"messages\":[" + messages + "]}", MediaType.get("application/json"));
             Request request = new Request.Builder()
-                    .url(url.apply(number) + "/v1/chat/completions")
+                    .url(url.apply(requestNumber) + "/v1/chat/completions")
                     .post(body)
                     .build();
             try (Response response = client.newCall(request).execute()) {
-                times.add(System.nanoTime() - start);
+                latencies.add(System.nanoTime() - start);
                 return response.isSuccessful();
             }
         }
     }
 
-    private interface Scene {
-        List<MeasuredValue> measure(Asker asker, List<ModelServer> servers) throws Exception;
+    private interface Scenario {
+        List<MeasuredValue> measure(ModelClient client, List<ModelServer> servers) throws Exception;
     }
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
         List<MeasuredValue> values = new ArrayList<>();
-        values.addAll(all(ModelFleet::conversations, Integer.MAX_VALUE));
+        values.addAll(runWithEachClient(ModelFleet::measureConversations, Integer.MAX_VALUE));
         progress.accept("models: conversations");
-        values.addAll(all(ModelFleet::fullServers, 2));
+        values.addAll(runWithEachClient(ModelFleet::measureFullServers, 2));
         progress.accept("models: full servers");
         return values;
     }
 
-    /** Runs the experiment {@code scene} with each client. Each client gets new servers with empty caches. */
-    private static List<MeasuredValue> all(Scene scene, int places) throws Exception {
+    /** Runs the experiment {@code scenario} with each client. Each client gets new servers with empty caches. */
+    private static List<MeasuredValue> runWithEachClient(Scenario scenario, int maxConcurrency) throws Exception {
         List<MeasuredValue> values = new ArrayList<>();
         for (int kind = 0; kind < 3; kind++) {
             List<ModelServer> servers = new ArrayList<>();
             for (int i = 0; i < SERVERS; i++) {
-                servers.add(new ModelServer(places));
+                servers.add(new ModelServer(maxConcurrency));
             }
             String registry = "static:llama="
                     + String.join(
                             ",", servers.stream().map(ModelServer::address).toList());
-            try (Rollcall models = Rollcall.builder()
+            try (Rollcall modelRollcall = Rollcall.builder()
                             .registry(registry)
                             .service("llama", Models.policy())
                             .build();
-                    Rollcall usual = Rollcall.connect(registry)) {
-                Asker asker = switch (kind) {
-                    case 0 -> new Asker("Rollcall", Models.httpClient(models), i -> "http://llama", new Samples());
-                    case 1 -> new Asker("least-request", usual.httpClient(), i -> "http://llama", new Samples());
+                    Rollcall defaultRollcall = Rollcall.connect(registry)) {
+                ModelClient client = switch (kind) {
+                    case 0 ->
+                        new ModelClient(
+                                "Rollcall", Models.httpClient(modelRollcall), i -> "http://llama", new Samples());
+                    case 1 ->
+                        new ModelClient(
+                                "least-request", defaultRollcall.httpClient(), i -> "http://llama", new Samples());
                     default ->
-                        new Asker(
+                        new ModelClient(
                                 "round robin",
                                 new OkHttpClient(),
                                 i -> "http://" + servers.get(i % SERVERS).address(),
                                 new Samples());
                 };
-                values.addAll(scene.measure(asker, servers));
+                values.addAll(scenario.measure(client, servers));
             } finally {
                 servers.forEach(ModelServer::close);
             }
@@ -109,39 +113,44 @@ final class ModelFleet implements Experiment {
         return values;
     }
 
-    private static List<MeasuredValue> conversations(Asker asker, List<ModelServer> servers) throws Exception {
-        AtomicInteger number = new AtomicInteger();
-        Workers.run(CONVERSATIONS, talk -> {
-            StringBuilder messages = new StringBuilder(message("talk " + talk));
+    private static List<MeasuredValue> measureConversations(ModelClient client, List<ModelServer> servers)
+            throws Exception {
+        AtomicInteger requestNumber = new AtomicInteger();
+        Workers.run(CONVERSATIONS, conversation -> {
+            StringBuilder messages = new StringBuilder(message("talk " + conversation));
             for (int turn = 0; turn < TURNS; turn++) {
-                asker.ask(number.getAndIncrement(), messages.toString());
+                client.sendPrompt(requestNumber.getAndIncrement(), messages.toString());
                 messages.append(',').append(message("turn " + turn));
             }
         });
-        double found = 100.0 * servers.stream().mapToInt(ModelServer::found).sum() / FOLLOWING;
+        double hitPercent =
+                100.0 * servers.stream().mapToInt(ModelServer::cacheHits).sum() / FOLLOW_UP_REQUESTS;
         double mean = CONVERSATIONS * (double) TURNS / SERVERS;
-        double fullest = servers.stream().mapToInt(ModelServer::answered).max().orElse(0) / mean;
+        double peakToMean =
+                servers.stream().mapToInt(ModelServer::servedRequests).max().orElse(0) / mean;
         MeasuredValue median = reported(
-                "median latency in a conversation: " + asker.name(),
-                asker.times().millis(0.5),
+                "median latency in a conversation: " + client.name(),
+                client.latencies().millis(0.5),
                 "ms");
-        String prefixes = "prefix cache hits: " + asker.name();
-        String share = "busiest server vs. the mean: " + asker.name();
-        return asker.isOurs()
-                ? List.of(atLeast(85, prefixes, found, "%"), atMost(1.3, share, fullest, "×"), median)
-                : List.of(reported(prefixes, found, "%"), reported(share, fullest, "×"), median);
+        String hitsLabel = "prefix cache hits: " + client.name();
+        String shareLabel = "busiest server vs. the mean: " + client.name();
+        return client.isRollcall()
+                ? List.of(atLeast(85, hitsLabel, hitPercent, "%"), atMost(1.3, shareLabel, peakToMean, "×"), median)
+                : List.of(reported(hitsLabel, hitPercent, "%"), reported(shareLabel, peakToMean, "×"), median);
     }
 
-    private static List<MeasuredValue> fullServers(Asker asker, List<ModelServer> servers) throws Exception {
-        AtomicInteger failed = new AtomicInteger();
+    private static List<MeasuredValue> measureFullServers(ModelClient client, List<ModelServer> servers)
+            throws Exception {
+        AtomicInteger failures = new AtomicInteger();
         Workers.run(CALLERS, caller -> {
-            for (int i = caller; i < QUESTIONS; i += CALLERS) {
-                boolean answered = asker.ask(i, message((i % 6 == 0 ? "long " : "short ") + i));
-                failed.addAndGet(answered ? 0 : 1);
+            for (int i = caller; i < REQUESTS; i += CALLERS) {
+                boolean succeeded = client.sendPrompt(i, message((i % 6 == 0 ? "long " : "short ") + i));
+                failures.addAndGet(succeeded ? 0 : 1);
             }
         });
-        String figure = "failed while slots were free: " + asker.name();
-        return List.of(asker.isOurs() ? atMost(0, figure, failed.get(), "") : reported(figure, failed.get(), ""));
+        String figure = "failed while slots were free: " + client.name();
+        return List.of(
+                client.isRollcall() ? atMost(0, figure, failures.get(), "") : reported(figure, failures.get(), ""));
     }
 
     private static String message(String text) {

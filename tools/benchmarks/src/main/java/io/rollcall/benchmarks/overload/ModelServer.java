@@ -18,28 +18,28 @@ import java.util.concurrent.atomic.AtomicInteger;
  * times as long as other prompts.
  */
 final class ModelServer implements AutoCloseable {
-    private static final int PREFIXES = 10;
-    private static final int KNOWN_MILLIS = 20;
-    private static final int UNKNOWN_MILLIS = 200;
+    private static final int CACHE_SIZE = 10;
+    private static final int CACHE_HIT_MILLIS = 20;
+    private static final int CACHE_MISS_MILLIS = 200;
 
-    private final int places;
-    private final AtomicInteger busy = new AtomicInteger();
-    private final AtomicInteger found = new AtomicInteger();
-    private final AtomicInteger answered = new AtomicInteger();
+    private final int maxConcurrency;
+    private final AtomicInteger activeRequests = new AtomicInteger();
+    private final AtomicInteger cacheHits = new AtomicInteger();
+    private final AtomicInteger servedRequests = new AtomicInteger();
     private final Undertow server;
-    private final Map<String, Boolean> prefixes = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<String, Boolean> prefixCache = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) {
-            return size() > PREFIXES;
+            return size() > CACHE_SIZE;
         }
     };
 
-    ModelServer(int places) {
-        this.places = places;
+    ModelServer(int maxConcurrency) {
+        this.maxConcurrency = maxConcurrency;
         this.server = Undertow.builder()
                 .addHttpListener(0, "127.0.0.1")
                 .setWorkerThreads(64)
-                .setHandler(Handlers.path().addPrefixPath("/v1", new BlockingHandler(this::answer)))
+                .setHandler(Handlers.path().addPrefixPath("/v1", new BlockingHandler(this::handleRequest)))
                 .build();
         server.start();
     }
@@ -49,37 +49,37 @@ final class ModelServer implements AutoCloseable {
     }
 
     /** Returns the number of requests whose prefix was in the cache. */
-    int found() {
-        return found.get();
+    int cacheHits() {
+        return cacheHits.get();
     }
 
-    int answered() {
-        return answered.get();
+    int servedRequests() {
+        return servedRequests.get();
     }
 
-    private void answer(HttpServerExchange exchange) throws IOException, InterruptedException {
+    private void handleRequest(HttpServerExchange exchange) throws IOException, InterruptedException {
         String body = new String(exchange.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
-            if (busy.incrementAndGet() > places) {
+            if (activeRequests.incrementAndGet() > maxConcurrency) {
                 exchange.setStatusCode(429);
                 return;
             }
-            answered.incrementAndGet();
-            Delay.of(Duration.ofMillis(millis(body.substring(0, body.indexOf('}')))));
+            servedRequests.incrementAndGet();
+            Delay.sleep(Duration.ofMillis(serviceTimeMillis(body.substring(0, body.indexOf('}')))));
             exchange.getResponseSender().send("{}");
         } finally {
-            busy.decrementAndGet();
+            activeRequests.decrementAndGet();
         }
     }
 
-    private int millis(String prefix) {
-        if (places < Integer.MAX_VALUE) {
-            return prefix.contains("long") ? 20 * KNOWN_MILLIS : KNOWN_MILLIS;
+    private int serviceTimeMillis(String prefix) {
+        if (maxConcurrency < Integer.MAX_VALUE) {
+            return prefix.contains("long") ? 20 * CACHE_HIT_MILLIS : CACHE_HIT_MILLIS;
         }
-        synchronized (prefixes) {
-            boolean known = prefixes.put(prefix, true) != null;
-            found.addAndGet(known ? 1 : 0);
-            return known ? KNOWN_MILLIS : UNKNOWN_MILLIS;
+        synchronized (prefixCache) {
+            boolean isCached = prefixCache.put(prefix, true) != null;
+            cacheHits.addAndGet(isCached ? 1 : 0);
+            return isCached ? CACHE_HIT_MILLIS : CACHE_MISS_MILLIS;
         }
     }
 

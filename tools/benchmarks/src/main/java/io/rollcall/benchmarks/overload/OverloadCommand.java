@@ -15,18 +15,18 @@ import picocli.CommandLine.Command;
         },
         mixinStandardHelpOptions = true)
 public final class OverloadCommand extends ExperimentsCommand {
-    private static final Map<String, Experiment> ALL = new LinkedHashMap<>();
+    private static final Map<String, Experiment> EXPERIMENTS = new LinkedHashMap<>();
 
     static {
-        ALL.put("refusals", new Refusals());
-        ALL.put("full", new FullFleet());
-        ALL.put("cold", new ColdInstance());
-        ALL.put("zones", new LostZone());
-        ALL.put("models", new ModelFleet());
+        EXPERIMENTS.put("refusals", new Refusals());
+        EXPERIMENTS.put("full", new FullFleet());
+        EXPERIMENTS.put("cold", new ColdInstance());
+        EXPERIMENTS.put("zones", new LostZone());
+        EXPERIMENTS.put("models", new ModelFleet());
     }
 
     /** Creates the command with its defaults. */
     public OverloadCommand() {
-        super(ALL);
+        super(EXPERIMENTS);
     }
 }

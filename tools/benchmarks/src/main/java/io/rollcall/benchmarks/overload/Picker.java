@@ -26,7 +26,7 @@ public interface Picker {
          * Receives the response's load report in ORCA's TEXT format. The argument is null if the response had no
          * report.
          */
-        default void reported(@Nullable String load) {}
+        default void onLoadReport(@Nullable String load) {}
     }
 
     /** Supplies the load balancers of other libraries. The Maven profile {@code peers} adds an implementation. */
@@ -43,16 +43,16 @@ public interface Picker {
     }
 
     /** Returns plain round robin, and the load balancers of the other libraries in this build. */
-    static Map<String, Picker> all() {
-        Map<String, Picker> all = new LinkedHashMap<>();
-        all.put("OkHttp, round robin", new RoundRobin());
-        ServiceLoader.load(Provider.class).forEach(provider -> all.putAll(provider.pickers()));
-        return all;
+    static Map<String, Picker> createAll() {
+        Map<String, Picker> pickers = new LinkedHashMap<>();
+        pickers.put("OkHttp, round robin", new RoundRobin());
+        ServiceLoader.load(Provider.class).forEach(provider -> pickers.putAll(provider.pickers()));
+        return pickers;
     }
 
     /** A typical handwritten round-robin load balancer. */
     final class RoundRobin implements Picker {
-        private final AtomicInteger next = new AtomicInteger();
+        private final AtomicInteger nextIndex = new AtomicInteger();
         private volatile List<Integer> ports = List.of();
 
         @Override
@@ -62,8 +62,8 @@ public interface Picker {
 
         @Override
         public Picked pick() {
-            List<Integer> now = ports;
-            int port = now.get(Math.floorMod(next.getAndIncrement(), now.size()));
+            List<Integer> currentPorts = ports;
+            int port = currentPorts.get(Math.floorMod(nextIndex.getAndIncrement(), currentPorts.size()));
             return () -> port;
         }
     }

@@ -28,13 +28,13 @@ record PickingCaller(String name, Picker picker, OkHttpClient client) implements
 
     @Override
     public int call(String path) throws IOException {
-        Picker.Picked picked = picker.pick();
+        Picker.Picked pick = picker.pick();
         Request request = new Request.Builder()
-                .url("http://127.0.0.1:" + picked.port() + path)
+                .url("http://127.0.0.1:" + pick.port() + path)
                 .build();
         try (Response response = client.newCall(request).execute()) {
             response.body().bytes();
-            picked.reported(response.header(RollcallHeaders.LOAD_METRICS));
+            pick.onLoadReport(response.header(RollcallHeaders.LOAD_METRICS));
             return response.code();
         }
     }

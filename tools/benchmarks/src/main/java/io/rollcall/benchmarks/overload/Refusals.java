@@ -20,26 +20,30 @@ import java.util.function.Consumer;
 final class Refusals implements Experiment {
     private static final int INSTANCES = 3;
     private static final int ROUNDS = 3;
-    private static final Duration TURN = Duration.ofMillis(2_500);
-    private static final double PER_SECOND = 0.5 * INSTANCES * Instance.CAPACITY;
+    private static final Duration TURN_DURATION = Duration.ofMillis(2_500);
+    private static final double CALLS_PER_SECOND = 0.5 * INSTANCES * Instance.CAPACITY;
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
-        try (Fleet fleet = Fleet.warm(INSTANCES, Work.measured())) {
+        try (Fleet fleet = Fleet.startAndWarmUp(INSTANCES, Work.calibrate())) {
             List<MeasuredValue> values = new ArrayList<>();
-            values.add(atLeast(Work.MILLIS, "CPU time per call", fleet.workMillis(), "ms"));
-            for (String path : List.of(Instance.LIMITED, Instance.EVERY_THIRD)) {
-                List<Seen> all =
-                        Caller.all(fleet.ports()).stream().map(Seen::new).toList();
+            values.add(atLeast(Work.MIN_CPU_MILLIS, "CPU time per call", fleet.workMillis(), "ms"));
+            for (String path : List.of(Instance.RATE_LIMITED_PATH, Instance.EVERY_THIRD_PATH)) {
+                List<CallerResult> results = Caller.createAll(fleet.ports()).stream()
+                        .map(CallerResult::new)
+                        .toList();
                 for (int round = 1; round <= ROUNDS; round++) {
-                    for (Seen seen : all) {
-                        seen.turn(new Traffic(PER_SECOND, TURN), path, fleet);
+                    for (CallerResult result : results) {
+                        result.runTurn(new Traffic(CALLS_PER_SECOND, TURN_DURATION), path, fleet);
                     }
                     progress.accept("refusals: " + path + ", round " + round + " of " + ROUNDS);
                 }
-                for (Seen seen : all) {
-                    values.addAll(path.equals(Instance.LIMITED) ? seen.limited() : seen.everyThird());
-                    seen.caller.close();
+                for (CallerResult result : results) {
+                    values.addAll(
+                            path.equals(Instance.RATE_LIMITED_PATH)
+                                    ? result.rateLimitedFigures()
+                                    : result.everyThirdFigures());
+                    result.caller.close();
                 }
             }
             return values;
@@ -47,49 +51,49 @@ final class Refusals implements Experiment {
     }
 
     /** The results of one caller, and the requests that the instances received from that caller. */
-    private static final class Seen {
+    private static final class CallerResult {
         private final Caller caller;
         private final Traffic.Outcome outcome = new Traffic.Outcome();
-        private long ofRefusing;
-        private long ofAll;
-        private long leftOut;
+        private long rejectingInstanceRequests;
+        private long totalRequests;
+        private long exclusions;
 
-        Seen(Caller caller) {
+        CallerResult(Caller caller) {
             this.caller = caller;
         }
 
-        void turn(Traffic traffic, String path, Fleet fleet) throws Exception {
-            List<Long> before = received(fleet);
+        void runTurn(Traffic traffic, String path, Fleet fleet) throws Exception {
+            List<Long> before = fetchRequestCounts(fleet);
             traffic.run(() -> caller.call(path), outcome);
-            List<Long> after = received(fleet);
-            ofRefusing += after.get(0) - before.get(0);
+            List<Long> after = fetchRequestCounts(fleet);
+            rejectingInstanceRequests += after.get(0) - before.get(0);
             for (int i = 0; i < INSTANCES; i++) {
-                ofAll += after.get(i) - before.get(i);
+                totalRequests += after.get(i) - before.get(i);
             }
-            leftOut += caller instanceof RollcallCaller rollcall ? rollcall.leftOut() : 0;
+            exclusions += caller instanceof RollcallCaller rollcall ? rollcall.countExclusions() : 0;
         }
 
-        private static List<Long> received(Fleet fleet) throws IOException {
-            List<Long> received = new ArrayList<>();
+        private static List<Long> fetchRequestCounts(Fleet fleet) throws IOException {
+            List<Long> counts = new ArrayList<>();
             for (int port : fleet.ports()) {
-                received.add(Counts.of(port).first());
+                counts.add(Counts.fetch(port).first());
             }
-            return received;
+            return counts;
         }
 
-        List<MeasuredValue> limited() {
+        List<MeasuredValue> rateLimitedFigures() {
             String figure = "one of three is limited, calls that end in 429: " + caller.name();
-            double percent = 100 * outcome.refused();
+            double percent = 100 * outcome.rejectedShare();
             return List.of(isRollcall() ? atMost(1, figure, percent, "%") : reported(figure, percent, "%"));
         }
 
-        List<MeasuredValue> everyThird() {
+        List<MeasuredValue> everyThirdFigures() {
             String figure = "one rejects every third call, its share vs. an equal share: " + caller.name();
-            double percent = 100.0 * INSTANCES * ofRefusing / ofAll;
+            double percent = 100.0 * INSTANCES * rejectingInstanceRequests / totalRequests;
             return isRollcall()
                     ? List.of(
                             atLeast(50, figure, percent, "%"),
-                            atMost(0, "one rejects every third call, instances excluded in explain", leftOut, ""))
+                            atMost(0, "one rejects every third call, instances excluded in explain", exclusions, ""))
                     : List.of(reported(figure, percent, "%"));
         }
 

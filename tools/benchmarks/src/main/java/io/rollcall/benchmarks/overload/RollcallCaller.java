@@ -20,14 +20,14 @@ import okhttp3.Response;
 final class RollcallCaller implements Caller {
     private static final String SERVICE = "user-service";
     /** The service name that the callers register with in the zone experiment. */
-    private static final String CALLERS = "order-service";
+    private static final String CALLER_SERVICE = "order-service";
 
     private final MockRegistry registry = MockRegistry.builder()
             .refreshCallers(false)
             .ttl(Duration.ofHours(1))
             .start();
-    private final LongAdder stayed = new LongAdder();
-    private final LongAdder all = new LongAdder();
+    private final LongAdder localBytes = new LongAdder();
+    private final LongAdder totalBytes = new LongAdder();
     private final Map<Integer, String> zones;
     private final Rollcall rollcall;
 
@@ -43,18 +43,19 @@ final class RollcallCaller implements Caller {
     RollcallCaller(String zone, Map<Integer, String> zones) {
         this.zones = zones;
         Set.copyOf(zones.values())
-                .forEach(one -> registry.register(RegistrationRequest.of(CALLERS, one + ".example", 80)
-                        .metadata("zone", one)
-                        .build()));
+                .forEach(callerZone ->
+                        registry.register(RegistrationRequest.of(CALLER_SERVICE, callerZone + ".example", 80)
+                                .metadata("zone", callerZone)
+                                .build()));
         this.rollcall = Rollcall.builder()
                 .registry(registry.uri().toString())
-                .ownService(CALLERS)
+                .ownService(CALLER_SERVICE)
                 .service(SERVICE, policy -> policy.locality(Locality.auto(zone)).timeout(CALL_TIMEOUT))
                 .listener(new InstrumentationListener() {
                     @Override
                     public void onTransferred(ServiceInstance instance, long bytes) {
-                        all.add(bytes);
-                        stayed.add(zone.equals(instance.zone()) ? bytes : 0);
+                        totalBytes.add(bytes);
+                        localBytes.add(zone.equals(instance.zone()) ? bytes : 0);
                     }
                 })
                 .build();
@@ -72,11 +73,11 @@ final class RollcallCaller implements Caller {
                 registry.deregister(SERVICE, instance.id());
             }
         }
-        List<Integer> known = registry.instances(SERVICE).stream()
+        List<Integer> registeredPorts = registry.instances(SERVICE).stream()
                 .map(RegisteredInstance::port)
                 .toList();
         ports.stream()
-                .filter(port -> !known.contains(port))
+                .filter(port -> !registeredPorts.contains(port))
                 .forEach(port -> registry.register(RegistrationRequest.of(SERVICE, "127.0.0.1", port)
                         .metadata("zone", zones.getOrDefault(port, "none"))
                         .build()));
@@ -94,11 +95,11 @@ final class RollcallCaller implements Caller {
 
     /** Returns the bytes exchanged with instances in this caller's zone, and the bytes exchanged with all instances. */
     Counts bytes() {
-        return new Counts(stayed.sum(), all.sum());
+        return new Counts(localBytes.sum(), totalBytes.sum());
     }
 
     /** Returns the number of instances that currently get no calls. */
-    long leftOut() {
+    long countExclusions() {
         return rollcall.service(SERVICE).explain().stages().stream()
                 .mapToLong(stage -> stage.exclusions().size())
                 .sum();

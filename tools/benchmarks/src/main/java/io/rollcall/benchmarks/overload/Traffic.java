@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /** An open-loop load generator. Calls start at random times and do not wait for earlier calls to complete. */
-record Traffic(double perSecond, Duration length) {
+record Traffic(double perSecond, Duration duration) {
     /** The threads that make the calls. A thread exits after it has been idle for 1 minute. */
-    static final ExecutorService THREADS = Executors.newCachedThreadPool();
+    static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
     /** The operation that generates the load. */
     interface Call {
@@ -27,38 +27,38 @@ record Traffic(double perSecond, Duration length) {
 
     /** The results of a set of calls. This class is thread-safe. */
     static final class Outcome {
-        private final Samples served = new Samples();
+        private final Samples successLatencies = new Samples();
         private final AtomicInteger calls = new AtomicInteger();
-        private final AtomicInteger refused = new AtomicInteger();
+        private final AtomicInteger rejections = new AtomicInteger();
 
         private void add(int status, long nanos) {
             calls.incrementAndGet();
             if (status == 200) {
-                served.add(nanos);
+                successLatencies.add(nanos);
             } else if (status == 429 || status == 503) {
-                refused.incrementAndGet();
+                rejections.incrementAndGet();
             }
         }
 
         /** Returns the latencies of successful calls, measured from their scheduled start times. */
-        Samples served() {
-            return served;
+        Samples successLatencies() {
+            return successLatencies;
         }
 
         /** Returns the successful calls per second, for a run of the given length. */
-        double perSecond(Duration length) {
-            return served.count() / (length.toNanos() / 1e9);
+        double perSecond(Duration duration) {
+            return successLatencies.count() / (duration.toNanos() / 1e9);
         }
 
         /** Merges the results of completed runs. */
-        static Outcome of(List<Outcome> outcomes) {
-            Outcome all = new Outcome();
-            for (Outcome one : outcomes) {
-                all.served.add(one.served);
-                all.calls.addAndGet(one.calls.get());
-                all.refused.addAndGet(one.refused.get());
+        static Outcome merge(List<Outcome> outcomes) {
+            Outcome total = new Outcome();
+            for (Outcome outcome : outcomes) {
+                total.successLatencies.add(outcome.successLatencies);
+                total.calls.addAndGet(outcome.calls.get());
+                total.rejections.addAndGet(outcome.rejections.get());
             }
-            return all;
+            return total;
         }
 
         /** Returns the number of calls. */
@@ -67,13 +67,13 @@ record Traffic(double perSecond, Duration length) {
         }
 
         /** Returns the number of calls that failed or timed out. */
-        int failed() {
-            return calls.get() - served.count();
+        int failures() {
+            return calls.get() - successLatencies.count();
         }
 
         /** Returns the fraction of calls that got status 429 or 503. */
-        double refused() {
-            return (double) refused.get() / calls.get();
+        double rejectedShare() {
+            return (double) rejections.get() / calls.get();
         }
     }
 
@@ -90,29 +90,31 @@ record Traffic(double perSecond, Duration length) {
         TimeSource time = TimeSource.system();
         SplittableRandom random = new SplittableRandom(1);
         List<Future<?>> calls = new ArrayList<>();
-        long begin = time.nanoTime();
-        long due = 0;
-        while (due < length.toNanos()) {
-            long wanted = begin + due;
-            for (long left = wanted - time.nanoTime(); left > 0; left = wanted - time.nanoTime()) {
-                LockSupport.parkNanos(left);
+        long startNanos = time.nanoTime();
+        long offsetNanos = 0;
+        while (offsetNanos < duration.toNanos()) {
+            long dueNanos = startNanos + offsetNanos;
+            for (long remainingNanos = dueNanos - time.nanoTime();
+                    remainingNanos > 0;
+                    remainingNanos = dueNanos - time.nanoTime()) {
+                LockSupport.parkNanos(remainingNanos);
             }
             int user = calls.size() % users.size();
-            calls.add(THREADS.submit(() -> {
-                outcomes.get(user).add(status(users.get(user)), time.nanoTime() - wanted);
+            calls.add(EXECUTOR.submit(() -> {
+                outcomes.get(user).add(callForStatus(users.get(user)), time.nanoTime() - dueNanos);
             }));
-            due += (long) (-Math.log(1 - random.nextDouble()) * 1e9 / perSecond);
+            offsetNanos += (long) (-Math.log(1 - random.nextDouble()) * 1e9 / perSecond);
         }
-        for (Future<?> made : calls) {
-            made.get();
+        for (Future<?> future : calls) {
+            future.get();
         }
     }
 
     /** Makes a call and returns the response status, or 0 if no response arrived in time. */
-    static int status(Call call) {
+    static int callForStatus(Call call) {
         try {
             return call.call();
-        } catch (IOException lateOrBroken) {
+        } catch (IOException e) {
             return 0;
         }
     }

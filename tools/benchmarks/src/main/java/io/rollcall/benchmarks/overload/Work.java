@@ -11,25 +11,27 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record Work(int documents) {
     /** The minimum CPU time of a request in a warm JVM, in milliseconds. */
-    static final double MILLIS = 5;
+    static final double MIN_CPU_MILLIS = 5;
 
     private static final double MARGIN = 1.2;
     private static final int ROUNDS = 40;
-    private static final int BATCH = 500;
+    private static final int BATCH_SIZE = 500;
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final String DOCUMENT = JSON.writeValueAsString(
             IntStream.range(0, 40).mapToObj(i -> "item " + i).toList());
 
-    /** Calibrates the work for this machine. Returns an amount of work that takes {@link #MILLIS} milliseconds. */
-    static Work measured() {
-        Work batch = new Work(BATCH);
-        long least = Long.MAX_VALUE;
+    /**
+     * Calibrates the work for this machine. Returns an amount of work that takes {@link #MIN_CPU_MILLIS} milliseconds.
+     */
+    static Work calibrate() {
+        Work batch = new Work(BATCH_SIZE);
+        long minNanos = Long.MAX_VALUE;
         for (int i = 0; i < ROUNDS; i++) {
-            Spent before = Spent.now();
+            Spent initialUsage = Spent.now();
             batch.run();
-            least = Math.min(least, Spent.now().since(before).cpuNanos());
+            minNanos = Math.min(minNanos, Spent.now().since(initialUsage).cpuNanos());
         }
-        return new Work((int) (MARGIN * MILLIS * 1e6 * BATCH / least));
+        return new Work((int) (MARGIN * MIN_CPU_MILLIS * 1e6 * BATCH_SIZE / minNanos));
     }
 
     /** Does the work and returns the length of the output. */

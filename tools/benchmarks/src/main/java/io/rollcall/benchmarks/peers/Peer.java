@@ -14,11 +14,11 @@ public interface Peer {
      * A load-balancing algorithm of another library.
      *
      * @param name the names of the library and the algorithm
-     * @param ours the name of the equivalent Rollcall case
+     * @param rollcallCase the name of the equivalent Rollcall case
      * @param isQuick whether a quick run includes this algorithm
-     * @param over creates the load balancer for a given number of instances
+     * @param factory creates the load balancer for a given number of instances
      */
-    record Kind(String name, String ours, boolean isQuick, IntFunction<Peer> over) {}
+    record Kind(String name, String rollcallCase, boolean isQuick, IntFunction<Peer> factory) {}
 
     /** Supplies the adapters. The Maven profile {@code peers} adds an implementation. */
     interface Provider {

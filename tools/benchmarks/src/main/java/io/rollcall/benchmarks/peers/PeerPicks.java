@@ -17,21 +17,21 @@ public class PeerPicks {
     @Param("100")
     public int n;
 
-    private Peer opened = Object::new;
+    private Peer balancer = Object::new;
 
     /** Creates the other library's load balancer. */
     @Setup
-    public void open() {
-        opened = Peer.kinds().stream()
+    public void setUp() {
+        balancer = Peer.kinds().stream()
                 .filter(kind -> kind.name().equals(peer))
                 .findFirst()
                 .orElseThrow()
-                .over()
+                .factory()
                 .apply(n);
     }
 
     @Benchmark
     public Object pick() {
-        return opened.pick();
+        return balancer.pick();
     }
 }

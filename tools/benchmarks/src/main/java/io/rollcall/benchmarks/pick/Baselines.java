@@ -31,25 +31,25 @@ public class Baselines {
     /** The zone to pick from. The field is not final, so that the JIT compiler cannot treat it as a constant. */
     public String zone = "zone-1";
 
-    private final AtomicInteger next = new AtomicInteger();
+    private final AtomicInteger counter = new AtomicInteger();
     private ServiceInstance[] instances = new ServiceInstance[0];
     private AtomicInteger[] inFlight = new AtomicInteger[0];
     private double[] threshold = new double[0];
     private int[] alias = new int[0];
     private AtomicLongArray averages = new AtomicLongArray(0);
-    private AtomicLongArray stamps = new AtomicLongArray(0);
+    private AtomicLongArray timestamps = new AtomicLongArray(0);
     private final Map<String, ServiceInstance[]> subsets = new HashMap<>();
 
     /** Fills the arrays. */
     @Setup
-    public void fill() {
+    public void setUp() {
         List<ServiceInstance> fleet = Fleet.weighted(n);
         instances = fleet.toArray(ServiceInstance[]::new);
         inFlight = new AtomicInteger[n];
         threshold = new double[n];
         alias = new int[n];
         averages = new AtomicLongArray(n);
-        stamps = new AtomicLongArray(n);
+        timestamps = new AtomicLongArray(n);
         for (int i = 0; i < n; i++) {
             inFlight[i] = new AtomicInteger();
             threshold[i] = fleet.get(i).weight() / 100.0;
@@ -64,20 +64,20 @@ public class Baselines {
     /** Picks from an array with an atomic counter. */
     @Benchmark
     public ServiceInstance arrayCounter() {
-        return instances[turn()];
+        return instances[nextIndex()];
     }
 
     /** Looks up the instances of a zone by name, and picks with an atomic counter. */
     @Benchmark
     public ServiceInstance cachedSubset() {
         ServiceInstance[] subset = subsets.getOrDefault(zone, instances);
-        return subset[(next.getAndIncrement() & Integer.MAX_VALUE) % subset.length];
+        return subset[(counter.getAndIncrement() & Integer.MAX_VALUE) % subset.length];
     }
 
     /** Picks from an array with an atomic counter, and updates the number of calls in flight. */
     @Benchmark
     public ServiceInstance arrayCounterCall() {
-        return called(turn());
+        return simulateCall(nextIndex());
     }
 
     /** Picks by weight with an alias table. */
@@ -91,37 +91,37 @@ public class Baselines {
     /** Picks two different instances at random, and returns the instance with fewer calls in flight. */
     @Benchmark
     public ServiceInstance p2c() {
-        return instances[lessBusy()];
+        return instances[pickLessBusy()];
     }
 
-    private int turn() {
-        return (next.getAndIncrement() & Integer.MAX_VALUE) % n;
+    private int nextIndex() {
+        return (counter.getAndIncrement() & Integer.MAX_VALUE) % n;
     }
 
     /** Picks two instances at random, and returns the instance with the lower peak EWMA cost. */
     @Benchmark
     public ServiceInstance ewma() {
-        return instances[cheaper()];
+        return instances[pickCheaper()];
     }
 
     /** Picks by peak EWMA cost, and records the latency and outcome of the call. */
     @Benchmark
     public ServiceInstance ewmaCall() {
-        int i = cheaper();
+        int i = pickCheaper();
         inFlight[i].getAndIncrement();
         long start = TIME.nanoTime();
         long now = TIME.nanoTime();
         inFlight[i].getAndDecrement();
         double average = Double.longBitsToDouble(averages.getPlain(i));
         double latency = now - start;
-        double kept = Math.exp(-(now - stamps.getPlain(i)) / DECAY_NANOS);
+        double decay = Math.exp(-(now - timestamps.getPlain(i)) / DECAY_NANOS);
         averages.setPlain(
-                i, Double.doubleToRawLongBits(latency > average ? latency : average * kept + latency * (1 - kept)));
-        stamps.setPlain(i, now);
+                i, Double.doubleToRawLongBits(latency > average ? latency : average * decay + latency * (1 - decay)));
+        timestamps.setPlain(i, now);
         return instances[i];
     }
 
-    private int cheaper() {
+    private int pickCheaper() {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         int i = random.nextInt(n);
         int j = random.nextInt(n - 1);
@@ -133,7 +133,7 @@ public class Baselines {
         return Double.longBitsToDouble(averages.getOpaque(i)) * (inFlight[i].get() + 1);
     }
 
-    private int lessBusy() {
+    private int pickLessBusy() {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         int i = random.nextInt(n);
         int j = random.nextInt(n - 1);
@@ -141,7 +141,7 @@ public class Baselines {
         return inFlight[other].get() < inFlight[i].get() ? other : i;
     }
 
-    private ServiceInstance called(int i) {
+    private ServiceInstance simulateCall(int i) {
         inFlight[i].getAndIncrement();
         inFlight[i].getAndDecrement();
         return instances[i];

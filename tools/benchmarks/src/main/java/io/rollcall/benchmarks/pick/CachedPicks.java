@@ -34,22 +34,22 @@ public class CachedPicks {
     /** Registers the instances and waits until the SDK has discovered them. */
     @Setup
     public void discover() {
-        MockRegistry started = MockRegistry.builder()
+        MockRegistry newRegistry = MockRegistry.builder()
                 .refreshCallers(false)
                 .ttl(Duration.ofHours(1))
                 .start();
         for (int i = 0; i < n; i++) {
-            started.register(
+            newRegistry.register(
                     RegistrationRequest.of(Fleet.SERVICE, Fleet.host(i), 8080).build());
         }
-        Rollcall connected = Rollcall.builder()
-                .registry(started.uri().toString())
+        Rollcall client = Rollcall.builder()
+                .registry(newRegistry.uri().toString())
                 .service(Fleet.SERVICE, (ServicePolicy.Builder policy) -> policy.strategy(strategy))
                 .build();
-        DiscoveredService service = connected.service(Fleet.SERVICE);
+        DiscoveredService service = client.service(Fleet.SERVICE);
         service.awaitInstances(n, DISCOVERY_TIMEOUT);
-        registry = started;
-        rollcall = connected;
+        registry = newRegistry;
+        rollcall = client;
     }
 
     /** Closes the SDK and the registry. */

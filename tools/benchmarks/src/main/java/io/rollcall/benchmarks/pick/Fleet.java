@@ -18,7 +18,7 @@ public final class Fleet {
     private Fleet() {}
 
     /** Returns {@code n} instances with equal weights. */
-    public static List<ServiceInstance> equal(int n) {
+    public static List<ServiceInstance> withEqualWeights(int n) {
         return IntStream.range(0, n).mapToObj(i -> instance(i, 100)).toList();
     }
 
@@ -35,7 +35,7 @@ public final class Fleet {
         List<LoadBalancer> balancers = new ArrayList<>();
         for (int i = 0; i < n / perService; i++) {
             LoadBalancer balancer = LoadBalancer.of(SERVICE);
-            balancer.update(equal(perService));
+            balancer.update(withEqualWeights(perService));
             balancers.add(balancer);
         }
         return balancers;
@@ -50,7 +50,7 @@ public final class Fleet {
     }
 
     /** Returns requests with distinct hash keys. The number of requests is a power of two. */
-    public static RequestContext[] keyed() {
+    public static RequestContext[] keyedRequests() {
         return IntStream.range(0, REQUESTS)
                 .mapToObj(i -> RequestContext.keyed("user-" + i))
                 .toArray(RequestContext[]::new);

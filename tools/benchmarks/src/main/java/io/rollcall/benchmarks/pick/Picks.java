@@ -15,8 +15,8 @@ import org.openjdk.jmh.annotations.State;
 /** Benchmarks each strategy through the public API, with and without reporting the outcome of the call. */
 @State(Scope.Benchmark)
 public class Picks {
-    private static final int CALLS_BEFORE = 30;
-    private static final int REFUSING = 10;
+    private static final int WARM_UP_CALLS_PER_INSTANCE = 30;
+    private static final int LOAD_LEVELS = 10;
 
     /** The name of the strategy. */
     @Param("round-robin")
@@ -43,18 +43,18 @@ public class Picks {
      * instances get unequal weights.
      */
     @Setup
-    public void compile() {
+    public void setUp() {
         balancer = LoadBalancer.builder(Fleet.SERVICE)
                 .policy(ServicePolicy.builder().strategy(strategy).build())
                 .build();
-        balancer.update(strategy.contains("weighted") ? Fleet.weighted(n) : Fleet.equal(n));
-        for (int i = 0; i < CALLS_BEFORE * n; i++) {
+        balancer.update(strategy.contains("weighted") ? Fleet.weighted(n) : Fleet.withEqualWeights(n));
+        for (int i = 0; i < WARM_UP_CALLS_PER_INSTANCE * n; i++) {
             Selection selection = balancer.select(RequestContext.empty());
-            boolean refusing = refusals && selection.instance().id().endsWith("0");
+            boolean rejects = refusals && selection.instance().id().endsWith("0");
             if (load) {
-                selection.reportLoad(i % REFUSING);
+                selection.reportLoad(i % LOAD_LEVELS);
             }
-            selection.complete(refusing && i % 3 == 0 ? Outcome.OVERLOADED : Outcome.SUCCESS);
+            selection.complete(rejects && i % 3 == 0 ? Outcome.OVERLOADED : Outcome.SUCCESS);
         }
         // Run the periodic update only once. Further updates would make the recorded rejections expire.
         balancer.tick();

@@ -23,8 +23,8 @@ import org.openjdk.jmh.annotations.State;
  */
 @State(Scope.Benchmark)
 public class RequestPicks {
-    private static final int TABLE = 65_537;
-    private static final double BOUND = 1.25;
+    private static final int TABLE_SIZE = 65_537;
+    private static final double LOAD_BOUND = 1.25;
 
     /** The name of the strategy, or {@code maglev-bounded}. */
     @Param("round-robin")
@@ -42,7 +42,7 @@ public class RequestPicks {
     @Param("0")
     public int lanes;
 
-    private final RequestContext[] requests = Fleet.keyed();
+    private final RequestContext[] requests = Fleet.keyedRequests();
     private LoadBalancer balancer = LoadBalancer.of(Fleet.SERVICE);
     private RequestContext request = RequestContext.empty();
     private ServiceInstance[] instances = new ServiceInstance[0];
@@ -50,10 +50,10 @@ public class RequestPicks {
 
     /** Creates the load balancer and fills the lookup table for the baseline. */
     @Setup
-    public void compile() {
+    public void setUp() {
         ServicePolicy.Builder policy = ServicePolicy.builder();
         if (strategy.equals("maglev-bounded")) {
-            policy.strategy(Strategies.maglev(maglev -> maglev.boundedLoad(BOUND)));
+            policy.strategy(Strategies.maglev(maglev -> maglev.boundedLoad(LOAD_BOUND)));
         } else {
             policy.strategy(strategy);
         }
@@ -66,23 +66,23 @@ public class RequestPicks {
             default -> {}
         }
         balancer = LoadBalancer.builder(Fleet.SERVICE).policy(policy.build()).build();
-        List<ServiceInstance> fleet = new ArrayList<>(Fleet.equal(n + lanes));
+        List<ServiceInstance> fleet = new ArrayList<>(Fleet.withEqualWeights(n + lanes));
         for (int i = n; i < n + lanes; i++) {
             fleet.set(i, fleet.get(i).toBuilder().metadata("lane", "pr-" + i).build());
         }
         balancer.update(fleet);
         request = RequestContext.of("x-canary", "true").and("x-lane", "pr-" + n);
         instances = fleet.toArray(ServiceInstance[]::new);
-        table = new SplittableRandom(1).ints(TABLE, 0, n).toArray();
+        table = new SplittableRandom(1).ints(TABLE_SIZE, 0, n).toArray();
     }
 
     /** A thread's position in the array of requests. */
     @State(Scope.Thread)
-    public static class Way {
-        private int at;
+    public static class Cursor {
+        private int index;
 
         RequestContext next(RequestContext[] requests) {
-            return requests[at++ & requests.length - 1];
+            return requests[index++ & requests.length - 1];
         }
     }
 
@@ -94,8 +94,8 @@ public class RequestPicks {
 
     /** Chooses an instance by hash key. */
     @Benchmark
-    public ServiceInstance keyed(Way way) {
-        return balancer.choose(way.next(requests));
+    public ServiceInstance keyed(Cursor cursor) {
+        return balancer.choose(cursor.next(requests));
     }
 
     /**
@@ -104,10 +104,10 @@ public class RequestPicks {
      */
     @Benchmark
     @SuppressWarnings("NullAway") // Every request has a key.
-    public ServiceInstance hashTable(Way way) {
-        long hash = way.next(requests).key().hashCode() + 0x9e3779b97f4a7c15L;
+    public ServiceInstance hashTable(Cursor cursor) {
+        long hash = cursor.next(requests).key().hashCode() + 0x9e3779b97f4a7c15L;
         hash = (hash ^ hash >>> 30) * 0xbf58476d1ce4e5b9L;
         hash = (hash ^ hash >>> 27) * 0x94d049bb133111ebL;
-        return instances[table[(int) ((hash >>> 32) * TABLE >>> 32)]];
+        return instances[table[(int) ((hash >>> 32) * TABLE_SIZE >>> 32)]];
     }
 }

@@ -14,15 +14,15 @@ import java.util.stream.IntStream;
 final class LineChart {
     private static final int WIDTH = 760;
     private static final int HEIGHT = 340;
-    private static final int LEFT = 60;
-    private static final int RIGHT = 20;
-    private static final int TOP = 72;
-    private static final int BOTTOM = 44;
+    private static final int LEFT_MARGIN = 60;
+    private static final int RIGHT_MARGIN = 20;
+    private static final int TOP_MARGIN = 72;
+    private static final int BOTTOM_MARGIN = 44;
     private static final int Y_INTERVALS = 5;
     private static final int MAX_X_INTERVALS = 8;
     private static final int COLOURS = 6;
     private static final int LEGEND_GAP = 40;
-    private static final double LETTER = 6.8;
+    private static final double LETTER_WIDTH = 6.8;
     private static final String STYLE = """
             <style>
             svg{font:13px system-ui,sans-serif}
@@ -36,12 +36,12 @@ final class LineChart {
             """;
 
     private final StringBuilder svg = new StringBuilder();
-    private final int steps;
-    private final double top;
+    private final int maxX;
+    private final double maxY;
 
     private LineChart(Collection<List<Double>> lines) {
-        this.steps = lines.stream().mapToInt(List::size).max().orElse(1) - 1;
-        this.top = roundedUp(lines.stream()
+        this.maxX = lines.stream().mapToInt(List::size).max().orElse(1) - 1;
+        this.maxY = roundUp(lines.stream()
                 .flatMap(List::stream)
                 .mapToDouble(Double::doubleValue)
                 .max()
@@ -51,7 +51,7 @@ final class LineChart {
     /**
      * Rounds up to the next value in the series 1, 2, 2.5, 5, 10, 20, 25 and so on. The series also continues below 1.
      */
-    private static double roundedUp(double value) {
+    private static double roundUp(double value) {
         double power = Math.pow(10, Math.floor(Math.log10(value)));
         return DoubleStream.of(1, 2, 2.5, 5)
                 .map(step -> step * power)
@@ -65,64 +65,66 @@ final class LineChart {
      *
      * @param series the values of each series by name, in legend order. The map and its lists must not be empty.
      */
-    static String of(String title, String axis, Map<String, List<Double>> series) {
-        return new LineChart(series.values()).drawn(title, axis, series);
+    static String render(String title, String axis, Map<String, List<Double>> series) {
+        return new LineChart(series.values()).drawChart(title, axis, series);
     }
 
-    private String drawn(String title, String axis, Map<String, List<Double>> series) {
-        add("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" role=\"img\">", WIDTH, HEIGHT);
-        add("<title>%s</title>", title);
+    private String drawChart(String title, String axis, Map<String, List<Double>> series) {
+        appendLine("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" role=\"img\">", WIDTH, HEIGHT);
+        appendLine("<title>%s</title>", title);
         svg.append(STYLE);
-        add("<rect class=\"page\" width=\"%d\" height=\"%d\" rx=\"6\"/>", WIDTH, HEIGHT);
-        text(LEFT, 26, "start", "text", title);
+        appendLine("<rect class=\"page\" width=\"%d\" height=\"%d\" rx=\"6\"/>", WIDTH, HEIGHT);
+        drawText(LEFT_MARGIN, 26, "start", "text", title);
         for (int tick = 0; tick <= Y_INTERVALS; tick++) {
-            double value = top * tick / Y_INTERVALS;
-            add(
+            double value = maxY * tick / Y_INTERVALS;
+            appendLine(
                     "<line class=\"grid\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>",
-                    x(0), y(value), x(steps), y(value));
-            text(LEFT - 8, y(value) + 4, "end", "soft", label(value));
+                    x(0), y(value), x(maxX), y(value));
+            drawText(LEFT_MARGIN - 8, y(value) + 4, "end", "soft", formatLabel(value));
         }
-        long interval = (long) roundedUp(Math.max(1, (double) steps / MAX_X_INTERVALS));
-        for (long step = 0; step <= steps; step += interval) {
-            text(x(step), HEIGHT - BOTTOM + 20, "middle", "soft", Long.toString(step));
+        long interval = (long) roundUp(Math.max(1, (double) maxX / MAX_X_INTERVALS));
+        for (long step = 0; step <= maxX; step += interval) {
+            drawText(x(step), HEIGHT - BOTTOM_MARGIN + 20, "middle", "soft", Long.toString(step));
         }
-        text(WIDTH - RIGHT, HEIGHT - 8, "end", "soft", axis);
-        double at = LEFT;
+        drawText(WIDTH - RIGHT_MARGIN, HEIGHT - 8, "end", "soft", axis);
+        double legendX = LEFT_MARGIN;
         int colour = 0;
-        for (Map.Entry<String, List<Double>> one : series.entrySet()) {
-            add(
+        for (Map.Entry<String, List<Double>> line : series.entrySet()) {
+            appendLine(
                     "<rect class=\"fill s%d\" x=\"%.1f\" y=\"40.0\" width=\"12\" height=\"12\" rx=\"2\"/>",
-                    colour % COLOURS, at);
-            text(at + 18, 51, "start", "text", one.getKey());
-            add("<polyline class=\"line s%d\" points=\"%s\"/>", colour++ % COLOURS, points(one.getValue()));
-            at += LEGEND_GAP + LETTER * one.getKey().length();
+                    colour % COLOURS, legendX);
+            drawText(legendX + 18, 51, "start", "text", line.getKey());
+            appendLine(
+                    "<polyline class=\"line s%d\" points=\"%s\"/>", colour++ % COLOURS, formatPoints(line.getValue()));
+            legendX += LEGEND_GAP + LETTER_WIDTH * line.getKey().length();
         }
         return svg + "</svg>\n";
     }
 
-    private void text(double x, double y, String anchor, String look, String text) {
-        add("<text class=\"%s\" x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">%s</text>", look, x, y, anchor, text);
+    private void drawText(double x, double y, String anchor, String cssClass, String text) {
+        appendLine(
+                "<text class=\"%s\" x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">%s</text>", cssClass, x, y, anchor, text);
     }
 
-    private void add(String format, Object... values) {
+    private void appendLine(String format, Object... values) {
         svg.append(String.format(Locale.ROOT, format, values)).append('\n');
     }
 
-    private static String label(double value) {
+    private static String formatLabel(double value) {
         return new BigDecimal(value, new MathContext(3)).stripTrailingZeros().toPlainString();
     }
 
-    private String points(List<Double> values) {
+    private String formatPoints(List<Double> values) {
         return IntStream.range(0, values.size())
                 .mapToObj(i -> String.format(Locale.ROOT, "%.1f,%.1f", x(i), y(values.get(i))))
                 .collect(Collectors.joining(" "));
     }
 
     private double x(double step) {
-        return LEFT + step / Math.max(1, steps) * (WIDTH - LEFT - RIGHT);
+        return LEFT_MARGIN + step / Math.max(1, maxX) * (WIDTH - LEFT_MARGIN - RIGHT_MARGIN);
     }
 
     private double y(double value) {
-        return HEIGHT - BOTTOM - value / top * (HEIGHT - TOP - BOTTOM);
+        return HEIGHT - BOTTOM_MARGIN - value / maxY * (HEIGHT - TOP_MARGIN - BOTTOM_MARGIN);
     }
 }

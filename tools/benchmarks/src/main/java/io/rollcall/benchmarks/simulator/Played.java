@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 /** The result of running one scenario with one strategy. */
 record Played(Scenario scenario, String strategy, long seed, Report report) {
 
-    static Played of(Scenario scenario, String strategy, long seed) {
-        return new Played(scenario, strategy, seed, scenario.script().play(strategy, seed));
+    static Played run(Scenario scenario, String strategy, long seed) {
+        return new Played(scenario, strategy, seed, scenario.script().simulate(strategy, seed));
     }
 
     /** Returns one result row for each metric. */

@@ -16,21 +16,21 @@ final class Plots {
 
     private Plots() {}
 
-    private record Axes(String title, String steps) {}
+    private record Axes(String title, String xLabel) {}
 
     /**
      * Writes each chart to a file in {@code folder}, and returns the files. Creates the directory if necessary.
      *
      * @throws IOException if a file cannot be written
      */
-    static List<Path> write(List<Played> all, Path folder) throws IOException {
+    static List<Path> write(List<Played> runs, Path folder) throws IOException {
         Map<Axes, Map<String, List<Double>>> charts = new LinkedHashMap<>();
-        for (Played played : all) {
-            for (Report.Curve curve : played.report().curves()) {
+        for (Played run : runs) {
+            for (Report.Curve curve : run.report().curves()) {
                 charts.computeIfAbsent(
-                                new Axes(played.scenario().name() + ": " + curve.chart(), curve.axis()),
+                                new Axes(run.scenario().name() + ": " + curve.chart(), curve.axis()),
                                 axes -> new LinkedHashMap<>())
-                        .put(played.strategy(), curve.values());
+                        .put(run.strategy(), curve.values());
             }
         }
         Files.createDirectories(folder);
@@ -39,24 +39,24 @@ final class Plots {
             String title = chart.getKey().title;
             String name = title.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-") + ".svg";
             files.add(Files.writeString(
-                    folder.resolve(name), LineChart.of(title, chart.getKey().steps, chart.getValue())));
-            List<Double> enabled = chart.getValue().get("least-request");
-            List<Double> disabled = chart.getValue().get(FaultMatrix.WITHOUT_SCORES);
-            if (title.endsWith(FaultMatrix.CHART) && enabled != null && disabled != null) {
-                files.add(
-                        Files.writeString(folder.resolve("outlier-detection.svg"), drawReadmeChart(enabled, disabled)));
+                    folder.resolve(name), LineChart.render(title, chart.getKey().xLabel, chart.getValue())));
+            List<Double> withDetection = chart.getValue().get("least-request");
+            List<Double> withoutDetection = chart.getValue().get(FaultMatrix.WITHOUT_SCORES);
+            if (title.endsWith(FaultMatrix.CHART_TITLE) && withDetection != null && withoutDetection != null) {
+                files.add(Files.writeString(
+                        folder.resolve("outlier-detection.svg"), drawReadmeChart(withDetection, withoutDetection)));
             }
         }
         return files;
     }
 
-    private static String drawReadmeChart(List<Double> enabled, List<Double> disabled) {
+    private static String drawReadmeChart(List<Double> withDetection, List<Double> withoutDetection) {
         Map<String, List<Double>> lines = new LinkedHashMap<>();
-        lines.put("with outlier detection (Rollcall's default)", enabled);
-        lines.put("without outlier detection", disabled);
+        lines.put("with outlier detection (Rollcall's default)", withDetection);
+        lines.put("without outlier detection", withoutDetection);
         lines.replaceAll(
                 (label, shares) -> shares.stream().map(share -> 100 * share).toList());
-        return LineChart.of(
+        return LineChart.render(
                 "Failed calls in %, while 2 of 3 instances return errors (simulation)",
                 "seconds since the errors started", lines);
     }

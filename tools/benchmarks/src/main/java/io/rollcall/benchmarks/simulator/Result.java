@@ -12,7 +12,7 @@ record Result(
         @JsonUnwrapped Figure figure) {
     private static final String FORMAT = "%-8s %-28s %-60s %12s  %-22s %s%n";
 
-    static String head() {
+    static String header() {
         return String.format(Locale.ROOT, FORMAT, "scenario", "strategy", "metric", "value", "gate", "");
     }
 
@@ -20,11 +20,11 @@ record Result(
     @Override
     public String toString() {
         String gate = figure.gate() == null ? "" : figure.gate().toString();
-        String passes = "";
+        String verdict = "";
         if (!gate.isEmpty()) {
-            passes = figure.passes() ? "ok" : "MISSED";
+            verdict = figure.passes() ? "ok" : "MISSED";
         }
         String value = String.format(Locale.ROOT, "%.5g", figure.value());
-        return String.format(Locale.ROOT, FORMAT, scenario, strategy, figure.metric(), value, gate, passes);
+        return String.format(Locale.ROOT, FORMAT, scenario, strategy, figure.metric(), value, gate, verdict);
     }
 }

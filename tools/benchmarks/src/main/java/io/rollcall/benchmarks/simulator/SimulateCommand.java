@@ -52,15 +52,15 @@ public final class SimulateCommand extends MeasuringCommand {
     @Option(names = "--plots", paramLabel = "DIR", description = "Write SVG charts to this directory.")
     private @Nullable Path plots;
 
-    private final List<Scenario> balancing;
+    private final List<Scenario> balancingScenarios;
 
     /** Creates the command with its defaults. */
     public SimulateCommand() {
         this(Scenarios.all());
     }
 
-    SimulateCommand(List<Scenario> balancing) {
-        this.balancing = balancing;
+    SimulateCommand(List<Scenario> balancingScenarios) {
+        this.balancingScenarios = balancingScenarios;
     }
 
     @Override
@@ -68,75 +68,77 @@ public final class SimulateCommand extends MeasuringCommand {
         if (replay != null) {
             return replay(replay);
         }
-        Machine machine = Machine.watched();
-        List<Played> played = plays().parallelStream().map(Supplier::get).toList();
-        List<Result> results = played.stream().flatMap(Played::results).toList();
-        out().print(Result.head());
+        Machine machine = Machine.startMonitoring();
+        List<Played> runs = planRuns().parallelStream().map(Supplier::get).toList();
+        List<Result> results = runs.stream().flatMap(Played::results).toList();
+        out().print(Result.header());
         results.forEach(out()::print);
         if (plots != null) {
-            Plots.write(played, plots).forEach(out()::println);
+            Plots.write(runs, plots).forEach(out()::println);
         }
-        end(results);
+        finishOutput(results);
         // Print the machine description to standard error, so that the same seed always gives the same standard output.
-        err().println(machine.seen());
+        err().println(machine.describe());
         return results.stream().allMatch(result -> result.figure().passes()) ? 0 : 1;
     }
 
     private int replay(int number) {
         if (number < 0 || number > RandomScenarios.MAX_NUMBER) {
-            throw refused("replay: " + number + " (expected: 0 to " + RandomScenarios.MAX_NUMBER + ")");
+            throw usageError("replay: " + number + " (expected: 0 to " + RandomScenarios.MAX_NUMBER + ")");
         }
         RandomScenarios.replay(seed, number, out());
         return 0;
     }
 
-    private List<Supplier<Played>> plays() {
-        List<String> known = new ArrayList<>(Strategies.names());
-        known.add(Cluster.ORACLE);
-        scenarios().forEach(scenario -> known.addAll(scenario.strategies()));
+    private List<Supplier<Played>> planRuns() {
+        List<String> validStrategies = new ArrayList<>(Strategies.names());
+        validStrategies.add(Cluster.ORACLE);
+        selectScenarios().forEach(scenario -> validStrategies.addAll(scenario.strategies()));
         for (String strategy : strategies) {
-            if (!known.contains(strategy)) {
-                throw refused("strategy", strategy, known);
+            if (!validStrategies.contains(strategy)) {
+                throw usageError("strategy", strategy, validStrategies);
             }
         }
-        List<Supplier<Played>> plays = new ArrayList<>();
-        for (Scenario scenario : scenarios()) {
+        List<Supplier<Played>> runs = new ArrayList<>();
+        for (Scenario scenario : selectScenarios()) {
             (strategies.isEmpty() ? scenario.strategies() : strategies)
                     .stream()
-                            .filter(scenario::plays)
-                            .forEach(strategy -> plays.add(() -> Played.of(scenario, strategy, seed)));
+                            .filter(scenario::supports)
+                            .forEach(strategy -> runs.add(() -> Played.run(scenario, strategy, seed)));
         }
-        if (plays.isEmpty()) {
-            throw refused(
-                    "strategies", strategies.toString(), scenarios().get(0).strategies());
+        if (runs.isEmpty()) {
+            throw usageError(
+                    "strategies",
+                    strategies.toString(),
+                    selectScenarios().get(0).strategies());
         }
-        return plays;
+        return runs;
     }
 
-    private List<Scenario> scenarios() {
-        List<Scenario> all = available();
-        List<String> known = all.stream().map(Scenario::name).toList();
+    private List<Scenario> selectScenarios() {
+        List<Scenario> candidates = availableScenarios();
+        List<String> validNames = candidates.stream().map(Scenario::name).toList();
         for (String name : names) {
-            if (known.stream().noneMatch(name::equalsIgnoreCase)) {
-                throw refused("scenario", name, known);
+            if (validNames.stream().noneMatch(name::equalsIgnoreCase)) {
+                throw usageError("scenario", name, validNames);
             }
         }
-        return all.stream()
+        return candidates.stream()
                 .filter(s -> names.isEmpty() || names.stream().anyMatch(s.name()::equalsIgnoreCase))
                 .toList();
     }
 
-    private List<Scenario> available() {
+    private List<Scenario> availableScenarios() {
         if (gossip && random) {
-            throw refused("--gossip and --random cannot be combined.");
+            throw usageError("--gossip and --random cannot be combined.");
         }
         if (random) {
             return List.of(RandomScenarios.all(err()));
         }
-        return gossip ? GossipingFleet.all() : balancing;
+        return gossip ? GossipingFleet.all() : balancingScenarios;
     }
 
-    private ParameterException refused(String name, String value, List<String> expected) {
-        return refused(name + ": \"" + value + "\" (expected: one of " + expected + ")");
+    private ParameterException usageError(String name, String value, List<String> expected) {
+        return usageError(name + ": \"" + value + "\" (expected: one of " + expected + ")");
     }
 }

@@ -4,14 +4,14 @@ package io.rollcall.benchmarks.soak;
  * A temporary fault.
  *
  * @param kind the name of the fault in the report
- * @param where the affected host or network
- * @param begin starts the fault
- * @param end stops the fault
+ * @param target the affected host or network
+ * @param start starts the fault
+ * @param stop stops the fault
  */
-record Fault(String kind, String where, Runnable begin, Runnable end) {
+record Fault(String kind, String target, Runnable start, Runnable stop) {
 
     @Override
     public String toString() {
-        return kind + " " + where;
+        return kind + " " + target;
     }
 }

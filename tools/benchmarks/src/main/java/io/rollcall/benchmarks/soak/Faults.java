@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /** Generates random faults from a seed. This class is not thread-safe. */
 final class Faults {
-    private static final Duration SLOW = Duration.ofMillis(200);
+    private static final Duration RESPONSE_DELAY = Duration.ofMillis(200);
     private static final int OK = 200;
 
     private final MockRegistry registry;
@@ -24,30 +24,30 @@ final class Faults {
     private final List<SoakCaller> callers;
     private final SwappedModule module;
     private final Randomness random;
-    private final ExecutorService threads;
+    private final ExecutorService executor;
     private final List<String> freeHosts = new ArrayList<>();
     private final List<Supplier<Fault>> kinds = List.of(
             this::registryDown,
             this::registryRestarts,
             this::registryEmptied,
-            this::proxyAnswers,
-            () -> ofLink("host cut off:", hostLink(), TcpProxy::cut),
-            () -> ofLink("host stalled:", hostLink(), TcpProxy::stall),
-            () -> ofLink("host refused:", hostLink(), TcpProxy::refuse),
-            () -> ofLink("caller cut off:", callerLink(), TcpProxy::cut),
-            () -> ofLink("caller stalled:", callerLink(), TcpProxy::stall),
-            () -> ofLink("caller refused:", callerLink(), TcpProxy::refuse),
-            () -> stalled("network stalled", this::links),
-            () -> stalled("fleet stalled", this::hostLinks),
-            this::callersStranded,
+            this::proxyResponds,
+            () -> linkFault("host cut off:", pickHostLink(), TcpProxy::cut),
+            () -> linkFault("host stalled:", pickHostLink(), TcpProxy::stall),
+            () -> linkFault("host refused:", pickHostLink(), TcpProxy::refuse),
+            () -> linkFault("caller cut off:", pickCallerLink(), TcpProxy::cut),
+            () -> linkFault("caller stalled:", pickCallerLink(), TcpProxy::stall),
+            () -> linkFault("caller refused:", pickCallerLink(), TcpProxy::refuse),
+            () -> stallFault("network stalled", this::links),
+            () -> stallFault("fleet stalled", this::hostLinks),
+            this::halfOpenConnections,
             this::hostCrashes,
             this::hostLeaves,
             this::hostFails,
             this::hostIsSlow,
             this::hostChanges,
             this::moduleSwapped,
-            this::lineIsSlow);
-    private int changes;
+            this::uplinkIsSlow);
+    private int changeCount;
 
     Faults(
             MockRegistry registry,
@@ -56,17 +56,17 @@ final class Faults {
             List<SoakCaller> callers,
             SwappedModule module,
             Randomness random,
-            ExecutorService threads) {
+            ExecutorService executor) {
         this.registry = registry;
         this.site = site;
         this.fleet = fleet;
         this.callers = callers;
         this.module = module;
         this.random = random;
-        this.threads = threads;
+        this.executor = executor;
     }
 
-    int kinds() {
+    int kindCount() {
         return kinds.size();
     }
 
@@ -74,7 +74,7 @@ final class Faults {
      * Starts a new round of faults. Within one round, each host is the target of at most one fault that is specific to
      * a host.
      */
-    void newRound(List<String> hosts) {
+    void startRound(List<String> hosts) {
         freeHosts.clear();
         freeHosts.addAll(hosts);
     }
@@ -85,10 +85,10 @@ final class Faults {
     }
 
     private Fault registryDown() {
-        return new Fault("registry down", "", registry::stop, this::registryUp);
+        return new Fault("registry down", "", registry::stop, this::ensureRegistryRunning);
     }
 
-    private void registryUp() {
+    private void ensureRegistryRunning() {
         if (!registry.running()) {
             registry.restart();
         }
@@ -107,21 +107,21 @@ final class Faults {
      * Deregistrations still reach the registry. If the proxy intercepted deregistrations too, the instances would stay
      * listed until their leases expired.
      */
-    private Fault proxyAnswers() {
+    private Fault proxyResponds() {
         String page = "<!doctype html><title>Welcome</title>";
         return new Fault(
                 "proxy responds instead of the registry",
                 "",
                 () -> {
-                    answers(404, page, 1);
-                    answers(200, "{\"status\":\"UP\"}", 0.5);
-                    answers(200, page, 0.3);
+                    injectResponse(404, page, 1);
+                    injectResponse(200, "{\"status\":\"UP\"}", 0.5);
+                    injectResponse(200, page, 0.3);
                 },
                 () -> registry.faults().clear());
     }
 
     /** Injects a response for a fraction of the requests. The most recently injected response takes precedence. */
-    private void answers(int status, String body, double share) {
+    private void injectResponse(int status, String body, double share) {
         registry.faults()
                 .on(Operation.REGISTER, Operation.HEARTBEAT, Operation.INSTANCES, Operation.SERVICES, Operation.EVENTS)
                 .share(share)
@@ -129,23 +129,23 @@ final class Faults {
                 .untilCleared();
     }
 
-    private record Named(String name, TcpProxy link) {}
+    private record NamedLink(String name, TcpProxy link) {}
 
-    private Named hostLink() {
-        String host = someHost();
-        return new Named(host, fleet.host(host).link());
+    private NamedLink pickHostLink() {
+        String host = takeFreeHost();
+        return new NamedLink(host, fleet.host(host).link());
     }
 
-    private Named callerLink() {
+    private NamedLink pickCallerLink() {
         int caller = random.nextInt(callers.size());
-        return new Named("caller " + caller, callers.get(caller).link());
+        return new NamedLink("caller " + caller, callers.get(caller).link());
     }
 
-    private static Fault ofLink(String kind, Named place, Consumer<TcpProxy> order) {
-        return new Fault(kind, place.name, () -> order.accept(place.link), place.link::heal);
+    private static Fault linkFault(String kind, NamedLink target, Consumer<TcpProxy> action) {
+        return new Fault(kind, target.name, () -> action.accept(target.link), target.link::heal);
     }
 
-    private static Fault stalled(String kind, Supplier<List<TcpProxy>> links) {
+    private static Fault stallFault(String kind, Supplier<List<TcpProxy>> links) {
         return new Fault(
                 kind,
                 "",
@@ -154,7 +154,7 @@ final class Faults {
     }
 
     private List<TcpProxy> hostLinks() {
-        return fleet.living().stream().map(Host::link).toList();
+        return fleet.liveHosts().stream().map(Host::link).toList();
     }
 
     private List<TcpProxy> links() {
@@ -163,13 +163,14 @@ final class Faults {
         return links;
     }
 
-    private Fault callersStranded() {
-        String host = someHost();
-        return new Fault("host's connections become half-open:", host, () -> fleet.strand(fleet.host(host)), () -> {});
+    private Fault halfOpenConnections() {
+        String host = takeFreeHost();
+        return new Fault(
+                "host's connections become half-open:", host, () -> fleet.stallConnections(fleet.host(host)), () -> {});
     }
 
     private Fault hostCrashes() {
-        return hostEnds("host crashes:", fleet::crash);
+        return hostStops("host crashes:", fleet::crash);
     }
 
     /**
@@ -177,53 +178,53 @@ final class Faults {
      * deregistration completes.
      */
     private Fault hostLeaves() {
-        return hostEnds("host leaves:", host -> {});
+        return hostStops("host leaves:", host -> {});
     }
 
-    private Fault hostEnds(String kind, Consumer<Host> first) {
-        String host = someHost();
+    private Fault hostStops(String kind, Consumer<Host> beforeClose) {
+        String host = takeFreeHost();
         return new Fault(
                 kind,
                 host,
                 () -> {
-                    Host leaving = fleet.leave(host);
-                    first.accept(leaving);
-                    threads.execute(leaving::close);
+                    Host leavingHost = fleet.removeHost(host);
+                    beforeClose.accept(leavingHost);
+                    executor.execute(leavingHost::close);
                 },
-                () -> fleet.join(host));
+                () -> fleet.addHost(host));
     }
 
     private Fault hostFails() {
-        String host = someHost();
+        String host = takeFreeHost();
         return new Fault(
                 "host responds with 503:",
                 host,
-                () -> fleet.host(host).respondsWith(SoakConfig.UNAVAILABLE),
-                () -> fleet.host(host).respondsWith(OK));
+                () -> fleet.host(host).setStatus(SoakConfig.UNAVAILABLE),
+                () -> fleet.host(host).setStatus(OK));
     }
 
     private Fault hostIsSlow() {
-        String host = someHost();
+        String host = takeFreeHost();
         return new Fault(
                 "host is slow:",
                 host,
-                () -> fleet.host(host).respondsAfter(SLOW),
-                () -> fleet.host(host).respondsAfter(Duration.ZERO));
+                () -> fleet.host(host).setDelay(RESPONSE_DELAY),
+                () -> fleet.host(host).setDelay(Duration.ZERO));
     }
 
     private Fault hostChanges() {
-        String host = someHost();
-        String change = "change " + ++changes;
+        String host = takeFreeHost();
+        String change = "change " + ++changeCount;
         return new Fault(
-                "host changes metadata:", host, () -> fleet.host(host).changesMetadata("change", change), () -> {});
+                "host changes metadata:", host, () -> fleet.host(host).updateMetadata("change", change), () -> {});
     }
 
     private Fault moduleSwapped() {
-        String other = SwappedModule.OTHERS.get(random.nextInt(SwappedModule.OTHERS.size()));
+        String replacement = SwappedModule.REPLACEMENTS.get(random.nextInt(SwappedModule.REPLACEMENTS.size()));
         return new Fault(
                 "module swapped:",
-                other.substring(other.lastIndexOf('/') + 1),
-                () -> module.swap(other),
+                replacement.substring(replacement.lastIndexOf('/') + 1),
+                () -> module.swap(replacement),
                 module::restore);
     }
 
@@ -231,24 +232,25 @@ final class Faults {
      * Returns a fault that slows the relay's uplink. During the fault, a process at the site looks up a service that
      * the relay has not cached.
      */
-    private Fault lineIsSlow() {
-        String service = "new-service-" + ++changes;
+    private Fault uplinkIsSlow() {
+        String service = "new-service-" + ++changeCount;
         RegisteredInstance instance =
                 RegistrationRequest.of(service, "127.0.0.1", 1).build().instance();
         return new Fault(
                 "relay with a slow uplink:",
                 service,
                 () -> {
-                    site.slowsLine(threads);
+                    site.throttleUplink(executor);
                     registry.hold(service, List.of(instance));
                     String incarnation = registry.incarnation();
-                    threads.execute(() -> callers.get(0)
-                            .needs(service, () -> registry.incarnation().equals(incarnation)));
+                    executor.execute(() -> callers.get(0)
+                            .checkFirstLookup(
+                                    service, () -> registry.incarnation().equals(incarnation)));
                 },
-                site::healsLine);
+                site::restoreUplink);
     }
 
-    private String someHost() {
+    private String takeFreeHost() {
         return freeHosts.remove(random.nextInt(freeHosts.size()));
     }
 }

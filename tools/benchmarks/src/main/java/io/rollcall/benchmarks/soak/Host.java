@@ -25,20 +25,20 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class Host implements AutoCloseable {
     private static final int WORKERS = 8;
-    private static final int HEALTHY = 200;
+    private static final int HEALTHY_STATUS = 200;
 
     private final Orders orders;
     private final Undertow server;
     /** The proxy between the callers and this host. */
-    private final TcpProxy front;
+    private final TcpProxy frontProxy;
 
     private final Duration keepAlive;
-    private final TcpProxy link;
+    private final TcpProxy registryLink;
     private final Rollcall rollcall;
     private final List<Registration> registrations;
-    private final CountDownLatch ended = new CountDownLatch(1);
-    private final AtomicInteger requests = new AtomicInteger();
-    private volatile int status = HEALTHY;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final AtomicInteger activeRequests = new AtomicInteger();
+    private volatile int status = HEALTHY_STATUS;
     private volatile Duration delay = Duration.ZERO;
 
     /**
@@ -58,38 +58,38 @@ final class Host implements AutoCloseable {
                 .setHandler(new BlockingHandler(this::respond))
                 .build();
         server.start();
-        this.front =
+        this.frontProxy =
                 TcpProxy.to((InetSocketAddress) server.getListenerInfo().get(0).getAddress());
-        this.link = TcpProxy.to(registry);
+        this.registryLink = TcpProxy.to(registry);
         this.rollcall = Rollcall.builder()
-                .registry(link.uri().toString())
-                .heartbeatInterval(SoakConfig.HEARTBEAT)
+                .registry(registryLink.uri().toString())
+                .heartbeatInterval(SoakConfig.HEARTBEAT_INTERVAL)
                 .registryTimeout(SoakConfig.REQUEST_TIMEOUT)
                 .drainDelay(SoakConfig.DRAIN_DELAY)
                 .build();
         this.registrations = SoakConfig.SERVICES.stream()
                 .map(service -> rollcall.register(ServiceInstance.named(service)
                         .id(service + "-" + name)
-                        .host(front.address().getAddress().getHostAddress())
-                        .port(front.address().getPort())
+                        .host(frontProxy.address().getAddress().getHostAddress())
+                        .port(frontProxy.address().getPort())
                         .build()))
                 .toList();
     }
 
     private void respond(HttpServerExchange exchange) throws IOException, InterruptedException {
-        requests.incrementAndGet();
-        exchange.addExchangeCompleteListener((completed, next) -> {
-            requests.decrementAndGet();
+        activeRequests.incrementAndGet();
+        exchange.addExchangeCompleteListener((completedExchange, next) -> {
+            activeRequests.decrementAndGet();
             next.proceed();
         });
         exchange.getInputStream().readAllBytes();
-        ended.await(delay.toNanos(), TimeUnit.NANOSECONDS);
-        int now = status;
+        stopped.await(delay.toNanos(), TimeUnit.NANOSECONDS);
+        int currentStatus = status;
         String order = exchange.getRequestHeaders().getFirst(Orders.HEADER);
-        if (order != null && now == HEALTHY) {
+        if (order != null && currentStatus == HEALTHY_STATUS) {
             orders.process(order);
         }
-        exchange.setStatusCode(now);
+        exchange.setStatusCode(currentStatus);
         exchange.getResponseSender().send("ok");
     }
 
@@ -104,13 +104,13 @@ final class Host implements AutoCloseable {
     }
 
     /** Makes the existing connections from callers half-open. New connections still work. */
-    void strandsCallers() {
-        front.stallOpenConnections();
+    void stallCallerConnections() {
+        frontProxy.stallOpenConnections();
     }
 
     /** Returns the proxy between this host and the registry. */
     TcpProxy link() {
-        return link;
+        return registryLink;
     }
 
     /**
@@ -118,44 +118,44 @@ final class Host implements AutoCloseable {
      * If any request is in progress, this method closes no connection. A connection that looks idle could be waiting
      * for the response to that request.
      */
-    int closeIdle() {
-        return requests.get() == 0 ? front.closeIdle(keepAlive) : 0;
+    int closeIdleConnections() {
+        return activeRequests.get() == 0 ? frontProxy.closeIdle(keepAlive) : 0;
     }
 
     /** Sets the status of subsequent responses. */
-    void respondsWith(int newStatus) {
+    void setStatus(int newStatus) {
         status = newStatus;
     }
 
     /** Sets the delay of subsequent responses. */
-    void respondsAfter(Duration newDelay) {
+    void setDelay(Duration newDelay) {
         delay = newDelay;
     }
 
     boolean isHealthy() {
-        return status == HEALTHY;
+        return status == HEALTHY_STATUS;
     }
 
     /** Changes the metadata of all instances on this host. */
-    void changesMetadata(String key, String value) {
+    void updateMetadata(String key, String value) {
         registrations.forEach(registration -> registration.update(instance -> instance.metadata(key, value)));
     }
 
     /** Simulates a killed process, which stops sending and responding. The host's resources are released later. */
     void crash() {
-        link.refuse();
-        front.refuse();
+        registryLink.refuse();
+        frontProxy.refuse();
         server.stop();
-        ended.countDown();
+        stopped.countDown();
     }
 
     /** Deregisters the instances and then stops the server. */
     @Override
     public void close() {
         rollcall.close();
-        front.close();
+        frontProxy.close();
         server.stop();
-        ended.countDown();
-        link.close();
+        stopped.countDown();
+        registryLink.close();
     }
 }

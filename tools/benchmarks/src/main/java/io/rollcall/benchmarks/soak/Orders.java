@@ -11,7 +11,8 @@ final class Orders {
 
     private final Violations violations;
     /** Only recent orders are kept, because any duplicate would arrive within seconds. */
-    private final Set<String> processed = Collections.synchronizedSet(Collections.newSetFromMap(new RecentlyUsed<>()));
+    private final Set<String> processedOrders =
+            Collections.synchronizedSet(Collections.newSetFromMap(new RecentlyUsed<>()));
 
     Orders(Violations violations) {
         this.violations = violations;
@@ -19,12 +20,12 @@ final class Orders {
 
     /** Records that an instance has read the complete order. */
     void process(String order) {
-        if (!processed.add(order)) {
+        if (!processedOrders.add(order)) {
             violations.add("the order " + order + " was processed twice");
         }
     }
 
     boolean isProcessed(String order) {
-        return processed.contains(order);
+        return processedOrders.contains(order);
     }
 }

@@ -10,11 +10,11 @@ import java.util.List;
  * @param heapMegabytes the heap in use after garbage collection
  */
 record ResourceLevel(int threads, int heapMegabytes) {
-    private static final int MORE_THREADS = 60;
-    private static final int MORE_MEGABYTES = 12;
+    private static final int MAX_THREAD_GROWTH = 60;
+    private static final int MAX_HEAP_GROWTH_MEGABYTES = 12;
 
     static ResourceLevel now() {
-        return new ResourceLevel(Thread.activeCount(), (int) (Heap.used() >> 20));
+        return new ResourceLevel(Thread.activeCount(), (int) (Heap.usedBytes() >> 20));
     }
 
     /**
@@ -27,8 +27,9 @@ record ResourceLevel(int threads, int heapMegabytes) {
                 levels.stream().mapToInt(ResourceLevel::heapMegabytes).min().orElseThrow());
     }
 
-    /** Returns whether the thread count or heap usage has grown since {@code before} by enough to indicate a leak. */
-    boolean hasGrownSince(ResourceLevel before) {
-        return threads > before.threads + MORE_THREADS || heapMegabytes > before.heapMegabytes + MORE_MEGABYTES;
+    /** Returns whether the thread count or heap usage has grown since {@code baseline} by enough to indicate a leak. */
+    boolean hasGrownSince(ResourceLevel baseline) {
+        return threads > baseline.threads + MAX_THREAD_GROWTH
+                || heapMegabytes > baseline.heapMegabytes + MAX_HEAP_GROWTH_MEGABYTES;
     }
 }

@@ -11,19 +11,19 @@ import java.util.concurrent.ExecutorService;
 /** An edge site with a relay and an uplink to the registry. This class is thread-safe. */
 final class Site implements AutoCloseable {
     /** The interval at which a slow uplink forwards data. A response takes up to two intervals. */
-    private static final Duration PASSES = Duration.ofMillis(600);
+    private static final Duration FORWARD_INTERVAL = Duration.ofMillis(600);
 
-    private final TcpProxy line;
+    private final TcpProxy uplink;
     private final Relay relay;
     private volatile boolean isSlow;
 
     Site(URI registry) {
-        this.line = TcpProxy.to(registry);
+        this.uplink = TcpProxy.to(registry);
         this.relay = Relay.to(Rollcall.builder()
-                        .registry(line.uri().toString())
+                        .registry(uplink.uri().toString())
                         .discoveryTtl(SoakConfig.DISCOVERY_TTL)
-                        .retainLostInstances(SoakConfig.LOST_RETAINED))
-                .lease(SoakConfig.TTL, SoakConfig.HEARTBEAT)
+                        .retainLostInstances(SoakConfig.LOST_INSTANCE_RETENTION))
+                .lease(SoakConfig.TTL, SoakConfig.HEARTBEAT_INTERVAL)
                 .start();
     }
 
@@ -31,14 +31,14 @@ final class Site implements AutoCloseable {
         return relay.uri();
     }
 
-    void slowsLine(ExecutorService threads) {
+    void throttleUplink(ExecutorService executor) {
         isSlow = true;
-        threads.execute(() -> {
+        executor.execute(() -> {
             try {
                 while (isSlow) {
-                    line.stall();
-                    Delay.of(PASSES);
-                    line.heal();
+                    uplink.stall();
+                    Delay.sleep(FORWARD_INTERVAL);
+                    uplink.heal();
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -47,14 +47,14 @@ final class Site implements AutoCloseable {
     }
 
     /** Restores the uplink to full speed within one forwarding interval. */
-    void healsLine() {
+    void restoreUplink() {
         isSlow = false;
     }
 
     @Override
     public void close() {
-        healsLine();
+        restoreUplink();
         relay.close();
-        line.close();
+        uplink.close();
     }
 }

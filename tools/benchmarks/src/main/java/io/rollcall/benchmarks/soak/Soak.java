@@ -46,194 +46,211 @@ import java.util.stream.IntStream;
 final class Soak {
     private static final int FAULTS_PER_ROUND = 4;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-    private static final Duration END = Duration.ofSeconds(20);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
     /** OkHttp's idle threads exit after 1 minute, so the thread count grows during the first rounds. */
     private static final Duration WARM_UP = Duration.ofSeconds(90);
 
     private final long seed;
-    private final Duration length;
+    private final Duration duration;
     private final Consumer<String> out;
     private final TimeSource time = TimeSource.system();
     private final Violations violations;
     private final SoakCounts counts = new SoakCounts();
-    private final Map<String, Integer> faultsMade = new TreeMap<>();
+    private final Map<String, Integer> faultCounts = new TreeMap<>();
     private final List<ResourceLevel> levels = new ArrayList<>();
-    private long settledNanos;
-    private long idleClosed;
+    private long maxConvergenceNanos;
+    private long closedIdleConnections;
 
-    Soak(long seed, Duration length, Consumer<String> out) {
+    Soak(long seed, Duration duration, Consumer<String> out) {
         this.seed = seed;
-        this.length = length;
+        this.duration = duration;
         this.out = out;
         this.violations = new Violations(time, out);
     }
 
     SoakReport run() throws InterruptedException {
         long start = time.nanoTime();
-        ExecutorService threads = Executors.newCachedThreadPool(task -> daemon(task, "soak-work"));
-        ScheduledExecutorService calling =
-                Executors.newScheduledThreadPool(SoakConfig.CALLERS + 1, task -> daemon(task, "soak-call"));
+        ExecutorService executor = Executors.newCachedThreadPool(task -> newDaemonThread(task, "soak-work"));
+        ScheduledExecutorService callScheduler =
+                Executors.newScheduledThreadPool(SoakConfig.CALLERS + 1, task -> newDaemonThread(task, "soak-call"));
         List<SoakCaller> callers = new ArrayList<>();
         Orders orders = new Orders(violations);
         try (SwappedModule module = new SwappedModule();
-                MockRegistry registry = registry();
+                MockRegistry registry = startRegistry();
                 Site site = new Site(registry.uri());
                 SoakFleet fleet = new SoakFleet(registry, orders, time)) {
-            hosts().forEach(fleet::join);
+            hostNames().forEach(fleet::addHost);
             IntStream.range(0, SoakConfig.CALLERS)
                     .forEach(i -> callers.add(new SoakCaller(
                             "caller " + i,
                             i % 2 == 0,
-                            i % SoakConfig.IN_SITE == 0 ? site.uri() : registry.uri(),
+                            i % SoakConfig.RELAY_CALLER_ONE_IN == 0 ? site.uri() : registry.uri(),
                             seed + i,
                             fleet,
                             i % 4 < 2 ? module.strategy() : Strategies.leastRequest(),
                             violations,
                             counts,
                             time)));
-            callers.forEach(SoakCaller::awaitAll);
+            callers.forEach(SoakCaller::awaitAllInstances);
             List<ScheduledFuture<?>> calls = new ArrayList<>();
-            callers.forEach(caller -> calls.add(caller.start(calling)));
-            calls.add(
-                    calling.scheduleWithFixedDelay(fleet::closeIdle, 0, POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS));
+            callers.forEach(caller -> calls.add(caller.start(callScheduler)));
+            calls.add(callScheduler.scheduleWithFixedDelay(
+                    fleet::closeIdleConnections, 0, POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS));
             Randomness random = Randomness.seeded(seed);
-            rounds(new Faults(registry, site, fleet, callers, module, random, threads), fleet, callers, module, random);
-            idleClosed = fleet.idleClosed();
+            runRounds(
+                    new Faults(registry, site, fleet, callers, module, random, executor),
+                    fleet,
+                    callers,
+                    module,
+                    random);
+            closedIdleConnections = fleet.closedIdleConnections();
             calls.forEach(call -> call.cancel(false));
-            calling.shutdown();
-            calling.awaitTermination(END.toSeconds(), TimeUnit.SECONDS);
+            callScheduler.shutdown();
+            callScheduler.awaitTermination(SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             callers.parallelStream().forEach(SoakCaller::close);
         }
-        threads.shutdown();
-        checkThreads();
-        return report(callers, (time.nanoTime() - start) / 1e9);
+        executor.shutdown();
+        checkLeaks();
+        return createReport(callers, (time.nanoTime() - start) / 1e9);
     }
 
-    private static Thread daemon(Runnable task, String name) {
+    private static Thread newDaemonThread(Runnable task, String name) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;
     }
 
-    private static MockRegistry registry() {
+    private static MockRegistry startRegistry() {
         return MockRegistry.builder()
                 .refreshCallers(false)
                 .ttl(SoakConfig.TTL)
-                .heartbeat(SoakConfig.HEARTBEAT)
-                .sweepInterval(SoakConfig.SWEEP)
+                .heartbeat(SoakConfig.HEARTBEAT_INTERVAL)
+                .sweepInterval(SoakConfig.SWEEP_INTERVAL)
                 .start();
     }
 
-    private static List<String> hosts() {
+    private static List<String> hostNames() {
         return IntStream.range(0, SoakConfig.HOSTS).mapToObj(i -> "h" + i).toList();
     }
 
-    private void rounds(
+    private void runRounds(
             Faults faults, SoakFleet fleet, List<SoakCaller> callers, SwappedModule module, Randomness random)
             throws InterruptedException {
-        long begin = time.nanoTime();
+        long startNanos = time.nanoTime();
         int round = 0;
         do {
             round++;
-            faults.newRound(hosts());
+            faults.startRound(hostNames());
             Timetable timetable = new Timetable();
-            List<String> drawn = new ArrayList<>();
-            for (int kind : kinds(faults.kinds(), round, random)) {
+            List<String> faultNames = new ArrayList<>();
+            for (int kind : drawKinds(faults.kindCount(), round, random)) {
                 Fault fault = faults.draw(kind);
-                drawn.add(fault.toString().strip());
-                faultsMade.merge(fault.kind().replace(":", ""), 1, Integer::sum);
+                faultNames.add(fault.toString().strip());
+                faultCounts.merge(fault.kind().replace(":", ""), 1, Integer::sum);
                 timetable.add(fault, random);
             }
             timetable.run();
-            settle(fleet, callers, drawn);
-            if (!within(
+            checkConvergence(fleet, callers, faultNames);
+            if (!awaitCondition(
                     time.nanoTime(),
-                    SoakConfig.RELOADED,
+                    SoakConfig.RELOAD_TIMEOUT,
                     () -> module.strategy().failure() == null)) {
-                violations.add("the WebAssembly module is not in use after " + drawn + ": "
+                violations.add("the WebAssembly module is not in use after " + faultNames + ": "
                         + module.strategy().failure());
             }
-            if (time.nanoTime() - begin < WARM_UP.toNanos()) {
+            if (time.nanoTime() - startNanos < WARM_UP.toNanos()) {
                 levels.clear();
             }
             levels.add(ResourceLevel.now());
-            out.accept("round " + round + ": " + String.join(", ", drawn) + "; " + counts.calls + " calls so far, "
+            out.accept("round " + round + ": " + String.join(", ", faultNames) + "; " + counts.calls + " calls so far, "
                     + counts.failed + " failed");
-        } while (time.nanoTime() - begin < length.toNanos());
+        } while (time.nanoTime() - startNanos < duration.toNanos());
     }
 
     /** Returns a few distinct kinds of fault for one round. Over successive rounds, every kind is used. */
-    private static Set<Integer> kinds(int all, int round, Randomness random) {
+    private static Set<Integer> drawKinds(int kindCount, int round, Randomness random) {
         Set<Integer> kinds = new TreeSet<>();
-        kinds.add(round % all);
+        kinds.add(round % kindCount);
         while (kinds.size() < FAULTS_PER_ROUND) {
-            kinds.add(random.nextInt(all));
+            kinds.add(random.nextInt(kindCount));
         }
         return kinds;
     }
 
     /** Checks that the registry and all callers converge in time after the faults have stopped. */
-    private void settle(SoakFleet fleet, List<SoakCaller> callers, List<String> after) throws InterruptedException {
-        long healed = time.nanoTime();
+    private void checkConvergence(SoakFleet fleet, List<SoakCaller> callers, List<String> faultNames)
+            throws InterruptedException {
+        long healedNanos = time.nanoTime();
         for (String service : SoakConfig.SERVICES) {
-            boolean held = within(
-                    healed, SoakConfig.HEALED, () -> fleet.registered(service).equals(fleet.expected(service)));
-            if (!held) {
-                violations.add("the registry does not list the live instances of " + service + " after " + after + ": "
-                        + difference(fleet.registered(service), fleet.expected(service)));
+            boolean converged = awaitCondition(
+                    healedNanos,
+                    SoakConfig.REGISTRY_RECOVERY_TIMEOUT,
+                    () -> fleet.registeredInstances(service).equals(fleet.expectedInstances(service)));
+            if (!converged) {
+                violations.add("the registry does not list the live instances of " + service + " after " + faultNames
+                        + ": "
+                        + describeDifference(fleet.registeredInstances(service), fleet.expectedInstances(service)));
             }
         }
         for (SoakCaller caller : callers) {
             for (String service : SoakConfig.SERVICES) {
-                Duration bound = SoakConfig.HEALED.plus(SoakConfig.SEEN);
-                if (!within(healed, bound, () -> caller.sees(service).equals(fleet.expected(service)))) {
-                    violations.add("a caller does not see the live instances of " + service + " after " + after + ": "
-                            + difference(caller.sees(service), fleet.expected(service)));
+                Duration timeout = SoakConfig.REGISTRY_RECOVERY_TIMEOUT.plus(SoakConfig.CALLER_RECOVERY_TIMEOUT);
+                if (!awaitCondition(
+                        healedNanos,
+                        timeout,
+                        () -> caller.discoveredInstances(service).equals(fleet.expectedInstances(service)))) {
+                    violations.add(
+                            "a caller does not see the live instances of " + service + " after " + faultNames + ": "
+                                    + describeDifference(
+                                            caller.discoveredInstances(service), fleet.expectedInstances(service)));
                 }
             }
         }
-        settledNanos = Math.max(settledNanos, time.nanoTime() - healed);
+        maxConvergenceNanos = Math.max(maxConvergenceNanos, time.nanoTime() - healedNanos);
     }
 
-    private boolean within(long since, Duration bound, BooleanSupplier condition) throws InterruptedException {
+    private boolean awaitCondition(long startNanos, Duration timeout, BooleanSupplier condition)
+            throws InterruptedException {
         while (!condition.getAsBoolean()) {
-            if (time.nanoTime() - since > bound.toNanos()) {
+            if (time.nanoTime() - startNanos > timeout.toNanos()) {
                 return false;
             }
-            Delay.of(POLL_INTERVAL);
+            Delay.sleep(POLL_INTERVAL);
         }
         return true;
     }
 
-    private static String difference(Set<String> seen, Set<String> expected) {
-        List<String> missing = expected.stream().filter(e -> !seen.contains(e)).toList();
+    private static String describeDifference(Set<String> actual, Set<String> expected) {
+        List<String> missing =
+                expected.stream().filter(e -> !actual.contains(e)).toList();
         List<String> unexpected =
-                seen.stream().filter(s -> !expected.contains(s)).toList();
+                actual.stream().filter(s -> !expected.contains(s)).toList();
         return "missing " + missing + ", unexpected " + unexpected;
     }
 
-    private void checkThreads() throws InterruptedException {
-        if (!within(time.nanoTime(), END, () -> ours().isEmpty())) {
-            violations.add("threads are still running after everything was closed: " + ours());
+    private void checkLeaks() throws InterruptedException {
+        if (!awaitCondition(
+                time.nanoTime(), SHUTDOWN_TIMEOUT, () -> rollcallThreadNames().isEmpty())) {
+            violations.add("threads are still running after everything was closed: " + rollcallThreadNames());
         }
-        ResourceLevel first = first();
-        ResourceLevel last = last();
-        if (last.hasGrownSince(first)) {
-            violations.add("the thread count or heap size has grown from " + first + " to " + last);
+        ResourceLevel initialLevel = initialLevel();
+        ResourceLevel finalLevel = finalLevel();
+        if (finalLevel.hasGrownSince(initialLevel)) {
+            violations.add("the thread count or heap size has grown from " + initialLevel + " to " + finalLevel);
         }
     }
 
     /** Returns the minimum resource usage in the first third of the rounds. */
-    private ResourceLevel first() {
+    private ResourceLevel initialLevel() {
         return ResourceLevel.lowest(levels.subList(0, (levels.size() + 2) / 3));
     }
 
     /** Returns the minimum resource usage in the last third of the rounds. */
-    private ResourceLevel last() {
+    private ResourceLevel finalLevel() {
         return ResourceLevel.lowest(levels.subList(levels.size() * 2 / 3, levels.size()));
     }
 
-    private static List<String> ours() {
+    private static List<String> rollcallThreadNames() {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("rollcall-"))
@@ -241,22 +258,22 @@ final class Soak {
                 .toList();
     }
 
-    private SoakReport report(List<SoakCaller> callers, double seconds) {
-        ResourceLevel first = first();
-        ResourceLevel last = last();
+    private SoakReport createReport(List<SoakCaller> callers, double seconds) {
+        ResourceLevel initialLevel = initialLevel();
+        ResourceLevel finalLevel = finalLevel();
         return new SoakReport(
                 seed,
                 seconds,
                 SoakConfig.HOSTS * SoakConfig.SERVICES.size(),
                 callers.size(),
                 counts,
-                faultsMade.values().stream().mapToInt(Integer::intValue).sum(),
-                faultsMade,
-                idleClosed,
-                TimeUnit.NANOSECONDS.toMillis(settledNanos),
-                List.of(first.threads(), last.threads()),
-                List.of(first.heapMegabytes(), last.heapMegabytes()),
+                faultCounts.values().stream().mapToInt(Integer::intValue).sum(),
+                faultCounts,
+                closedIdleConnections,
+                TimeUnit.NANOSECONDS.toMillis(maxConvergenceNanos),
+                List.of(initialLevel.threads(), finalLevel.threads()),
+                List.of(initialLevel.heapMegabytes(), finalLevel.heapMegabytes()),
                 violations.count(),
-                violations.first());
+                violations.messages());
     }
 }

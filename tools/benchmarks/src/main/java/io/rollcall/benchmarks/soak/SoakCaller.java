@@ -47,9 +47,9 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
     private final TcpProxy link;
     private final Rollcall rollcall;
     private final OkHttpClient client;
-    private final Map<String, Long> removedSince = new ConcurrentHashMap<>();
+    private final Map<String, Long> removalTimes = new ConcurrentHashMap<>();
     /** The instances that were known when the current call started. */
-    private volatile List<ServiceInstance> knownBefore = List.of();
+    private volatile List<ServiceInstance> instancesAtCallStart = List.of();
     /** The attempts of the current call. */
     private final Queue<String> attempts = new ConcurrentLinkedQueue<>();
 
@@ -82,7 +82,7 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
                 .registry(link.uri().toString())
                 .registryTimeout(SoakConfig.REQUEST_TIMEOUT)
                 .discoveryTtl(SoakConfig.DISCOVERY_TTL)
-                .retainLostInstances(SoakConfig.LOST_RETAINED)
+                .retainLostInstances(SoakConfig.LOST_INSTANCE_RETENTION)
                 .defaultPolicy(policy -> policy.strategy(strategy)
                         .retry(retry -> retry.attempts(SoakConfig.ATTEMPTS))
                         .attemptTimeout(SoakConfig.ATTEMPT_TIMEOUT))
@@ -96,40 +96,40 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
     }
 
     /** Waits until this caller has discovered all instances of all services. */
-    void awaitAll() {
+    void awaitAllInstances() {
         SoakConfig.SERVICES.forEach(
                 service -> rollcall.service(service).awaitInstances(SoakConfig.HOSTS, Duration.ofSeconds(20)));
     }
 
-    ScheduledFuture<?> start(ScheduledExecutorService threads) {
+    ScheduledFuture<?> start(ScheduledExecutorService scheduler) {
         long period = SoakConfig.CALL_PERIOD.toNanos();
-        return threads.scheduleAtFixedRate(this::call, random.nextInt((int) period), period, TimeUnit.NANOSECONDS);
+        return scheduler.scheduleAtFixedRate(this::call, random.nextInt((int) period), period, TimeUnit.NANOSECONDS);
     }
 
     private void call() {
         String service = SoakConfig.SERVICES.get(random.nextInt(SoakConfig.SERVICES.size()));
         Request request =
                 new Request.Builder().url("http://" + service + "/" + name).build();
-        List<ServiceInstance> known = rollcall.service(service).instances();
-        knownBefore = known;
+        List<ServiceInstance> knownInstances = rollcall.service(service).instances();
+        instancesAtCallStart = knownInstances;
         attempts.clear();
-        if (random.nextInt(SoakConfig.BROKEN_BODIES) == 0) {
+        if (random.nextInt(SoakConfig.BROKEN_BODY_ONE_IN) == 0) {
             callWithBrokenBody(request);
             return;
         }
-        if (random.nextInt(SoakConfig.ORDERS) == 0) {
-            order(service, known, request);
+        if (random.nextInt(SoakConfig.ORDER_ONE_IN) == 0) {
+            sendOrder(service, knownInstances, request);
             return;
         }
         counts.calls.increment();
         try (Response response = client.newCall(request).execute()) {
             if (response.isSuccessful()) {
-                read(service, known, response);
+                readBody(service, knownInstances, response);
             } else {
-                failed(service, known, "status " + response.code());
+                onCallFailed(service, knownInstances, "status " + response.code());
             }
         } catch (IOException | RuntimeException e) {
-            failed(service, known, e.toString());
+            onCallFailed(service, knownInstances, e.toString());
         }
     }
 
@@ -139,8 +139,8 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
      */
     private void callWithBrokenBody(Request request) {
         counts.brokenBodies.increment();
-        Request broken = request.newBuilder().put(new BrokenBody()).build();
-        try (Response response = client.newCall(broken).execute()) {
+        Request brokenRequest = request.newBuilder().put(new BrokenBody()).build();
+        try (Response response = client.newCall(brokenRequest).execute()) {
             violations.add(name + ": a request with a broken body got status " + response.code());
         } catch (IOException | RuntimeException e) {
             if (!(e instanceof BrokenBody.Failure) && hasInstances(request)) {
@@ -153,36 +153,36 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
      * Sends a POST, which must not be processed twice. The instance may reject the POST. If the connection breaks, the
      * exception must state that the POST may have been processed.
      */
-    private void order(String service, List<ServiceInstance> known, Request request) {
+    private void sendOrder(String service, List<ServiceInstance> knownInstances, Request request) {
         counts.orders.increment();
-        String number = name + " " + counts.orders;
+        String orderId = name + " " + counts.orders;
         Request order = request.newBuilder()
-                .header(Orders.HEADER, number)
+                .header(Orders.HEADER, orderId)
                 .post(RequestBody.create("order", null))
                 .build();
         try (Response response = client.newCall(order).execute()) {
             if (response.code() != SoakConfig.UNAVAILABLE && !response.isSuccessful()) {
-                failed(service, known, "an order got status " + response.code());
+                onCallFailed(service, knownInstances, "an order got status " + response.code());
             }
         } catch (IOException | RuntimeException e) {
             boolean inDoubt = ServiceCallException.find(e).filter(ServiceCallException::mayHaveBeenProcessed).stream()
                     .flatMap(failure -> failure.attempts().stream())
                     .map(ServiceCallException.Attempt::instance)
-                    .anyMatch(instance -> fleet.wasCut(number, instance.authority()) || hasLeftUnnoticed(instance));
+                    .anyMatch(instance -> fleet.wasCut(orderId, instance.authority()) || hasLeftUnnoticed(instance));
             if (inDoubt) {
                 counts.ordersInDoubt.increment();
             } else {
-                failed(service, known, "an order: " + e);
+                onCallFailed(service, knownInstances, "an order: " + e);
             }
         }
     }
 
     /** During a registry outage, a host cannot tell its callers that it leaves, so it may stop during a request. */
     private boolean hasLeftUnnoticed(ServiceInstance instance) {
-        return fleet.living().stream().noneMatch(host -> host.authority().equals(instance.authority()))
+        return fleet.liveHosts().stream().noneMatch(host -> host.authority().equals(instance.authority()))
                 && rollcall.service(instance.service()).instances().stream()
-                        .anyMatch(known -> known.status() == InstanceStatus.UP
-                                && place(known).equals(place(instance)));
+                        .anyMatch(candidate -> candidate.status() == InstanceStatus.UP
+                                && keyOf(candidate).equals(keyOf(instance)));
     }
 
     /**
@@ -190,7 +190,7 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
      *
      * @param isListed whether the registry still lists the instance
      */
-    void needs(String service, BooleanSupplier isListed) {
+    void checkFirstLookup(String service, BooleanSupplier isListed) {
         try {
             if (rollcall.service(service).instances().isEmpty() && isListed.getAsBoolean()) {
                 violations.add(name + ": " + service + " has an instance, but the first lookup returned an empty list");
@@ -207,7 +207,7 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
     /**
      * Reads the response body. If the instance crashes during the body, the call fails but no invariant is violated.
      */
-    private void read(String service, List<ServiceInstance> known, Response response) {
+    private void readBody(String service, List<ServiceInstance> knownInstances, Response response) {
         try {
             response.body().bytes();
         } catch (IOException e) {
@@ -216,7 +216,7 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
                 counts.failed.increment();
                 counts.cutShort.increment();
             } else {
-                failed(service, known, e.toString());
+                onCallFailed(service, knownInstances, e.toString());
             }
         }
     }
@@ -224,35 +224,39 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
     /**
      * Checks whether a failed call violates an invariant.
      *
-     * @param known the instances that the caller knew when the call started. Instances that were removed during the
-     *     call are ignored.
+     * @param knownInstances the instances that the caller knew when the call started. Instances that were removed
+     *     during the call are ignored.
      */
-    private void failed(String service, List<ServiceInstance> known, String why) {
+    private void onCallFailed(String service, List<ServiceInstance> knownInstances, String reason) {
         counts.failed.increment();
-        List<ServiceInstance> still = rollcall.service(service).instances();
-        long healthy =
-                known.stream().filter(still::contains).filter(fleet::isHealthy).count();
-        if (healthy > 0) {
-            violations.add(name + ": a call to " + service + " failed, although " + healthy + " of the " + known.size()
-                    + " known instances are healthy: " + why + " after " + attempts);
+        List<ServiceInstance> currentInstances = rollcall.service(service).instances();
+        long healthyCount = knownInstances.stream()
+                .filter(currentInstances::contains)
+                .filter(fleet::isHealthy)
+                .count();
+        if (healthyCount > 0) {
+            violations.add(name + ": a call to " + service + " failed, although " + healthyCount + " of the "
+                    + knownInstances.size() + " known instances are healthy: " + reason + " after " + attempts);
         }
     }
 
     @Override
     public void onServiceChanged(ServiceChangedEvent change) {
-        change.removed().forEach(instance -> removedSince.put(place(instance), time.nanoTime()));
-        change.added().forEach(instance -> removedSince.remove(place(instance)));
-        change.changed().forEach(instance -> removedSince.remove(place(instance)));
+        change.removed().forEach(instance -> removalTimes.put(keyOf(instance), time.nanoTime()));
+        change.added().forEach(instance -> removalTimes.remove(keyOf(instance)));
+        change.changed().forEach(instance -> removalTimes.remove(keyOf(instance)));
     }
 
     @Override
     public void onCallAttempt(CallAttemptEvent attempt) {
         attempts.add(attempt.instance().id() + " " + attempt.outcome());
-        Long since = removedSince.get(place(attempt.instance()));
-        long began = time.nanoTime() - attempt.duration().toNanos();
-        if (since != null && began - since > SoakConfig.PROPAGATION.toNanos() && !isListed(attempt.instance())) {
+        Long removalNanos = removalTimes.get(keyOf(attempt.instance()));
+        long startNanos = time.nanoTime() - attempt.duration().toNanos();
+        if (removalNanos != null
+                && startNanos - removalNanos > SoakConfig.PROPAGATION_TIMEOUT.toNanos()
+                && !isListed(attempt.instance())) {
             violations.add(name + ": a call went to " + attempt.instance().id() + " at "
-                    + attempt.instance().authority() + " " + TimeUnit.NANOSECONDS.toMillis(began - since)
+                    + attempt.instance().authority() + " " + TimeUnit.NANOSECONDS.toMillis(startNanos - removalNanos)
                     + " ms after it was known to be removed");
         }
     }
@@ -262,18 +266,20 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
      * event arrives.
      */
     private boolean isListed(ServiceInstance instance) {
-        return Stream.of(knownBefore, rollcall.service(instance.service()).instances())
+        return Stream.of(
+                        instancesAtCallStart,
+                        rollcall.service(instance.service()).instances())
                 .flatMap(List::stream)
-                .anyMatch(known -> place(known).equals(place(instance)));
+                .anyMatch(candidate -> keyOf(candidate).equals(keyOf(instance)));
     }
 
-    private static String place(ServiceInstance instance) {
+    private static String keyOf(ServiceInstance instance) {
         return instance.id() + " " + instance.authority();
     }
 
     /** Returns the instances of {@code service} that this caller knows, with their addresses. */
-    TreeSet<String> sees(String service) {
-        return SoakFleet.seen(rollcall.service(service).instances());
+    TreeSet<String> discoveredInstances(String service) {
+        return SoakFleet.describeInstances(rollcall.service(service).instances());
     }
 
     TcpProxy link() {

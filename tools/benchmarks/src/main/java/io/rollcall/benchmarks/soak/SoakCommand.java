@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
                 "Runs 50 registrations and 20 callers under random faults; exits with 1 if an invariant is violated.",
         mixinStandardHelpOptions = true)
 public final class SoakCommand extends MeasuringCommand {
-    private static final int SECONDS = 60;
+    private static final int SECONDS_PER_MINUTE = 60;
 
     @Option(
             names = "--minutes",
@@ -31,13 +31,13 @@ public final class SoakCommand extends MeasuringCommand {
     @Override
     public Integer call() throws InterruptedException {
         if (!(minutes > 0)) {
-            throw refused("minutes: " + minutes + " (expected: > 0)");
+            throw usageError("minutes: " + minutes + " (expected: > 0)");
         }
         if (slower < 1) {
-            throw refused("slower: " + slower + " (expected: at least 1)");
+            throw usageError("slower: " + slower + " (expected: at least 1)");
         }
-        System.setProperty(SoakConfig.SLOWER, Integer.toString(slower));
-        SoakReport report = new Soak(seed, Duration.ofMillis((long) (minutes * SECONDS * 1000)), line -> {
+        System.setProperty(SoakConfig.SLOWDOWN_PROPERTY, Integer.toString(slower));
+        SoakReport report = new Soak(seed, Duration.ofMillis((long) (minutes * SECONDS_PER_MINUTE * 1000)), line -> {
                     out().println(line);
                     out().flush();
                 })
@@ -48,7 +48,7 @@ public final class SoakCommand extends MeasuringCommand {
                 + " POSTs had an unknown outcome; the fleet converged at most "
                 + report.settledMillis() + " ms after the faults of a round; threads " + report.threads() + ", heap "
                 + report.heapMegabytes() + " MB");
-        end(report);
+        finishOutput(report);
         return report.violations() == 0 ? 0 : 1;
     }
 }

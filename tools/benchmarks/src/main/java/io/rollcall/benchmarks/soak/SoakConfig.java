@@ -6,32 +6,33 @@ import java.util.List;
 /** The sizes and durations of the soak test. By default, durations are 10 times shorter than in production. */
 final class SoakConfig {
     /** The system property that holds the multiplier for all durations. */
-    static final String SLOWER = "rollcall.soak.slower";
+    static final String SLOWDOWN_PROPERTY = "rollcall.soak.slower";
 
     static final List<String> SERVICES =
             List.of("user-service", "order-service", "stock-service", "price-service", "mail-service");
     static final int HOSTS = 10;
     static final int CALLERS = 20;
     /** Determines how many callers use the relay. A value of n means that one in n callers uses the relay. */
-    static final int IN_SITE = 5;
+    static final int RELAY_CALLER_ONE_IN = 5;
 
-    static final Duration HEARTBEAT = seconds(1);
+    static final Duration HEARTBEAT_INTERVAL = seconds(1);
     static final Duration TTL = seconds(3);
-    static final Duration SWEEP = millis(250);
-    static final Duration LOST_RETAINED = TTL;
+    static final Duration SWEEP_INTERVAL = millis(250);
+    static final Duration LOST_INSTANCE_RETENTION = TTL;
     static final Duration DISCOVERY_TTL = seconds(3);
     static final Duration REQUEST_TIMEOUT = millis(500);
     static final Duration DRAIN_DELAY = millis(300);
     static final Duration CALL_PERIOD = millis(50);
 
     /** The times after which hosts close idle connections. */
-    static final List<Duration> KEEP_ALIVE = List.of(millis(200), millis(500), seconds(1), seconds(2), seconds(5));
+    static final List<Duration> KEEP_ALIVE_TIMES =
+            List.of(millis(200), millis(500), seconds(1), seconds(2), seconds(5));
 
     /** Determines how often a request body throws an exception. A value of n means one in n calls, on average. */
-    static final int BROKEN_BODIES = 50;
+    static final int BROKEN_BODY_ONE_IN = 50;
 
     /** Determines how often a call is a POST. A value of n means one in n calls, on average. */
-    static final int ORDERS = 10;
+    static final int ORDER_ONE_IN = 10;
 
     /** The status that a failing host returns. */
     static final int UNAVAILABLE = 503;
@@ -52,39 +53,41 @@ final class SoakConfig {
      * How long a half-open connection can remain in use. This duration includes the connection's idle time and the
      * timeout of its last call.
      */
-    static final Duration CUT = seconds(20);
+    static final Duration HALF_OPEN_LIFETIME = seconds(20);
 
     /**
      * How long requests may still fail after a host has closed an idle connection. A caller can reuse the connection
      * until it notices the close. The value includes a margin for a busy machine.
      */
-    static final Duration CROSSING = seconds(1);
+    static final Duration IDLE_CLOSE_RACE_WINDOW = seconds(1);
 
     /** Each fault starts within this time from the start of its round. */
-    static final Duration ROUND = seconds(6);
+    static final Duration FAULT_START_WINDOW = seconds(6);
 
-    static final Duration LONGEST_FAULT = seconds(5);
+    static final Duration MAX_FAULT_DURATION = seconds(5);
 
     /**
      * After the last fault, the registry must list exactly the live instances within this time. The time is long enough
      * for one backoff delay and one heartbeat.
      */
-    static final Duration HEALED = HEARTBEAT.plus(TTL.dividedBy(3)).plus(REQUEST_TIMEOUT.multipliedBy(2));
+    static final Duration REGISTRY_RECOVERY_TIMEOUT =
+            HEARTBEAT_INTERVAL.plus(TTL.dividedBy(3)).plus(REQUEST_TIMEOUT.multipliedBy(2));
 
     /**
      * After the registry has recovered, every caller must know the live instances within this time. The time is long
      * enough to reconnect a watch or to poll again.
      */
-    static final Duration SEEN = DISCOVERY_TTL.plus(LOST_RETAINED).plus(seconds(1));
+    static final Duration CALLER_RECOVERY_TIMEOUT =
+            DISCOVERY_TTL.plus(LOST_INSTANCE_RETENTION).plus(seconds(1));
 
     /** After a caller receives a change event, its calls must reflect the change within this time. */
-    static final Duration PROPAGATION = millis(250);
+    static final Duration PROPAGATION_TIMEOUT = millis(250);
 
     /**
      * After the WebAssembly module is restored, callers must use it within this time. The time is long enough for the
      * file to be read twice.
      */
-    static final Duration RELOADED = seconds(5);
+    static final Duration RELOAD_TIMEOUT = seconds(5);
 
     private SoakConfig() {}
 
@@ -93,6 +96,6 @@ final class SoakConfig {
     }
 
     private static Duration millis(int duration) {
-        return Duration.ofMillis(duration).multipliedBy(Integer.getInteger(SLOWER, 1));
+        return Duration.ofMillis(duration).multipliedBy(Integer.getInteger(SLOWDOWN_PROPERTY, 1));
     }
 }

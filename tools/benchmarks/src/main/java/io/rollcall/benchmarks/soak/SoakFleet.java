@@ -19,7 +19,7 @@ final class SoakFleet implements AutoCloseable {
     private final Orders orders;
     private final TimeSource time;
     private final Map<String, Host> hosts = new ConcurrentHashMap<>();
-    private final LongAdder idleClosed = new LongAdder();
+    private final LongAdder closedIdleConnections = new LongAdder();
     /** The time at which each host's connections were broken, keyed by host address. */
     private final Map<String, Long> cutNanos = new ConcurrentHashMap<>();
     /** The time at which each host last closed idle connections. */
@@ -31,30 +31,30 @@ final class SoakFleet implements AutoCloseable {
         this.orders = orders;
     }
 
-    void join(String name) {
+    void addHost(String name) {
         hosts.put(name, new Host(name, registry.uri(), keepAlive(name), orders));
     }
 
     /** Derives a keep-alive time from the host name, so that hosts have different keep-alive times. */
     private static Duration keepAlive(String name) {
-        List<Duration> kept = SoakConfig.KEEP_ALIVE;
-        return kept.get(Math.floorMod(name.hashCode(), kept.size()));
+        List<Duration> times = SoakConfig.KEEP_ALIVE_TIMES;
+        return times.get(Math.floorMod(name.hashCode(), times.size()));
     }
 
     /** Closes the connections that have exceeded their host's keep-alive time. */
-    void closeIdle() {
-        for (Host host : living()) {
-            int closed = host.closeIdle();
-            idleClosed.add(closed);
-            if (closed > 0) {
+    void closeIdleConnections() {
+        for (Host host : liveHosts()) {
+            int closedCount = host.closeIdleConnections();
+            closedIdleConnections.add(closedCount);
+            if (closedCount > 0) {
                 idleClosedNanos.put(host.authority(), time.nanoTime());
             }
         }
     }
 
     /** Returns the number of idle connections that hosts have closed. */
-    long idleClosed() {
-        return idleClosed.sum();
+    long closedIdleConnections() {
+        return closedIdleConnections.sum();
     }
 
     Host host(String name) {
@@ -66,7 +66,7 @@ final class SoakFleet implements AutoCloseable {
     }
 
     /** Removes a host from the live hosts and returns it. The caller must close the host. */
-    Host leave(String name) {
+    Host removeHost(String name) {
         Host host = host(name);
         hosts.remove(name);
         return host;
@@ -79,9 +79,9 @@ final class SoakFleet implements AutoCloseable {
     }
 
     /** Makes the host's connections from callers half-open. */
-    void strand(Host host) {
+    void stallConnections(Host host) {
         cutNanos.put(host.authority(), time.nanoTime());
-        host.strandsCallers();
+        host.stallCallerConnections();
     }
 
     /**
@@ -90,54 +90,56 @@ final class SoakFleet implements AutoCloseable {
      * connection just before the order arrived.
      */
     boolean wasCut(String order, String authority) {
-        return isRecent(cutNanos, authority, SoakConfig.CUT)
-                || (isRecent(idleClosedNanos, authority, SoakConfig.CROSSING) && !orders.isProcessed(order));
+        return isRecent(cutNanos, authority, SoakConfig.HALF_OPEN_LIFETIME)
+                || (isRecent(idleClosedNanos, authority, SoakConfig.IDLE_CLOSE_RACE_WINDOW)
+                        && !orders.isProcessed(order));
     }
 
-    private boolean isRecent(Map<String, Long> byAuthority, String authority, Duration bound) {
-        Long nanos = byAuthority.get(authority);
-        return nanos != null && time.nanoTime() - nanos < bound.toNanos();
+    private boolean isRecent(Map<String, Long> timesByAuthority, String authority, Duration maxAge) {
+        Long nanos = timesByAuthority.get(authority);
+        return nanos != null && time.nanoTime() - nanos < maxAge.toNanos();
     }
 
-    Collection<Host> living() {
+    Collection<Host> liveHosts() {
         return List.copyOf(hosts.values());
     }
 
     /** Returns whether a call to {@code instance} would succeed. */
     boolean isHealthy(ServiceInstance instance) {
-        return living().stream()
+        return liveHosts().stream()
                 .filter(Host::isHealthy)
                 .anyMatch(host -> host.instances().stream()
-                        .anyMatch(own -> own.authority().equals(instance.authority())));
+                        .anyMatch(hostInstance -> hostInstance.authority().equals(instance.authority())));
     }
 
     /** Returns the instances of {@code service} that the registry and all callers should have. */
-    TreeSet<String> expected(String service) {
-        return seen(living().stream()
+    TreeSet<String> expectedInstances(String service) {
+        return describeInstances(liveHosts().stream()
                 .flatMap(host -> host.instances().stream())
                 .filter(instance -> instance.service().equals(service))
                 .toList());
     }
 
     /** Returns the instances of {@code service} that the registry lists. */
-    Set<String> registered(String service) {
+    Set<String> registeredInstances(String service) {
         return registry.instances(service).stream()
-                .map(instance -> line(instance.id(), instance.ip() + ":" + instance.port(), instance.metadata()))
+                .map(instance ->
+                        describeInstance(instance.id(), instance.ip() + ":" + instance.port(), instance.metadata()))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    static TreeSet<String> seen(List<ServiceInstance> instances) {
+    static TreeSet<String> describeInstances(List<ServiceInstance> instances) {
         return instances.stream()
-                .map(instance -> line(instance.id(), instance.authority(), instance.metadata()))
+                .map(instance -> describeInstance(instance.id(), instance.authority(), instance.metadata()))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static String line(String id, String authority, Map<String, String> metadata) {
+    private static String describeInstance(String id, String authority, Map<String, String> metadata) {
         return id + " " + authority + " " + metadata.getOrDefault("change", "");
     }
 
     @Override
     public void close() {
-        living().parallelStream().forEach(Host::close);
+        liveHosts().parallelStream().forEach(Host::close);
     }
 }

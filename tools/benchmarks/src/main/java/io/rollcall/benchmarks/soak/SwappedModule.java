@@ -16,7 +16,7 @@ final class SwappedModule implements AutoCloseable {
     /**
      * The replacement modules. Some modules work, some are rejected when they load, and some fail on the first pick.
      */
-    static final List<String> OTHERS = List.of(
+    static final List<String> REPLACEMENTS = List.of(
             "samples/cost",
             "samples/near",
             "src/test/modules/imports",
@@ -26,7 +26,7 @@ final class SwappedModule implements AutoCloseable {
             "src/test/modules/recursive",
             "src/test/modules/trap");
 
-    private static final String USUAL = "samples/p2c";
+    private static final String DEFAULT_MODULE = "samples/p2c";
 
     private final TemporaryFolder folder;
     private final Path file;
@@ -48,21 +48,21 @@ final class SwappedModule implements AutoCloseable {
     }
 
     /** Atomically replaces the file with another module. */
-    void swap(String other) {
+    void swap(String module) {
         try {
-            Path next = file.resolveSibling("next");
+            Path temporaryFile = file.resolveSibling("next");
             Files.copy(
-                    Checkout.folder().resolve("loadbalancer/wasm/" + other + ".wasm"),
-                    next,
+                    Checkout.folder().resolve("loadbalancer/wasm/" + module + ".wasm"),
+                    temporaryFile,
                     StandardCopyOption.REPLACE_EXISTING);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(temporaryFile, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     void restore() {
-        swap(USUAL);
+        swap(DEFAULT_MODULE);
     }
 
     @Override

@@ -9,28 +9,28 @@ import java.util.List;
 
 /** Starts and stops faults on a schedule. This class is not thread-safe. */
 final class Timetable {
-    private record Entry(Duration at, Runnable action) {}
+    private record Entry(Duration offset, Runnable action) {}
 
     private final List<Entry> entries = new ArrayList<>();
 
     /** Schedules {@code fault} with a random start time within the round, and a random duration. */
     void add(Fault fault, Randomness random) {
-        Duration begin = part(SoakConfig.ROUND, random);
-        entries.add(new Entry(begin, fault.begin()));
-        entries.add(new Entry(begin.plus(part(SoakConfig.LONGEST_FAULT, random)), fault.end()));
+        Duration start = randomDuration(SoakConfig.FAULT_START_WINDOW, random);
+        entries.add(new Entry(start, fault.start()));
+        entries.add(new Entry(start.plus(randomDuration(SoakConfig.MAX_FAULT_DURATION, random)), fault.stop()));
     }
 
-    private static Duration part(Duration whole, Randomness random) {
-        return Duration.ofNanos((long) (whole.toNanos() * random.nextDouble()));
+    private static Duration randomDuration(Duration max, Randomness random) {
+        return Duration.ofNanos((long) (max.toNanos() * random.nextDouble()));
     }
 
     /** Runs the schedule and returns when all faults have stopped. */
     void run() throws InterruptedException {
-        entries.sort(Comparator.comparing(Entry::at));
+        entries.sort(Comparator.comparing(Entry::offset));
         Duration now = Duration.ZERO;
         for (Entry entry : entries) {
-            Delay.of(entry.at.minus(now));
-            now = entry.at;
+            Delay.sleep(entry.offset.minus(now));
+            now = entry.offset;
             entry.action.run();
         }
     }

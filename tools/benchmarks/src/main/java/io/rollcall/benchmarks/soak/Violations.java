@@ -9,25 +9,26 @@ import java.util.function.Consumer;
 
 /** Collects invariant violations, and reports each violation immediately. This class is thread-safe. */
 final class Violations {
-    private static final int KEPT = 100;
+    private static final int MAX_MESSAGES = 100;
 
     private final TimeSource time;
-    private final long start;
+    private final long startNanos;
     private final Consumer<String> out;
-    private final List<String> first = new CopyOnWriteArrayList<>();
+    private final List<String> messages = new CopyOnWriteArrayList<>();
     private final LongAdder count = new LongAdder();
 
     Violations(TimeSource time, Consumer<String> out) {
         this.time = time;
-        this.start = time.nanoTime();
+        this.startNanos = time.nanoTime();
         this.out = out;
     }
 
-    void add(String what) {
+    void add(String description) {
         count.increment();
-        if (first.size() < KEPT) {
-            String line = String.format(Locale.ROOT, "after %.1f s: %s", (time.nanoTime() - start) / 1e9, what);
-            first.add(line);
+        if (messages.size() < MAX_MESSAGES) {
+            String line =
+                    String.format(Locale.ROOT, "after %.1f s: %s", (time.nanoTime() - startNanos) / 1e9, description);
+            messages.add(line);
             out.accept("VIOLATION " + line);
         }
     }
@@ -37,7 +38,7 @@ final class Violations {
     }
 
     /** Returns the first 100 violations. */
-    List<String> first() {
-        return List.copyOf(first);
+    List<String> messages() {
+        return List.copyOf(messages);
     }
 }

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow") // as the build that has peers
+@Tag("slow") // Needs the build that includes the peers.
 class PeerCasesTest {
     @Test
-    void everyPeerIsMeasuredBesideTheStrategyOfRollcallThatDoesTheSame() {
+    void comparesEveryPeerWithEquivalentRollcallStrategy() {
         Catalogue peers = Catalogue.peers(false);
 
         assertThat(peers.cases())
-                .filteredOn(one -> one.name().startsWith("peer/"))
+                .filteredOn(benchmark -> benchmark.name().startsWith("peer/"))
                 .hasSizeGreaterThan(Catalogue.peers(true).cases().size())
-                .allSatisfy(peer -> assertThat(peers.cases()).anyMatch(ours -> ours.isBaselineOf(peer)));
+                .allSatisfy(peer -> assertThat(peers.cases()).anyMatch(baseline -> baseline.isBaselineOf(peer)));
     }
 }

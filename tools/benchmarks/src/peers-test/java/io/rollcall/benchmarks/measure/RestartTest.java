@@ -3,7 +3,7 @@ package io.rollcall.benchmarks.measure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.benchmarks.Commands;
-import io.rollcall.benchmarks.Commands.Ended;
+import io.rollcall.benchmarks.Commands.CommandResult;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Timeout;
 class RestartTest {
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES) // seven starts of Spring Boot, on a busy machine
-    void noGetThroughRollcallsGatewayFailsWhileAnInstanceRestarts() {
-        Ended ended = Commands.run("measure", "restart");
+    void gatewayServesEveryGetWhileInstanceRestarts() {
+        CommandResult result = Commands.run("measure", "restart");
 
-        assertThat(ended.code()).as(ended.out() + ended.err()).isZero();
-        assertThat(ended.out())
+        assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+        assertThat(result.out())
                 .containsPattern("calls: Rollcall +\\d{2,}\\.")
                 .containsPattern("failed GETs: Rollcall +0\\.");
     }

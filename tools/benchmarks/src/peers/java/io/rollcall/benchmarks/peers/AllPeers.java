@@ -51,13 +51,13 @@ public final class AllPeers implements Peer.Provider, Picker.Provider {
                 slow("stork/random", "choose/random", StorkPeer::random));
     }
 
-    private static Peer.Kind quick(String name, String ours, IntFunction<Peer> over) {
-        return new Peer.Kind(name, ours, true, over);
+    private static Peer.Kind quick(String name, String rollcallCase, IntFunction<Peer> factory) {
+        return new Peer.Kind(name, rollcallCase, true, factory);
     }
 
     /** Creates an algorithm that a quick run skips. */
-    private static Peer.Kind slow(String name, String ours, IntFunction<Peer> over) {
-        return new Peer.Kind(name, ours, false, over);
+    private static Peer.Kind slow(String name, String rollcallCase, IntFunction<Peer> factory) {
+        return new Peer.Kind(name, rollcallCase, false, factory);
     }
 
     @Override

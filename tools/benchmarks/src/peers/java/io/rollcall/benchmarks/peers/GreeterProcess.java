@@ -21,12 +21,12 @@ import java.util.concurrent.Semaphore;
 final class GreeterProcess {
     static final String SERVICE = "greeter";
     static final MethodDescriptor<String, String> GREET = MethodDescriptor.<String, String>newBuilder(
-                    new Text(), new Text())
+                    new StringMarshaller(), new StringMarshaller())
             .setType(MethodDescriptor.MethodType.UNARY)
             .setFullMethodName("greeter.Greeter/Greet")
             .build();
 
-    private static final int PLACES = 4;
+    private static final int MAX_CONCURRENCY = 4;
 
     private GreeterProcess() {}
 
@@ -35,22 +35,22 @@ final class GreeterProcess {
      * call.
      */
     public static void main(String[] args) throws Exception {
-        Duration work = Duration.parse(args[2]);
-        Semaphore places = new Semaphore(PLACES, true);
+        Duration serviceTime = Duration.parse(args[2]);
+        Semaphore permits = new Semaphore(MAX_CONCURRENCY, true);
         Server server = ServerBuilder.forPort(0)
                 .addService(ServerServiceDefinition.builder("greeter.Greeter")
                         .addMethod(
-                                GREET, ServerCalls.asyncUnaryCall((String request, StreamObserver<String> answer) -> {
-                                    places.acquireUninterruptibly();
+                                GREET, ServerCalls.asyncUnaryCall((String request, StreamObserver<String> responseObserver) -> {
+                                    permits.acquireUninterruptibly();
                                     try {
-                                        Delay.of(work);
-                                    } catch (InterruptedException stopped) {
+                                        Delay.sleep(serviceTime);
+                                    } catch (InterruptedException e) {
                                         Thread.currentThread().interrupt();
                                     } finally {
-                                        places.release();
+                                        permits.release();
                                     }
-                                    answer.onNext(args[1]);
-                                    answer.onCompleted();
+                                    responseObserver.onNext(args[1]);
+                                    responseObserver.onCompleted();
                                 }))
                         .build())
                 .build()
@@ -63,10 +63,10 @@ final class GreeterProcess {
                         .port(server.getPort())
                         .build())
                 .awaitUp(Duration.ofSeconds(20));
-        ServerProcess.serves(server.getPort());
+        ServerProcess.reportPortAndWait(server.getPort());
     }
 
-    private static final class Text implements MethodDescriptor.Marshaller<String> {
+    private static final class StringMarshaller implements MethodDescriptor.Marshaller<String> {
         @Override
         public InputStream stream(String value) {
             return new ByteArrayInputStream(value.getBytes(StandardCharsets.UTF_8));

@@ -48,19 +48,19 @@ public final class GrpcExperiment implements PeerExperiment, InstrumentationList
     private static final List<String> POLICIES =
             List.of("round_robin", "least_request_experimental", RollcallGrpc.POLICY);
 
-    private static final Duration QUICK = Duration.ofMillis(5);
-    private static final Duration SLOW = QUICK.multipliedBy(20);
+    private static final Duration FAST_LATENCY = Duration.ofMillis(5);
+    private static final Duration SLOW_LATENCY = FAST_LATENCY.multipliedBy(20);
     private static final int CALLERS = 24;
     private static final int CALLS = 900;
     private static final int ROUNDS = 2;
-    private static final Duration PAUSE = Duration.ofMillis(115);
-    private static final Duration BETWEEN = Duration.ofSeconds(4);
+    private static final Duration CALL_INTERVAL = Duration.ofMillis(115);
+    private static final Duration FAULT_INTERVAL = Duration.ofSeconds(4);
     private static final int PICKS = 2_000_000;
     private static final int PICKING_ROUNDS = 8;
 
     private final TimeSource time = TimeSource.system();
     /** The time at which each server received its first call. */
-    private final Map<String, Long> first = new ConcurrentHashMap<>();
+    private final Map<String, Long> firstCallNanos = new ConcurrentHashMap<>();
     private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
 
     /** Creates the experiment. */
@@ -75,37 +75,37 @@ public final class GrpcExperiment implements PeerExperiment, InstrumentationList
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
         String url = System.getenv("ROLLCALL_REGISTRY");
         List<MeasuredValue> values = new ArrayList<>();
-        try (MockRegistry own = MockRegistry.start()) {
-            String registry = url == null ? own.uri().toString() : url;
+        try (MockRegistry localRegistry = MockRegistry.start()) {
+            String registry = url == null ? localRegistry.uri().toString() : url;
             progress.accept("grpc: registry " + registry);
             try (Rollcall rollcall =
                     Rollcall.builder().registry(registry).listener(this).build()) {
-                greeter(registry, "a", QUICK);
-                greeter(registry, "b", QUICK);
-                greeter(registry, "slow", SLOW);
+                startGreeter(registry, "a", FAST_LATENCY);
+                startGreeter(registry, "b", FAST_LATENCY);
+                startGreeter(registry, "slow", SLOW_LATENCY);
                 rollcall.service(GreeterProcess.SERVICE).awaitInstances(3, Duration.ofSeconds(20));
-                values.addAll(slowServer(rollcall, progress));
-                values.addAll(faults(rollcall, registry));
+                values.addAll(measureSlowServer(rollcall, progress));
+                values.addAll(measureFaults(rollcall, registry));
             } finally { // Stop the servers while the registry is still running, so that they can deregister.
                 servers.forEach(server -> server.process().destroy());
                 servers.forEach(server -> server.process().onExit().join());
             }
         }
         progress.accept("grpc: calls measured, measuring picks");
-        values.addAll(picks());
+        values.addAll(measurePicks());
         return values;
     }
 
     @Override
     public void onSelected(ServiceInstance instance) {
-        first.computeIfAbsent(instance.id(), any -> time.nanoTime());
+        firstCallNanos.computeIfAbsent(instance.id(), key -> time.nanoTime());
     }
 
-    private void greeter(String registry, String name, Duration work) throws IOException {
-        servers.add(ServerProcess.start(GreeterProcess.class, registry, name, work));
+    private void startGreeter(String registry, String name, Duration serviceTime) throws IOException {
+        servers.add(ServerProcess.start(GreeterProcess.class, registry, name, serviceTime));
     }
 
-    private static ManagedChannel channel(Rollcall rollcall, String policy) {
+    private static ManagedChannel openChannel(Rollcall rollcall, String policy) {
         ManagedChannelBuilder<?> builder =
                 RollcallGrpc.channel(rollcall, GreeterProcess.SERVICE).usePlaintext();
         Map<String, Object> retries = Map.of(
@@ -130,32 +130,32 @@ public final class GrpcExperiment implements PeerExperiment, InstrumentationList
     }
 
     /** The results of the calls with one policy. */
-    private record Seen(Map<String, Integer> answered, Samples took) {
-        Seen() {
+    private record PolicyResult(Map<String, Integer> callsByServer, Samples latencies) {
+        PolicyResult() {
             this(new ConcurrentHashMap<>(), new Samples());
         }
 
         /** Returns the slow server's call count relative to a normal server. */
         double share() {
-            int all = answered.values().stream().mapToInt(Integer::intValue).sum();
-            int slow = answered.getOrDefault("slow", 0);
-            return 2.0 * slow / (all - slow);
+            int totalCalls = callsByServer.values().stream().mapToInt(Integer::intValue).sum();
+            int slowCalls = callsByServer.getOrDefault("slow", 0);
+            return 2.0 * slowCalls / (totalCalls - slowCalls);
         }
     }
 
-    private List<MeasuredValue> slowServer(Rollcall rollcall, Consumer<String> progress) throws Exception {
-        Map<String, Seen> seen = new LinkedHashMap<>();
+    private List<MeasuredValue> measureSlowServer(Rollcall rollcall, Consumer<String> progress) throws Exception {
+        Map<String, PolicyResult> results = new LinkedHashMap<>();
         for (int round = 0; round <= ROUNDS; round++) {
             for (String policy : POLICIES) {
                 // Round 0 is the warm-up.
-                Seen one = round == 0 ? new Seen() : seen.computeIfAbsent(policy, any -> new Seen());
-                ManagedChannel channel = channel(rollcall, policy);
-                AtomicInteger left = new AtomicInteger(round == 0 ? CALLS / 4 : CALLS);
+                PolicyResult result = round == 0 ? new PolicyResult() : results.computeIfAbsent(policy, key -> new PolicyResult());
+                ManagedChannel channel = openChannel(rollcall, policy);
+                AtomicInteger remainingCalls = new AtomicInteger(round == 0 ? CALLS / 4 : CALLS);
                 Workers.run(CALLERS, worker -> {
-                    while (left.getAndDecrement() > 0) {
-                        long begin = time.nanoTime();
-                        one.answered.merge(greet(channel), 1, Integer::sum);
-                        one.took.add(time.nanoTime() - begin);
+                    while (remainingCalls.getAndDecrement() > 0) {
+                        long startNanos = time.nanoTime();
+                        result.callsByServer.merge(greet(channel), 1, Integer::sum);
+                        result.latencies.add(time.nanoTime() - startNanos);
                     }
                 });
                 channel.shutdownNow();
@@ -163,89 +163,89 @@ public final class GrpcExperiment implements PeerExperiment, InstrumentationList
             progress.accept("grpc: round " + round + " of " + ROUNDS);
         }
         List<MeasuredValue> values = new ArrayList<>();
-        double floor = Objects.requireNonNull(seen.get("round_robin")).took.millis(0.99);
-        seen.forEach((policy, one) -> {
-            boolean own = policy.equals(RollcallGrpc.POLICY);
-            String share = "a slow server's share: " + policy;
+        double baselineP99 = Objects.requireNonNull(results.get("round_robin")).latencies.millis(0.99);
+        results.forEach((policy, result) -> {
+            boolean isRollcall = policy.equals(RollcallGrpc.POLICY);
+            String label = "a slow server's share: " + policy;
             MeasuredValue p99 =
-                    reported("p99: " + policy, one.took.millis(0.99), "ms").over(floor);
-            values.add(own ? atMost(0.25, share, one.share(), "") : reported(share, one.share(), ""));
-            values.add(own ? p99.atMost(0.5) : p99);
+                    reported("p99: " + policy, result.latencies.millis(0.99), "ms").withBaseline(baselineP99);
+            values.add(isRollcall ? atMost(0.25, label, result.share(), "") : reported(label, result.share(), ""));
+            values.add(isRollcall ? p99.atMost(0.5) : p99);
         });
         return values;
     }
 
     /** Makes about 200 calls per second while one server is killed, one is drained and one is added. */
-    private List<MeasuredValue> faults(Rollcall rollcall, String registry) throws Exception {
+    private List<MeasuredValue> measureFaults(Rollcall rollcall, String registry) throws Exception {
         AtomicInteger calls = new AtomicInteger();
-        AtomicInteger failed = new AtomicInteger();
-        AtomicLong added = new AtomicLong();
-        ManagedChannel channel = channel(rollcall, RollcallGrpc.POLICY);
+        AtomicInteger failures = new AtomicInteger();
+        AtomicLong addedNanos = new AtomicLong();
+        ManagedChannel channel = openChannel(rollcall, RollcallGrpc.POLICY);
         Workers.run(CALLERS, worker -> {
             if (worker == 0) {
-                greeter(registry, "stays", QUICK);
-                Delay.of(BETWEEN);
+                startGreeter(registry, "stays", FAST_LATENCY);
+                Delay.sleep(FAULT_INTERVAL);
                 servers.get(0).close();
-                Delay.of(BETWEEN);
+                Delay.sleep(FAULT_INTERVAL);
                 servers.get(1).process().destroy();
-                Delay.of(BETWEEN);
-                greeter(registry, "added", QUICK);
-                added.set(time.nanoTime());
+                Delay.sleep(FAULT_INTERVAL);
+                startGreeter(registry, "added", FAST_LATENCY);
+                addedNanos.set(time.nanoTime());
             }
-            while (!first.containsKey("added") && (added.get() == 0 || time.nanoTime() - added.get() < 10e9)) {
+            while (!firstCallNanos.containsKey("added") && (addedNanos.get() == 0 || time.nanoTime() - addedNanos.get() < 10e9)) {
                 calls.incrementAndGet();
                 try {
                     greet(channel);
                 } catch (StatusRuntimeException e) {
-                    failed.incrementAndGet();
+                    failures.incrementAndGet();
                 }
-                Delay.of(PAUSE);
+                Delay.sleep(CALL_INTERVAL);
             }
         });
         channel.shutdownNow();
-        double wait = (first.getOrDefault("added", time.nanoTime()) - added.get()) / 1e9;
+        double waitSeconds = (firstCallNanos.getOrDefault("added", time.nanoTime()) - addedNanos.get()) / 1e9;
         return List.of(
                 reported("calls while servers are killed, drained and added", calls.get(), ""),
-                atMost(0, "failed calls", failed.get(), ""),
-                atMost(1, "time until the new server is called", Math.max(0, wait), "s"));
+                atMost(0, "failed calls", failures.get(), ""),
+                atMost(1, "time until the new server is called", Math.max(0, waitSeconds), "s"));
     }
 
-    private static List<MeasuredValue> picks() {
+    private static List<MeasuredValue> measurePicks() {
         String instances =
                 IntStream.range(0, 10).mapToObj(i -> Fleet.host(i) + ":8080").collect(Collectors.joining(","));
         try (Rollcall rollcall = Rollcall.connect("static:" + Fleet.SERVICE + "=" + instances)) {
             rollcall.service(Fleet.SERVICE).awaitInstances(10, Duration.ofSeconds(10));
-            Peer theirs = GrpcPeer.of("least_request_experimental", 10);
-            Peer own = GrpcPeer.rollcall(rollcall);
-            Spent least = new Spent(Long.MAX_VALUE, Long.MAX_VALUE);
-            Spent ours = least;
+            Peer grpcPeer = GrpcPeer.of("least_request_experimental", 10);
+            Peer rollcallPeer = GrpcPeer.rollcall(rollcall);
+            Spent grpcCost = new Spent(Long.MAX_VALUE, Long.MAX_VALUE);
+            Spent rollcallCost = grpcCost;
             for (int round = 0; round < PICKING_ROUNDS; round++) {
-                least = better(least, spent(theirs));
-                ours = better(ours, spent(own));
+                grpcCost = min(grpcCost, measureCost(grpcPeer));
+                rollcallCost = min(rollcallCost, measureCost(rollcallPeer));
             }
             return List.of(
-                    reported("time per pick, vs. least_request_experimental", (double) ours.cpuNanos() / PICKS, "ns")
-                            .over((double) least.cpuNanos() / PICKS)
+                    reported("time per pick, vs. least_request_experimental", (double) rollcallCost.cpuNanos() / PICKS, "ns")
+                            .withBaseline((double) grpcCost.cpuNanos() / PICKS)
                             .atMost(1.5),
                     atMost(
-                            (double) (least.bytes() / PICKS),
+                            (double) (grpcCost.bytes() / PICKS),
                             "allocation per pick, vs. least_request_experimental",
-                            (double) (ours.bytes() / PICKS),
+                            (double) (rollcallCost.bytes() / PICKS),
                             "B"));
         }
     }
 
-    private static Spent spent(Peer peer) {
-        Spent before = Spent.now();
+    private static Spent measureCost(Peer peer) {
+        Spent initialUsage = Spent.now();
         for (int i = 0; i < PICKS; i++) {
             if (peer.pick() == null) {
                 throw new IllegalStateException("no pick");
             }
         }
-        return Spent.now().since(before);
+        return Spent.now().since(initialUsage);
     }
 
-    private static Spent better(Spent one, Spent other) {
-        return new Spent(Math.min(one.cpuNanos(), other.cpuNanos()), Math.min(one.bytes(), other.bytes()));
+    private static Spent min(Spent first, Spent second) {
+        return new Spent(Math.min(first.cpuNanos(), second.cpuNanos()), Math.min(first.bytes(), second.bytes()));
     }
 }

@@ -63,8 +63,8 @@ final class GrpcPeer {
                 .mapToObj(i -> args(CallOptions.DEFAULT.withOption(hash, random.nextLong())))
                 .toList();
         // The policy connects each subchannel on its first request, and then publishes a new picker.
-        requests.forEach(request -> channel.newest().pickSubchannel(request));
-        SubchannelPicker picker = channel.ready();
+        requests.forEach(request -> channel.latestPicker().pickSubchannel(request));
+        SubchannelPicker picker = channel.readyPicker();
         AtomicInteger next = new AtomicInteger();
         return () -> picker.pickSubchannel(requests.get(next.getAndIncrement() & HASHES - 1));
     }
@@ -82,7 +82,7 @@ final class GrpcPeer {
     }
 
     static Peer of(String policy, int n) {
-        SubchannelPicker picker = channel(policy, n).ready();
+        SubchannelPicker picker = channel(policy, n).readyPicker();
         LoadBalancer.PickSubchannelArgs args = args(CallOptions.DEFAULT);
         return () -> picker.pickSubchannel(args);
     }
@@ -93,7 +93,7 @@ final class GrpcPeer {
         NameResolver.Args args = NameResolver.Args.newBuilder()
                 .setDefaultPort(80)
                 .setProxyDetector(target -> null)
-                .setSynchronizationContext(channel.sync)
+                .setSynchronizationContext(channel.syncContext)
                 .setServiceConfigParser(new NoServiceConfig())
                 .setArg(ServiceResolverProvider.ROLLCALL, rollcall)
                 .build();
@@ -118,26 +118,26 @@ final class GrpcPeer {
                 .intercept(new ClientInterceptor() {
                     @Override
                     public <Q, R> ClientCall<Q, R> interceptCall(
-                            MethodDescriptor<Q, R> method, CallOptions ofCall, io.grpc.Channel next) {
-                        options.set(ofCall); // Capture the call options that Rollcall adds for its picker.
-                        return next.newCall(method, ofCall);
+                            MethodDescriptor<Q, R> method, CallOptions callOptions, io.grpc.Channel next) {
+                        options.set(callOptions); // Capture the call options that Rollcall adds for its picker.
+                        return next.newCall(method, callOptions);
                     }
                 });
-        ManagedChannel calls = RollcallGrpc.balance(builder, rollcall).build();
+        ManagedChannel managedChannel = RollcallGrpc.balance(builder, rollcall).build();
         for (int i = 0; i < HASHES; i++) { // Each call may connect to one more instance.
-            calls.newCall(GreeterProcess.GREET, CallOptions.DEFAULT);
-            channel.newest().pickSubchannel(args(Objects.requireNonNull(options.get())));
+            managedChannel.newCall(GreeterProcess.GREET, CallOptions.DEFAULT);
+            channel.latestPicker().pickSubchannel(args(Objects.requireNonNull(options.get())));
         }
-        calls.newCall(GreeterProcess.GREET, CallOptions.DEFAULT);
-        calls.shutdownNow();
+        managedChannel.newCall(GreeterProcess.GREET, CallOptions.DEFAULT);
+        managedChannel.shutdownNow();
         LoadBalancer.PickSubchannelArgs call = args(Objects.requireNonNull(options.get()));
-        return () -> channel.newest().pickSubchannel(call);
+        return () -> channel.latestPicker().pickSubchannel(call);
     }
 
     private static final class NoServiceConfig extends NameResolver.ServiceConfigParser {
         @Override
-        public ConfigOrError parseServiceConfig(Map<String, ?> raw) {
-            return ConfigOrError.fromConfig(raw);
+        public ConfigOrError parseServiceConfig(Map<String, ?> rawConfig) {
+            return ConfigOrError.fromConfig(rawConfig);
         }
     }
 
@@ -155,13 +155,13 @@ final class GrpcPeer {
 
             @Override
             public Picked pick() {
-                return new Reporting(channel.ready().pickSubchannel(args));
+                return new ReportingPick(channel.readyPicker().pickSubchannel(args));
             }
         };
     }
 
     /** A pick that passes load reports to gRPC in the call's trailers. */
-    private record Reporting(LoadBalancer.PickResult result) implements Picker.Picked {
+    private record ReportingPick(LoadBalancer.PickResult result) implements Picker.Picked {
         private static final Metadata.Key<byte[]> TRAILER =
                 Metadata.Key.of("endpoint-load-metrics-bin", Metadata.BINARY_BYTE_MARSHALLER);
         private static final Pattern METRIC = Pattern.compile("(\\w+)=([0-9.]+)");
@@ -174,13 +174,13 @@ final class GrpcPeer {
         }
 
         @Override
-        public void reported(@Nullable String load) {
+        public void onLoadReport(@Nullable String load) {
             if (load == null) {
                 return;
             }
             Map<String, Double> metrics = METRIC.matcher(load)
                     .results()
-                    .collect(Collectors.toMap(found -> found.group(1), found -> Double.parseDouble(found.group(2))));
+                    .collect(Collectors.toMap(match -> match.group(1), match -> Double.parseDouble(match.group(2))));
             Metadata trailers = new Metadata();
             trailers.put(
                     TRAILER,
@@ -212,7 +212,7 @@ final class GrpcPeer {
 
     /** A fake channel whose subchannels become ready as soon as a connection is requested. */
     private static final class Channel extends LoadBalancer.Helper {
-        private final SynchronizationContext sync = new SynchronizationContext((thread, failure) -> {
+        private final SynchronizationContext syncContext = new SynchronizationContext((thread, failure) -> {
             throw new IllegalStateException(failure);
         });
         private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -236,31 +236,31 @@ final class GrpcPeer {
         }
 
         void resolve(List<InetSocketAddress> addresses) {
-            sync.execute(() -> balancer.acceptResolvedAddresses(ResolvedAddresses.newBuilder()
+            syncContext.execute(() -> balancer.acceptResolvedAddresses(ResolvedAddresses.newBuilder()
                     .setAddresses(
                             addresses.stream().map(EquivalentAddressGroup::new).toList())
                     .setLoadBalancingPolicyConfig(config == null ? null : config.getConfig())
                     .build()));
         }
 
-        SubchannelPicker newest() {
-            SubchannelPicker now = picker;
-            if (now == null) {
+        SubchannelPicker latestPicker() {
+            SubchannelPicker currentPicker = picker;
+            if (currentPicker == null) {
                 throw new IllegalStateException("grpc: no picker");
             }
-            return now;
+            return currentPicker;
         }
 
-        SubchannelPicker ready() {
+        SubchannelPicker readyPicker() {
             if (state != ConnectivityState.READY) {
                 throw new IllegalStateException("grpc: no picker for ready subchannels");
             }
-            return newest();
+            return latestPicker();
         }
 
         @Override
         public Subchannel createSubchannel(CreateSubchannelArgs args) {
-            return new Ready(args, sync);
+            return new FakeSubchannel(args, syncContext);
         }
 
         @Override
@@ -276,7 +276,7 @@ final class GrpcPeer {
 
         @Override
         public SynchronizationContext getSynchronizationContext() {
-            return sync;
+            return syncContext;
         }
 
         @Override
@@ -286,7 +286,7 @@ final class GrpcPeer {
 
         @Override
         public ChannelLogger getChannelLogger() {
-            return new Silent();
+            return new NoOpLogger();
         }
 
         @Override
@@ -303,14 +303,14 @@ final class GrpcPeer {
         }
     }
 
-    private static final class Ready extends Subchannel {
+    private static final class FakeSubchannel extends Subchannel {
         private final CreateSubchannelArgs args;
-        private final SynchronizationContext sync;
+        private final SynchronizationContext syncContext;
         private @Nullable SubchannelStateListener listener;
 
-        Ready(CreateSubchannelArgs args, SynchronizationContext sync) {
+        FakeSubchannel(CreateSubchannelArgs args, SynchronizationContext syncContext) {
             this.args = args;
-            this.sync = sync;
+            this.syncContext = syncContext;
         }
 
         @Override
@@ -326,7 +326,7 @@ final class GrpcPeer {
         }
 
         private void publish(ConnectivityState state) {
-            sync.execute(() -> {
+            syncContext.execute(() -> {
                 if (listener != null) {
                     listener.onSubchannelState(ConnectivityStateInfo.forNonError(state));
                 }
@@ -348,11 +348,11 @@ final class GrpcPeer {
 
         @Override
         public ChannelLogger getChannelLogger() {
-            return new Silent();
+            return new NoOpLogger();
         }
     }
 
-    private static final class Silent extends ChannelLogger {
+    private static final class NoOpLogger extends ChannelLogger {
         @Override
         public void log(ChannelLogLevel level, String message) {}
 

@@ -57,11 +57,11 @@ final class SpringPeer {
                 new ConcurrentMapCacheManager(CachingServiceInstanceListSupplier.SERVICE_INSTANCE_CACHE_NAME));
     }
 
-    static Peer of(int n, UnaryOperator<ServiceInstanceListSupplier> decorated) {
+    static Peer of(int n, UnaryOperator<ServiceInstanceListSupplier> decorator) {
         List<ServiceInstance> instances =
                 IntStream.range(0, n).mapToObj(SpringPeer::instance).toList();
-        ServiceInstanceListSupplier supplier = decorated.apply(new Known(() -> instances));
-        RoundRobinLoadBalancer balancer = new RoundRobinLoadBalancer(new Only(supplier), Fleet.SERVICE);
+        ServiceInstanceListSupplier supplier = decorator.apply(new ListSupplier(() -> instances));
+        RoundRobinLoadBalancer balancer = new RoundRobinLoadBalancer(new SingletonProvider(supplier), Fleet.SERVICE);
         Request<?> request = new DefaultRequest<>(new DefaultRequestContext(null, HINT));
         return () -> Objects.requireNonNull(Mono.from(balancer.choose(request)).block());
     }
@@ -78,10 +78,10 @@ final class SpringPeer {
                 supplier -> new ZonePreferenceServiceInstanceListSupplier(supplier, new LoadBalancerZoneConfig(zone)));
     }
 
-    private static Picker picker(Map<Integer, String> zones, UnaryOperator<ServiceInstanceListSupplier> decorated) {
+    private static Picker picker(Map<Integer, String> zones, UnaryOperator<ServiceInstanceListSupplier> decorator) {
         AtomicReference<List<ServiceInstance>> instances = new AtomicReference<>(List.of());
         RoundRobinLoadBalancer balancer =
-                new RoundRobinLoadBalancer(new Only(decorated.apply(new Known(instances::get))), Fleet.SERVICE);
+                new RoundRobinLoadBalancer(new SingletonProvider(decorator.apply(new ListSupplier(instances::get))), Fleet.SERVICE);
         return new Picker() {
             @Override
             public void update(List<Integer> ports) {
@@ -98,9 +98,9 @@ final class SpringPeer {
 
             @Override
             public Picked pick() {
-                Response<ServiceInstance> chosen =
+                Response<ServiceInstance> response =
                         Objects.requireNonNull(Mono.from(balancer.choose()).block());
-                int port = Objects.requireNonNull(chosen.getServer()).getPort();
+                int port = Objects.requireNonNull(response.getServer()).getPort();
                 return () -> port;
             }
         };
@@ -116,7 +116,7 @@ final class SpringPeer {
                 Map.of("weight", Integer.toString(Fleet.weight(i)), "hint", "zone-" + i % 3));
     }
 
-    private record Known(Supplier<List<ServiceInstance>> instances) implements ServiceInstanceListSupplier {
+    private record ListSupplier(Supplier<List<ServiceInstance>> instances) implements ServiceInstanceListSupplier {
         @Override
         public String getServiceId() {
             return Fleet.SERVICE;
@@ -128,7 +128,7 @@ final class SpringPeer {
         }
     }
 
-    private record Only(ServiceInstanceListSupplier supplier) implements ObjectProvider<ServiceInstanceListSupplier> {
+    private record SingletonProvider(ServiceInstanceListSupplier supplier) implements ObjectProvider<ServiceInstanceListSupplier> {
         @Override
         public ServiceInstanceListSupplier getObject() {
             return supplier;

@@ -43,13 +43,13 @@ final class StorkPeer {
     private static Peer call(LoadBalancer balancer, int n) {
         List<ServiceInstance> instances = instances(n);
         return () -> {
-            ServiceInstance picked = balancer.selectServiceInstance(instances);
-            if (picked.gatherStatistics()) {
-                picked.recordStart(true);
-                picked.recordReply();
-                picked.recordEnd(null);
+            ServiceInstance instance = balancer.selectServiceInstance(instances);
+            if (instance.gatherStatistics()) {
+                instance.recordStart(true);
+                instance.recordReply();
+                instance.recordEnd(null);
             }
-            return picked;
+            return instance;
         };
     }
 

@@ -3,7 +3,7 @@ package io.rollcall.benchmarks.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.benchmarks.Commands;
-import io.rollcall.benchmarks.Commands.Ended;
+import io.rollcall.benchmarks.Commands.CommandResult;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -12,34 +12,35 @@ import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.annotations.Benchmark;
 
 class CatalogueTest {
-    private static final List<Catalogue> ALL = Stream.of(true, false)
-            .flatMap(quick -> Stream.of(Catalogue.picks(quick), Catalogue.peers(quick)))
+    private static final List<Catalogue> CATALOGUES = Stream.of(true, false)
+            .flatMap(quickRun -> Stream.of(Catalogue.picks(quickRun), Catalogue.peers(quickRun)))
             .toList();
 
     @Test
-    void everyCaseIsABenchmarkThatExists() {
-        assertThat(ALL)
+    void everyCaseNamesExistingBenchmark() {
+        assertThat(CATALOGUES)
                 .flatMap(Catalogue::cases)
-                .allSatisfy(each -> assertThat(Arrays.stream(each.type().getMethods())
-                                .filter(method -> method.isAnnotationPresent(Benchmark.class))
-                                .map(java.lang.reflect.Method::getName))
-                        .contains(each.method()));
+                .allSatisfy(benchmark -> assertThat(
+                                Arrays.stream(benchmark.type().getMethods())
+                                        .filter(method -> method.isAnnotationPresent(Benchmark.class))
+                                        .map(java.lang.reflect.Method::getName))
+                        .contains(benchmark.method()));
     }
 
     @Test
     void everyBaselineIsMeasuredInTheSameRun() {
-        assertThat(ALL)
+        assertThat(CATALOGUES)
                 .allSatisfy(catalogue -> assertThat(catalogue.cases())
-                        .allSatisfy(each -> assertThat(catalogue.cases().stream()
-                                        .filter(other -> other.isBaselineOf(each))
+                        .allSatisfy(benchmark -> assertThat(catalogue.cases().stream()
+                                        .filter(other -> other.isBaselineOf(benchmark))
                                         .map(Case::name))
-                                .containsExactlyInAnyOrderElementsOf(each.baselines())));
+                                .containsExactlyInAnyOrderElementsOf(benchmark.baselines())));
     }
 
     @Test
     void selectingCaseIncludesBaselinesAndRunsThemFirst() {
         assertThat(Catalogue.picks(true)
-                        .named(List.of("select/least-request", "choose/maglev"))
+                        .filterByName(List.of("select/least-request", "choose/maglev"))
                         .cases())
                 .extracting(Case::name)
                 .containsExactly(
@@ -53,17 +54,17 @@ class CatalogueTest {
     @Test
     @Tag("process")
     void printsCaseNextToBaseline() {
-        Ended ended = Commands.run("bench", "--quick", "--json", "select/round-robin");
+        CommandResult result = Commands.run("bench", "--quick", "--json", "select/round-robin");
 
-        assertThat(ended.code()).as(ended.err()).isZero();
-        assertThat(ended.lastLine()).contains("\"baseline\":\"baseline/array-counter-call\",\"ratio\":");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.lastLine()).contains("\"baseline\":\"baseline/array-counter-call\",\"ratio\":");
     }
 
     @Test
     void rejectsUnknownNameAndListsValidNames() {
-        Ended ended = Commands.run("bench", "--quick", "chose");
+        CommandResult result = Commands.run("bench", "--quick", "chose");
 
-        assertThat(ended.code()).isEqualTo(2);
-        assertThat(ended.err()).contains("NAME: [chose]").contains("choose/round-robin");
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains("NAME: [chose]").contains("choose/round-robin");
     }
 }

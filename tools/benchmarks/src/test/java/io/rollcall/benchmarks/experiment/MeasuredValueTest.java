@@ -8,12 +8,12 @@ class MeasuredValueTest {
 
     @Test
     void timeLimitAppliesToRatioToBaseline() {
-        MeasuredValue onASlowMachine = MeasuredValue.reported("p50", 412, "µs").over(400);
+        MeasuredValue latency = MeasuredValue.reported("p50", 412, "µs").withBaseline(400);
 
-        assertThat(onASlowMachine.atMost(1.05).pass()).isTrue();
-        assertThat(onASlowMachine.atMost(1.02).pass()).isFalse();
-        assertThat(onASlowMachine.atLeast(1.02).pass()).isTrue();
-        assertThat(onASlowMachine.atLeast(1.05).pass()).isFalse();
+        assertThat(latency.atMost(1.05).pass()).isTrue();
+        assertThat(latency.atMost(1.02).pass()).isFalse();
+        assertThat(latency.atLeast(1.02).pass()).isTrue();
+        assertThat(latency.atLeast(1.05).pass()).isFalse();
     }
 
     @Test

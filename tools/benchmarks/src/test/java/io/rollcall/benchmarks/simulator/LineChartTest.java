@@ -12,7 +12,7 @@ class LineChartTest {
     @ParameterizedTest
     @CsvSource({"1, 0", "4, 0 1 2 3", "60, 0 10 20 30 40 50", "301, 0 50 100 150 200 250 300"})
     void labelsXAxisWithRoundNumbers(int values, String ticks) {
-        String svg = LineChart.of("title", "seconds", Map.of("line", Collections.nCopies(values, 1.0)));
+        String svg = LineChart.render("title", "seconds", Map.of("line", Collections.nCopies(values, 1.0)));
 
         assertThat(Pattern.compile("middle\">(\\d+)<").matcher(svg).results().map(tick -> tick.group(1)))
                 .containsExactly(ticks.split(" "));

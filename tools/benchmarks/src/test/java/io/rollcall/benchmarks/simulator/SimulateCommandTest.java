@@ -3,7 +3,7 @@ package io.rollcall.benchmarks.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.benchmarks.Commands;
-import io.rollcall.benchmarks.Commands.Ended;
+import io.rollcall.benchmarks.Commands.CommandResult;
 import io.rollcall.benchmarks.simulator.scenario.Figure;
 import io.rollcall.benchmarks.simulator.scenario.Gate;
 import io.rollcall.benchmarks.simulator.scenario.Report;
@@ -32,20 +32,20 @@ class SimulateCommandTest {
 
     @Test
     void differentSeedGivesDifferentResults() {
-        assertThat(figures("1")).isNotEqualTo(figures("2"));
+        assertThat(simulateWithSeed("1")).isNotEqualTo(simulateWithSeed("2"));
     }
 
-    private static String figures(String seed) {
+    private static String simulateWithSeed(String seed) {
         return Commands.run("simulate", "--scenario", "O3", "--strategies", "least-request", "--seed", seed)
                 .out();
     }
 
     @Test
     void lastLineIsAnArrayOfTheFigures() {
-        Ended ended = Commands.run(
+        CommandResult result = Commands.run(
                 "simulate", "--scenario", "o3", "--strategies", "peak-ewma,oracle", "--seed", "3", "--json");
 
-        JsonNode figures = JsonMapper.shared().readTree(ended.lastLine());
+        JsonNode figures = JsonMapper.shared().readTree(result.lastLine());
         assertThat(figures.size()).isEqualTo(6);
         JsonNode tail = figures.get(2);
         assertThat(tail.propertyNames())
@@ -60,16 +60,16 @@ class SimulateCommandTest {
 
     @Test
     void failedGateSetsExitCode() {
-        assertThat(exitCode(measuring(1))).isZero();
-        assertThat(exitCode(measuring(2))).isEqualTo(1);
+        assertThat(exitCode(scenarioReporting(1))).isZero();
+        assertThat(exitCode(scenarioReporting(2))).isEqualTo(1);
     }
 
     @Test
     void hasSeparateGossipScenarios() {
-        Ended ended = Commands.run("simulate", "--gossip", "--strategies", "10-members");
+        CommandResult result = Commands.run("simulate", "--gossip", "--strategies", "10-members");
 
-        assertThat(ended.code()).isZero();
-        assertThat(ended.out()).contains("G1 ", "first suspicion p50").doesNotContain("G2 ", "MISSED");
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.out()).contains("G1 ", "first suspicion p50").doesNotContain("G2 ", "MISSED");
     }
 
     @Test
@@ -84,22 +84,22 @@ class SimulateCommandTest {
 
     @Test
     void rejectsUnknownScenarioAndListsValidNames() {
-        Ended ended = Commands.run("simulate", "--scenario", "X1");
+        CommandResult result = Commands.run("simulate", "--scenario", "X1");
 
-        assertThat(ended.code()).isEqualTo(2);
-        assertThat(ended.err()).contains("scenario: \"X1\" (expected: one of [L1, H2,");
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains("scenario: \"X1\" (expected: one of [L1, H2,");
     }
 
     @Test
     void rejectsUnknownStrategyAndListsValidNames() {
-        Ended ended = Commands.run("simulate", "--scenario", "O3", "--strategies", "fastest");
+        CommandResult result = Commands.run("simulate", "--scenario", "O3", "--strategies", "fastest");
 
-        assertThat(ended.code()).isEqualTo(2);
-        assertThat(ended.err()).contains("strategy: \"fastest\"").contains("peak-ewma");
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains("strategy: \"fastest\"").contains("peak-ewma");
     }
 
     @Test
-    void aChartHasALineForEachStrategy(@TempDir Path folder) throws Exception {
+    void plotsOneLinePerStrategy(@TempDir Path folder) throws Exception {
         Commands.run("simulate", "--scenario", "H2", "--strategies", "peak-ewma,oracle", "--plots", folder.toString());
 
         List<Path> files = Files.list(folder).sorted().toList();
@@ -117,11 +117,11 @@ class SimulateCommandTest {
     }
 
     /** Returns a scenario that reports {@code value} and allows at most 1. */
-    private static Scenario measuring(double value) {
+    private static Scenario scenarioReporting(double value) {
         return new Scenario(
                 "T1",
                 "one figure",
                 List.of("random"),
-                (strategy, seed) -> Report.of(List.of(Figure.of("value", value).must(Gate.atMost(1)))));
+                (strategy, seed) -> Report.of(List.of(Figure.of("value", value).withGate(Gate.atMost(1)))));
     }
 }

@@ -26,7 +26,7 @@ class SoakCallerTest {
             .port(8080)
             .build();
 
-    private final ByHand time = new ByHand();
+    private final ManualClock time = new ManualClock();
     private final Violations violations = new Violations(time, line -> {});
     private final MockRegistry registry =
             MockRegistry.builder().refreshCallers(false).start();
@@ -36,14 +36,14 @@ class SoakCallerTest {
 
     /** Waits for the first lookup, which may time out on a busy machine. */
     @BeforeEach
-    void awaitKnown() {
+    void awaitFirstLookup() {
         await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
-                .until(() -> caller.sees("user-service").isEmpty());
+                .until(() -> caller.discoveredInstances("user-service").isEmpty());
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         caller.close();
         registry.close();
     }
@@ -51,17 +51,17 @@ class SoakCallerTest {
     @Test
     void reportsCallToInstanceKnownToBeRemoved() {
         caller.onServiceChanged(change(List.of(REMOVED), List.of()));
-        time.pass(SoakConfig.PROPAGATION.plusMillis(2));
+        time.advance(SoakConfig.PROPAGATION_TIMEOUT.plusMillis(2));
 
         caller.onCallAttempt(attempt(Duration.ofMillis(1)));
 
-        assertThat(violations.first()).singleElement().asString().contains("u-1", "251 ms after");
+        assertThat(violations.messages()).singleElement().asString().contains("u-1", "251 ms after");
     }
 
     @Test
     void allowsCallStartedBeforeRemovalWasKnown() {
         caller.onServiceChanged(change(List.of(REMOVED), List.of()));
-        time.pass(SoakConfig.PROPAGATION.plusMillis(2));
+        time.advance(SoakConfig.PROPAGATION_TIMEOUT.plusMillis(2));
 
         caller.onCallAttempt(attempt(Duration.ofMillis(2)));
 
@@ -72,7 +72,7 @@ class SoakCallerTest {
     void allowsCallToReturnedInstance() {
         caller.onServiceChanged(change(List.of(REMOVED), List.of()));
         caller.onServiceChanged(change(List.of(), List.of(REMOVED)));
-        time.pass(Duration.ofMinutes(1));
+        time.advance(Duration.ofMinutes(1));
 
         caller.onCallAttempt(attempt(Duration.ZERO));
 
@@ -85,18 +85,18 @@ class SoakCallerTest {
                 .id("u-1")
                 .build());
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> caller.sees("user-service").size() == 1);
+                .until(() -> caller.discoveredInstances("user-service").size() == 1);
 
         // Simulate that the event for the instance's return has not arrived yet.
         caller.onServiceChanged(change(List.of(REMOVED), List.of()));
-        time.pass(Duration.ofSeconds(5));
+        time.advance(Duration.ofSeconds(5));
         caller.onCallAttempt(attempt(Duration.ZERO));
 
         assertThat(violations.count()).isZero();
     }
 
     @Test
-    void anOrderThatIsProcessedTwiceIsAViolation() {
+    void reportsOrderProcessedTwice() {
         Orders orders = new Orders(violations);
 
         orders.process("caller 1");
@@ -104,7 +104,7 @@ class SoakCallerTest {
         assertThat(violations.count()).isZero();
         orders.process("caller 1");
 
-        assertThat(violations.first()).singleElement().asString().endsWith("the order caller 1 was processed twice");
+        assertThat(violations.messages()).singleElement().asString().endsWith("the order caller 1 was processed twice");
     }
 
     private ServiceChangedEvent change(List<ServiceInstance> before, List<ServiceInstance> after) {
@@ -115,14 +115,14 @@ class SoakCallerTest {
         return ServiceSnapshot.of("user-service", 1, instances, ServiceSnapshot.Source.PUSH, time);
     }
 
-    private static CallAttemptEvent attempt(Duration took) {
-        return new CallAttemptEvent(REMOVED, CallAttemptEvent.Kind.FIRST, Outcome.SUCCESS, took);
+    private static CallAttemptEvent attempt(Duration duration) {
+        return new CallAttemptEvent(REMOVED, CallAttemptEvent.Kind.FIRST, Outcome.SUCCESS, duration);
     }
 
-    private static final class ByHand implements TimeSource {
+    private static final class ManualClock implements TimeSource {
         private long nanos;
 
-        void pass(Duration duration) {
+        void advance(Duration duration) {
             nanos += duration.toNanos();
         }
 

@@ -3,7 +3,7 @@ package io.rollcall.benchmarks.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.benchmarks.Commands;
-import io.rollcall.benchmarks.Commands.Ended;
+import io.rollcall.benchmarks.Commands.CommandResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -15,21 +15,21 @@ class SoakCommandTest {
 
     @Test
     void rejectsInvalidDuration() {
-        Ended ended = Commands.run("soak", "--minutes", "0");
+        CommandResult result = Commands.run("soak", "--minutes", "0");
 
-        assertThat(ended.code()).isEqualTo(2);
-        assertThat(ended.err()).contains("minutes: 0.0 (expected: > 0)");
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains("minutes: 0.0 (expected: > 0)");
     }
 
     @Test
     @Tag("slow")
     void survivesOneMinuteOfFaults() {
-        Ended ended = Commands.run("soak", "--minutes", "1", "--seed", "1", "--json");
+        CommandResult result = Commands.run("soak", "--minutes", "1", "--seed", "1", "--json");
 
-        JsonNode report = JsonMapper.shared().readTree(ended.lastLine());
-        assertThat(report.get("violations").asInt()).as(ended.out()).isZero();
+        JsonNode report = JsonMapper.shared().readTree(result.lastLine());
+        assertThat(report.get("violations").asInt()).as(result.out()).isZero();
         assertThat(report.get("faults").asInt()).isGreaterThan(10);
         assertThat(report.get("calls").asInt()).isGreaterThan(5_000);
-        assertThat(ended.code()).isZero();
+        assertThat(result.exitCode()).isZero();
     }
 }

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class CallTally {
     private final Map<String, Integer> byInstance = new TreeMap<>();
     private final Map<String, Integer> byVersion = new TreeMap<>();
-    private final long[] micros;
-    private int answered;
-    private int failed;
-    private int retried;
+    private final long[] latenciesMicros;
+    private int responses;
+    private int failures;
+    private int retries;
     private @Nullable String firstFailure;
 
     CallTally(int calls) {
@@ -25,38 +25,38 @@ final class CallTally {
             byInstance.put(member.id(), 0);
             byVersion.put(member.version(), 0);
         }
-        this.micros = new long[calls];
+        this.latenciesMicros = new long[calls];
     }
 
     synchronized void recordRetry() {
-        retried++;
+        retries++;
     }
 
-    synchronized void recordResponse(ServiceInstance by, long nanos) {
-        byInstance.merge(by.id(), 1, Integer::sum);
-        byVersion.merge(String.valueOf(by.version()), 1, Integer::sum);
-        if (answered < micros.length) {
-            micros[answered] = nanos / 1_000;
+    synchronized void recordResponse(ServiceInstance instance, long nanos) {
+        byInstance.merge(instance.id(), 1, Integer::sum);
+        byVersion.merge(String.valueOf(instance.version()), 1, Integer::sum);
+        if (responses < latenciesMicros.length) {
+            latenciesMicros[responses] = nanos / 1_000;
         }
-        answered++;
+        responses++;
     }
 
     synchronized void recordFailure(String reason) {
-        failed++;
+        failures++;
         if (firstFailure == null) {
             firstFailure = reason;
         }
     }
 
     synchronized int calls() {
-        return answered + failed;
+        return responses + failures;
     }
 
-    synchronized int failed() {
-        return failed;
+    synchronized int failures() {
+        return failures;
     }
 
-    synchronized int answersOf(String instance) {
+    synchronized int responsesOf(String instance) {
         return byInstance.getOrDefault(instance, 0);
     }
 
@@ -68,20 +68,22 @@ final class CallTally {
     synchronized DemoReport report(EventTimeline timeline, int failedWithRoundRobin) {
         return new DemoReport(
                 calls(),
-                failed,
+                failures,
                 firstFailure,
-                retried,
+                retries,
                 new TreeMap<>(byVersion),
                 new TreeMap<>(byInstance),
-                new DemoReport.Latency(micros(0.5), micros(0.99)),
+                new DemoReport.Latency(percentileMicros(0.5), percentileMicros(0.99)),
                 timeline.list(),
                 failedWithRoundRobin);
     }
 
     /** Returns a latency percentile of the successful calls in microseconds, or 0 if no call succeeded. */
-    private long micros(double share) {
-        long[] sorted = Arrays.copyOf(micros, Math.min(answered, micros.length));
+    private long percentileMicros(double quantile) {
+        long[] sorted = Arrays.copyOf(latenciesMicros, Math.min(responses, latenciesMicros.length));
         Arrays.sort(sorted);
-        return sorted.length == 0 ? 0 : sorted[(int) Math.min(sorted.length - 1, Math.ceil(share * sorted.length) - 1)];
+        return sorted.length == 0
+                ? 0
+                : sorted[(int) Math.min(sorted.length - 1, Math.ceil(quantile * sorted.length) - 1)];
     }
 }

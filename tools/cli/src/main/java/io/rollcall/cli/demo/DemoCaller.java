@@ -25,7 +25,7 @@ import okhttp3.Response;
  */
 final class DemoCaller implements RollcallListener, AutoCloseable {
     private static final int USERS = 1_000;
-    private static final int TESTERS = USERS / 20;
+    private static final int CANARY_USERS = USERS / 20;
 
     private final EventTimeline timeline;
     private final CallTally tally;
@@ -59,7 +59,7 @@ final class DemoCaller implements RollcallListener, AutoCloseable {
         int user = ThreadLocalRandom.current().nextInt(USERS);
         Request request = new Request.Builder()
                 .url("http://" + DemoMember.SERVICE + "/users/" + user)
-                .header("x-canary", Boolean.toString(user < TESTERS))
+                .header("x-canary", Boolean.toString(user < CANARY_USERS))
                 .build();
         try (Response response = http.newCall(request).execute()) {
             response.body().bytes();
@@ -97,14 +97,14 @@ final class DemoCaller implements RollcallListener, AutoCloseable {
      * caller has observed its draining. A caller that polls the registry may never see the short DRAINING status.
      */
     private void recordChange(ServiceChangedEvent change) {
-        String how = change.after().source().name().toLowerCase(Locale.ROOT);
+        String mechanism = change.after().source().name().toLowerCase(Locale.ROOT);
         change.removed().forEach(instance -> {
-            timeline.observe(EventTimeline.KILLED, instance.id(), how);
-            timeline.observe(EventTimeline.DRAINED, instance.id(), how);
+            timeline.observe(EventTimeline.KILLED, instance.id(), mechanism);
+            timeline.observe(EventTimeline.DRAINED, instance.id(), mechanism);
         });
-        change.added().forEach(instance -> timeline.observe(EventTimeline.JOINED, instance.id(), how));
+        change.added().forEach(instance -> timeline.observe(EventTimeline.JOINED, instance.id(), mechanism));
         change.changed().stream()
                 .filter(instance -> instance.status() == InstanceStatus.DRAINING)
-                .forEach(instance -> timeline.observe(EventTimeline.DRAINED, instance.id(), how));
+                .forEach(instance -> timeline.observe(EventTimeline.DRAINED, instance.id(), mechanism));
     }
 }

@@ -31,10 +31,10 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 public final class DemoCommand implements Callable<Integer> {
     private static final Duration TTL = Duration.ofSeconds(3);
-    private static final Duration HEARTBEAT = Duration.ofSeconds(1);
-    private static final Duration SWEEP = Duration.ofMillis(200);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration SWEEP_INTERVAL = Duration.ofMillis(200);
     private static final int MAX_REQUESTS = 1_000_000;
-    private static final int INTERRUPTED = 130;
+    private static final int INTERRUPTED_EXIT_CODE = 130;
 
     @Option(
             names = "--requests",
@@ -68,13 +68,13 @@ public final class DemoCommand implements Callable<Integer> {
                 requireReachable(registry);
                 return run(registry, policy, termination);
             }
-            try (MockRegistry own = MockRegistry.builder()
+            try (MockRegistry embeddedRegistry = MockRegistry.builder()
                     .refreshCallers(false)
                     .ttl(TTL)
-                    .heartbeat(HEARTBEAT)
-                    .sweepInterval(SWEEP)
+                    .heartbeat(HEARTBEAT_INTERVAL)
+                    .sweepInterval(SWEEP_INTERVAL)
                     .start()) {
-                return run(own.uri().toString(), policy, termination);
+                return run(embeddedRegistry.uri().toString(), policy, termination);
             }
         }
     }
@@ -82,9 +82,9 @@ public final class DemoCommand implements Callable<Integer> {
     private int run(String url, DemoPolicy policy, Termination termination) {
         try (Demo demo = new Demo(url, requests, policy)) {
             output.message("registry " + url);
-            DemoReport report = demo.run(screen(), Ansi.AUTO.enabled(), termination);
+            DemoReport report = demo.run(progressWriter(), Ansi.AUTO.enabled(), termination);
             if (report == null) {
-                return INTERRUPTED;
+                return INTERRUPTED_EXIT_CODE;
             }
             output.print(report, report::toString);
             List<String> problems = report.problems(policy.prodOnly());
@@ -106,7 +106,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     /** Returns the writer for progress output. With {@code --json}, progress output is discarded. */
-    private PrintWriter screen() {
+    private PrintWriter progressWriter() {
         return output.json() ? new PrintWriter(Writer.nullWriter()) : output.out();
     }
 }

@@ -13,48 +13,48 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class DemoFleet implements AutoCloseable {
     private final String registry;
     private final EventTimeline timeline;
-    private final ChildProcess killed;
-    private final List<UserService> running = new CopyOnWriteArrayList<>();
+    private final ChildProcess childProcess;
+    private final List<UserService> runningInstances = new CopyOnWriteArrayList<>();
 
-    private DemoFleet(String registry, EventTimeline timeline, ChildProcess killed) {
+    private DemoFleet(String registry, EventTimeline timeline, ChildProcess childProcess) {
         this.registry = registry;
         this.timeline = timeline;
-        this.killed = killed;
+        this.childProcess = childProcess;
     }
 
     /** Starts the initial instances, which register in the background. */
     static DemoFleet start(String registry, EventTimeline timeline) {
         DemoFleet fleet = new DemoFleet(registry, timeline, ChildProcess.start(registry));
-        DemoMember.FIRST.stream()
+        DemoMember.INITIAL_MEMBERS.stream()
                 .filter(member -> !member.equals(DemoMember.KILLED))
-                .forEach(member -> fleet.running.add(UserService.start(member, registry)));
+                .forEach(member -> fleet.runningInstances.add(UserService.start(member, registry)));
         return fleet;
     }
 
     void kill() {
         timeline.record(EventTimeline.KILLED, DemoMember.KILLED.id());
-        killed.kill();
+        childProcess.kill();
     }
 
     void drain() {
         timeline.record(EventTimeline.DRAINED, DemoMember.DRAINED.id());
-        List<UserService> drained = running.stream()
+        List<UserService> drainedInstances = runningInstances.stream()
                 .filter(instance -> instance.member().equals(DemoMember.DRAINED))
                 .toList();
-        running.removeAll(drained);
-        drained.forEach(UserService::close);
+        runningInstances.removeAll(drainedInstances);
+        drainedInstances.forEach(UserService::close);
     }
 
     void join() {
         timeline.record(EventTimeline.JOINED, DemoMember.JOINING.id());
-        running.add(UserService.start(DemoMember.JOINING, registry));
+        runningInstances.add(UserService.start(DemoMember.JOINING, registry));
     }
 
     /** Shuts down the instances gracefully and in parallel. */
     @Override
     public void close() {
-        killed.close();
-        running.parallelStream().forEach(UserService::close);
-        running.clear();
+        childProcess.close();
+        runningInstances.parallelStream().forEach(UserService::close);
+        runningInstances.clear();
     }
 }

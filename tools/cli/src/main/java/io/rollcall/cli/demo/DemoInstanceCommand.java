@@ -17,16 +17,16 @@ public final class DemoInstanceCommand implements Runnable {
     public void run() {
         try (Termination termination = Termination.installHook()) {
             UserService instance = UserService.start(DemoMember.KILLED, registry);
-            Thread parent = new Thread(DemoInstanceCommand::endWithDemo);
-            parent.setDaemon(true);
-            parent.start();
+            Thread parentWatcher = new Thread(DemoInstanceCommand::exitWhenInputCloses);
+            parentWatcher.setDaemon(true);
+            parentWatcher.start();
             termination.await();
             instance.close();
         }
     }
 
     /** Exits when standard input closes, which happens when the demo's process exits. */
-    private static void endWithDemo() {
+    private static void exitWhenInputCloses() {
         try {
             System.in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException e) {

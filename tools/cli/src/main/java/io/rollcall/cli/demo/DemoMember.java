@@ -18,7 +18,7 @@ record DemoMember(String id, String version, String env, String zone, int weight
     /** A staging instance, which a production caller must never call. */
     static final DemoMember STAGING = new DemoMember("u-6-staging", "2.0.0", "staging", "eu-1a", 100);
     /** The instances that register when the demo starts. */
-    static final List<DemoMember> FIRST = List.of(
+    static final List<DemoMember> INITIAL_MEMBERS = List.of(
             new DemoMember("u-1", "1.4.0", "prod", "eu-1a", 200),
             KILLED,
             DRAINED,
@@ -28,10 +28,10 @@ record DemoMember(String id, String version, String env, String zone, int weight
 
     /** All instances, including the instance that joins later. */
     static final List<DemoMember> ALL =
-            Stream.concat(FIRST.stream(), Stream.of(JOINING)).toList();
+            Stream.concat(INITIAL_MEMBERS.stream(), Stream.of(JOINING)).toList();
 
     /** Returns the instance to register for the given port. */
-    ServiceInstance at(int port) {
+    ServiceInstance toInstance(int port) {
         return ServiceInstance.named(SERVICE)
                 .id(id)
                 .host(HOST)

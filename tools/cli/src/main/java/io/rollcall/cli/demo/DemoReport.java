@@ -59,7 +59,8 @@ record DemoReport(
     @Override
     public String toString() {
         Table observations = new Table("EVENT", "INSTANCE", "DETECTED AFTER", "DETECTED BY");
-        events.forEach(event -> observations.row(event.what(), event.instance(), event.after(), event.through()));
+        events.forEach(event ->
+                observations.row(event.what(), event.instance(), event.formatDelay(), event.formatMechanism()));
         return String.format(
                 Locale.ROOT,
                 "%d requests, %d failed, %d retried elsewhere; p50 %.1f ms, p99 %.1f ms%n"
@@ -72,14 +73,14 @@ record DemoReport(
                 latencyMicros.p50() / 1e3,
                 latencyMicros.p99() / 1e3,
                 failedWithRoundRobin,
-                shares("VERSION", byVersion),
-                shares("INSTANCE", byInstance),
+                shareTable("VERSION", byVersion),
+                shareTable("INSTANCE", byInstance),
                 observations);
     }
 
-    private Table shares(String what, Map<String, Integer> answers) {
-        Table table = new Table(what, "RESPONSES", "SHARE");
-        answers.forEach((name, count) -> table.row(name, count, percent(count)));
+    private Table shareTable(String heading, Map<String, Integer> responseCounts) {
+        Table table = new Table(heading, "RESPONSES", "SHARE");
+        responseCounts.forEach((name, count) -> table.row(name, count, percent(count)));
         return table;
     }
 

@@ -19,30 +19,30 @@ final class EventTimeline {
 
     private final TimeSource time;
     private final List<Event> events = new ArrayList<>();
-    private final CountDownLatch all;
+    private final CountDownLatch unobservedEvents;
 
-    EventTimeline(int expected, TimeSource time) {
-        this.all = new CountDownLatch(expected);
+    EventTimeline(int eventCount, TimeSource time) {
+        this.unobservedEvents = new CountDownLatch(eventCount);
         this.time = time;
     }
 
     /** Records an event that happens now. */
-    synchronized void record(String what, String instance) {
-        events.add(new Event(new Observation(what, instance, null, null), time.nanoTime()));
+    synchronized void record(String type, String instance) {
+        events.add(new Event(new Observation(type, instance, null, null), time.nanoTime()));
     }
 
     /**
      * Records that the caller has observed an event. This method has no effect if the event is unknown or was already
      * observed.
      */
-    synchronized void observe(String what, String instance, String how) {
+    synchronized void observe(String type, String instance, String mechanism) {
         events.replaceAll(event -> {
-            if (event.observation.isSeen() || !event.observation.isOf(what, instance)) {
+            if (event.observation.isSeen() || !event.observation.matches(type, instance)) {
                 return event;
             }
-            all.countDown();
-            double millis = Math.round((time.nanoTime() - event.atNanos) / 1e5) / 10.0;
-            return new Event(new Observation(what, instance, millis, how), event.atNanos);
+            unobservedEvents.countDown();
+            double millis = Math.round((time.nanoTime() - event.timeNanos) / 1e5) / 10.0;
+            return new Event(new Observation(type, instance, millis, mechanism), event.timeNanos);
         });
     }
 
@@ -50,12 +50,12 @@ final class EventTimeline {
     synchronized boolean isSeenDead(String instance) {
         return events.stream()
                 .map(Event::observation)
-                .anyMatch(event -> event.isSeen() && event.isOf(KILLED, instance));
+                .anyMatch(event -> event.isSeen() && event.matches(KILLED, instance));
     }
 
     /** Waits up to {@code seconds} until the caller has observed all events. */
     void await(int seconds) throws InterruptedException {
-        all.await(seconds, TimeUnit.SECONDS);
+        unobservedEvents.await(seconds, TimeUnit.SECONDS);
     }
 
     /** Returns the events in chronological order. */
@@ -76,7 +76,7 @@ final class EventTimeline {
             String instance,
             @Nullable Double seenAfterMillis,
             @Nullable String seenBy) {
-        private boolean isOf(String event, String id) {
+        private boolean matches(String event, String id) {
             return what.equals(event) && instance.equals(id);
         }
 
@@ -84,14 +84,14 @@ final class EventTimeline {
             return seenBy != null;
         }
 
-        String after() {
+        String formatDelay() {
             return seenAfterMillis == null ? "never" : seenAfterMillis + " ms";
         }
 
-        String through() {
+        String formatMechanism() {
             return seenBy == null ? "-" : seenBy;
         }
     }
 
-    private record Event(Observation observation, long atNanos) {}
+    private record Event(Observation observation, long timeNanos) {}
 }

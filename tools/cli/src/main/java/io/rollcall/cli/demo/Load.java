@@ -20,46 +20,47 @@ final class Load implements AutoCloseable {
 
     private final Runnable call;
     private final int calls;
-    private final Duration span;
-    private final CountDownLatch left;
-    private final AtomicInteger begun = new AtomicInteger();
-    private final ScheduledExecutorService pacer = Executors.newSingleThreadScheduledExecutor();
+    private final Duration duration;
+    private final CountDownLatch remainingCalls;
+    private final AtomicInteger startedCalls = new AtomicInteger();
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService workers = Executors.newFixedThreadPool(WORKERS);
 
-    /** Spreads {@code calls} evenly over {@code span}. */
-    Load(Runnable call, int calls, Duration span) {
+    /** Spreads {@code calls} evenly over {@code duration}. */
+    Load(Runnable call, int calls, Duration duration) {
         this.call = call;
         this.calls = calls;
-        this.span = span;
-        this.left = new CountDownLatch(calls);
+        this.duration = duration;
+        this.remainingCalls = new CountDownLatch(calls);
     }
 
     void start() {
-        pacer.scheduleAtFixedRate(this::next, 0, Math.max(1, span.toNanos() / calls), TimeUnit.NANOSECONDS);
+        scheduler.scheduleAtFixedRate(
+                this::submitNextCall, 0, Math.max(1, duration.toNanos() / calls), TimeUnit.NANOSECONDS);
     }
 
     /** Waits up to {@code millis}, and returns whether all calls have completed. */
     boolean await(long millis) throws InterruptedException {
-        return left.await(millis, TimeUnit.MILLISECONDS);
+        return remainingCalls.await(millis, TimeUnit.MILLISECONDS);
     }
 
     @Override
     public void close() {
-        pacer.shutdownNow();
+        scheduler.shutdownNow();
         workers.shutdownNow();
     }
 
-    private void next() {
-        if (begun.getAndIncrement() < calls) {
-            workers.execute(this::one);
+    private void submitNextCall() {
+        if (startedCalls.getAndIncrement() < calls) {
+            workers.execute(this::runCall);
         }
     }
 
-    private void one() {
+    private void runCall() {
         try {
             call.run();
         } finally {
-            left.countDown();
+            remainingCalls.countDown();
         }
     }
 }

@@ -15,25 +15,27 @@ import okhttp3.Request;
 final class RoundRobinCaller {
     private final OkHttpClient http = new OkHttpClient();
     private final AtomicInteger calls = new AtomicInteger();
-    private final AtomicInteger failed = new AtomicInteger();
-    private volatile List<ServiceInstance> list = List.of();
+    private final AtomicInteger failures = new AtomicInteger();
+    private volatile List<ServiceInstance> instances = List.of();
 
     void fetch(DiscoveredService service) {
-        list = service.instances();
+        instances = service.instances();
     }
 
     void call() {
-        List<ServiceInstance> known = list;
-        String instance = known.get(calls.getAndIncrement() % known.size()).authority();
-        Request request = new Request.Builder().url("http://" + instance + "/").build();
+        List<ServiceInstance> currentInstances = instances;
+        String authority = currentInstances
+                .get(calls.getAndIncrement() % currentInstances.size())
+                .authority();
+        Request request = new Request.Builder().url("http://" + authority + "/").build();
         try {
             http.newCall(request).execute().close();
         } catch (IOException e) {
-            failed.incrementAndGet();
+            failures.incrementAndGet();
         }
     }
 
-    int failed() {
-        return failed.get();
+    int failures() {
+        return failures.get();
     }
 }

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 final class Screen implements AutoCloseable {
     private static final long FRAME_MILLIS = 200;
     private static final long LINE_MILLIS = 1_000;
-    private static final int BAR = 24;
+    private static final int BAR_WIDTH = 24;
 
     private final PrintWriter out;
     private final boolean live;
@@ -32,9 +32,9 @@ final class Screen implements AutoCloseable {
     private final CallTally tally;
     private final EventTimeline timeline;
     private final DiscoveredService service;
-    private final ScheduledExecutorService painter = Executors.newSingleThreadScheduledExecutor();
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private final LiveDisplay display;
-    private final Set<String> printed = new HashSet<>();
+    private final Set<String> printedEvents = new HashSet<>();
 
     Screen(
             PrintWriter out,
@@ -54,15 +54,15 @@ final class Screen implements AutoCloseable {
 
     void start() {
         long period = live ? FRAME_MILLIS : LINE_MILLIS;
-        painter.scheduleAtFixedRate(this::draw, period, period, TimeUnit.MILLISECONDS);
+        scheduler.scheduleAtFixedRate(this::draw, period, period, TimeUnit.MILLISECONDS);
     }
 
     @Override
     public void close() {
-        painter.execute(this::draw);
-        painter.shutdown();
+        scheduler.execute(this::draw);
+        scheduler.shutdown();
         try {
-            painter.awaitTermination(1, TimeUnit.SECONDS);
+            scheduler.awaitTermination(1, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -73,7 +73,7 @@ final class Screen implements AutoCloseable {
             display.draw(frame());
         } else {
             // The caller may detect a later event before an earlier one.
-            events().stream().filter(printed::add).forEach(out::println);
+            events().stream().filter(printedEvents::add).forEach(out::println);
             out.println("  " + progress());
         }
         out.flush();
@@ -82,12 +82,20 @@ final class Screen implements AutoCloseable {
     private List<String> frame() {
         ServiceSnapshot snapshot = service.snapshot();
         Table table = new Table("INSTANCE", "VERSION", "ENV", "ZONE", "WEIGHT", "STATUS", "RESPONSES", "SHARE");
-        int answered = Math.max(1, tally.calls() - tally.failed());
-        for (DemoMember m : DemoMember.ALL) {
-            int answers = tally.answersOf(m.id());
-            String bar = "█".repeat(Math.round((float) BAR * answers / answered));
-            String share = String.format(Locale.ROOT, "%5.1f %% %s", 100.0 * answers / answered, bar);
-            table.row(m.id(), m.version(), m.env(), m.zone(), m.weight(), status(m, snapshot), answers, share);
+        int totalResponses = Math.max(1, tally.calls() - tally.failures());
+        for (DemoMember member : DemoMember.ALL) {
+            int responses = tally.responsesOf(member.id());
+            String bar = "█".repeat(Math.round((float) BAR_WIDTH * responses / totalResponses));
+            String share = String.format(Locale.ROOT, "%5.1f %% %s", 100.0 * responses / totalResponses, bar);
+            table.row(
+                    member.id(),
+                    member.version(),
+                    member.env(),
+                    member.zone(),
+                    member.weight(),
+                    status(member, snapshot),
+                    responses,
+                    share);
         }
         List<String> lines = new ArrayList<>(table.lines());
         lines.add("");
@@ -97,7 +105,7 @@ final class Screen implements AutoCloseable {
     }
 
     private String progress() {
-        return tally.calls() + " of " + calls + " requests, " + tally.failed() + " failed";
+        return tally.calls() + " of " + calls + " requests, " + tally.failures() + " failed";
     }
 
     /**
@@ -107,7 +115,8 @@ final class Screen implements AutoCloseable {
     private List<String> events() {
         return timeline.list().stream()
                 .filter(Observation::isSeen)
-                .map(e -> e.instance() + " " + e.what() + ": detected after " + e.after() + " by " + e.through())
+                .map(e -> e.instance() + " " + e.what() + ": detected after " + e.formatDelay() + " by "
+                        + e.formatMechanism())
                 .toList();
     }
 

@@ -12,7 +12,7 @@ import java.time.Duration;
  * close, the instance drains, deregisters, and then stops its server.
  */
 final class UserService implements AutoCloseable {
-    private static final Duration DRAIN = Duration.ofMillis(500);
+    private static final Duration DRAIN_DELAY = Duration.ofMillis(500);
 
     private final DemoMember member;
     private final Undertow server;
@@ -22,7 +22,7 @@ final class UserService implements AutoCloseable {
         this.member = member;
         this.server = server;
         this.rollcall = rollcall;
-        rollcall.register(member.at(port(server)));
+        rollcall.register(member.toInstance(port(server)));
     }
 
     /** Starts the server and registers it in the background. */
@@ -35,7 +35,7 @@ final class UserService implements AutoCloseable {
                 .build();
         server.start();
         Rollcall rollcall =
-                Rollcall.builder().registry(registry).drainDelay(DRAIN).build();
+                Rollcall.builder().registry(registry).drainDelay(DRAIN_DELAY).build();
         return new UserService(member, server, rollcall);
     }
 

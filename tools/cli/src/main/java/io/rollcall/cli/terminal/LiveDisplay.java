@@ -8,11 +8,11 @@ import java.util.List;
  * positioning. Not thread-safe.
  */
 public final class LiveDisplay {
-    private static final String NO_WRAPPING = "\033[?7l";
-    private static final String WRAPPING = "\033[?7h";
+    private static final String DISABLE_WRAPPING = "\033[?7l";
+    private static final String ENABLE_WRAPPING = "\033[?7h";
 
     private final PrintWriter out;
-    private int drawn;
+    private int drawnLines;
 
     /** Creates an empty block that draws to {@code out}. */
     public LiveDisplay(PrintWriter out) {
@@ -21,10 +21,10 @@ public final class LiveDisplay {
 
     /** Replaces the previously drawn lines. */
     public void draw(List<String> lines) {
-        out.print(NO_WRAPPING + (drawn == 0 ? "" : "\033[" + drawn + "A"));
+        out.print(DISABLE_WRAPPING + (drawnLines == 0 ? "" : "\033[" + drawnLines + "A"));
         lines.forEach(line -> out.print(line + "\033[K\n"));
-        out.print("\033[J" + WRAPPING);
+        out.print("\033[J" + ENABLE_WRAPPING);
         out.flush();
-        drawn = lines.size();
+        drawnLines = lines.size();
     }
 }

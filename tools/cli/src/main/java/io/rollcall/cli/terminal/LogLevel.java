@@ -13,20 +13,20 @@ public enum LogLevel {
     /** Logs debug messages. The {@code --debug} option selects this level. */
     DEBUG;
 
-    private static final String FORMAT = "java.util.logging.SimpleFormatter.format";
-    private static final String PROPERTY = "org.slf4j.simpleLogger.defaultLogLevel";
+    private static final String FORMAT_PROPERTY = "java.util.logging.SimpleFormatter.format";
+    private static final String LEVEL_PROPERTY = "org.slf4j.simpleLogger.defaultLogLevel";
 
     /** Configures java.util.logging to print one line per message, unless the user has set a format. */
-    public static void oneLineEach() {
-        if (System.getProperty(FORMAT) == null) {
-            System.setProperty(FORMAT, "rollcall: %5$s%6$s%n");
+    public static void useSingleLineFormat() {
+        if (System.getProperty(FORMAT_PROPERTY) == null) {
+            System.setProperty(FORMAT_PROPERTY, "rollcall: %5$s%6$s%n");
         }
     }
 
     /** Applies this level. A level that the user set with the system property takes precedence. */
     public void apply() {
-        if (System.getProperty(PROPERTY) == null) {
-            System.setProperty(PROPERTY, name());
+        if (System.getProperty(LEVEL_PROPERTY) == null) {
+            System.setProperty(LEVEL_PROPERTY, name());
         }
         Logger.getLogger("").setLevel(this == DEBUG ? Level.INFO : Level.WARNING);
     }

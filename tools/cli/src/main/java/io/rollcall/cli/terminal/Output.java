@@ -29,17 +29,17 @@ public final class Output {
      */
     public void print(Object object, Supplier<String> text) {
         if (json) {
-            line(JSON.writeValueAsString(object));
+            printLine(JSON.writeValueAsString(object));
         } else {
-            line(text.get());
+            printLine(text.get());
         }
     }
 
     /** Prints a status message. With {@code --json}, the message goes to standard error. */
     public void message(String text) {
-        PrintWriter to = json ? err() : out();
-        to.println(text);
-        to.flush();
+        PrintWriter writer = json ? err() : out();
+        writer.println(text);
+        writer.flush();
     }
 
     /** Returns whether writing to standard output has failed, for example because the pipe was closed. */
@@ -55,7 +55,7 @@ public final class Output {
         return spec().commandLine().getErr();
     }
 
-    private void line(String text) {
+    private void printLine(String text) {
         out().println(text);
         out().flush();
     }

@@ -8,11 +8,11 @@ import java.util.stream.Collectors;
 /** A plain-text table with a header row and right-aligned numbers. Not thread-safe. */
 public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
-    private final BitSet numbers = new BitSet();
+    private final BitSet numericColumns = new BitSet();
 
     /** Creates a table with the given column headings. */
-    public Table(String... heading) {
-        rows.add(List.of(heading));
+    public Table(String... headings) {
+        rows.add(List.of(headings));
     }
 
     /** Adds a row, converting each cell with {@code String.valueOf}. */
@@ -20,7 +20,7 @@ public final class Table {
         List<String> row = new ArrayList<>();
         for (int i = 0; i < cells.length; i++) {
             row.add(String.valueOf(cells[i]));
-            numbers.set(i, cells[i] instanceof Number);
+            numericColumns.set(i, cells[i] instanceof Number);
         }
         rows.add(row);
         return this;
@@ -34,7 +34,7 @@ public final class Table {
                 widths[i] = Math.max(widths[i], row.get(i).length());
             }
         }
-        return rows.stream().map(row -> line(row, widths)).toList();
+        return rows.stream().map(row -> formatRow(row, widths)).toList();
     }
 
     @Override
@@ -42,11 +42,11 @@ public final class Table {
         return lines().stream().collect(Collectors.joining(System.lineSeparator()));
     }
 
-    private String line(List<String> row, int[] widths) {
+    private String formatRow(List<String> row, int[] widths) {
         StringBuilder line = new StringBuilder();
         for (int i = 0; i < row.size(); i++) {
-            String blanks = " ".repeat(widths[i] - row.get(i).length());
-            line.append(numbers.get(i) ? blanks + row.get(i) : row.get(i) + blanks)
+            String padding = " ".repeat(widths[i] - row.get(i).length());
+            line.append(numericColumns.get(i) ? padding + row.get(i) : row.get(i) + padding)
                     .append("  ");
         }
         return line.toString().stripTrailing();

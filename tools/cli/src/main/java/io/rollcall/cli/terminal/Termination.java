@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 public final class Termination implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 20;
 
-    private final CountDownLatch requested = new CountDownLatch(1);
-    private final CountDownLatch ended = new CountDownLatch(1);
+    private final CountDownLatch terminationRequested = new CountDownLatch(1);
+    private final CountDownLatch commandFinished = new CountDownLatch(1);
     private final Thread hook = new Thread(this::requestAndWait, "rollcall-termination");
 
     private Termination() {}
@@ -39,30 +39,30 @@ public final class Termination implements AutoCloseable {
     /** Blocks until termination is requested. */
     public void await() {
         try {
-            requested.await();
+            terminationRequested.await();
         } catch (InterruptedException e) {
-            requested.countDown();
+            terminationRequested.countDown();
         }
     }
 
     /** Waits up to {@code millis}, and returns whether termination was requested. */
     public boolean await(long millis) {
         try {
-            return requested.await(millis, TimeUnit.MILLISECONDS);
+            return terminationRequested.await(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
-            requested.countDown();
+            terminationRequested.countDown();
             return true;
         }
     }
 
     public boolean isRequested() {
-        return requested.getCount() == 0;
+        return terminationRequested.getCount() == 0;
     }
 
     /** Allows the JVM to exit. */
     @Override
     public void close() {
-        ended.countDown();
+        commandFinished.countDown();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
@@ -71,9 +71,9 @@ public final class Termination implements AutoCloseable {
     }
 
     private void requestAndWait() {
-        requested.countDown();
+        terminationRequested.countDown();
         try {
-            ended.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            commandFinished.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -35,13 +35,13 @@ class DemoCommandTest {
         assertThat(report.get("byVersion").get("2.0.0").asInt()).isBetween(2, 100);
         assertThat(report.get("latencyMicros").get("p99").asLong())
                 .isGreaterThanOrEqualTo(report.get("latencyMicros").get("p50").asLong());
-        assertThat(seen(report)).containsExactly("killed u-2 true", "drained u-3 true", "joined u-7 true");
+        assertThat(observedEvents(report)).containsExactly("killed u-2 true", "drained u-3 true", "joined u-7 true");
     }
 
     @Test
     @Tag("process")
     @Timeout(value = 60, unit = TimeUnit.SECONDS)
-    void istiosDocumentsDriveTheDemo() {
+    void runsWithIstioRules() {
         assertThat(terminal.run(
                         "demo",
                         "--rules",
@@ -62,7 +62,7 @@ class DemoCommandTest {
     @Tag("process")
     @Timeout(value = 60, unit = TimeUnit.SECONDS)
     void printsLinesShownInReadme() throws IOException {
-        List<String> shown = Files.readAllLines(Path.of("../../README.md")).stream()
+        List<String> readmeLines = Files.readAllLines(Path.of("../../README.md")).stream()
                 .dropWhile(line -> !line.equals("```text"))
                 .skip(1)
                 .takeWhile(line -> !line.equals("```"))
@@ -71,8 +71,8 @@ class DemoCommandTest {
 
         assertThat(terminal.run("demo", "--requests", "400")).as(terminal::err).isZero();
 
-        assertThat(shown).hasSize(5);
-        assertThat(maskVaryingParts(terminal.out())).contains(shown);
+        assertThat(readmeLines).hasSize(5);
+        assertThat(maskVaryingParts(terminal.out())).contains(readmeLines);
     }
 
     @Test
@@ -89,12 +89,13 @@ class DemoCommandTest {
                 .replaceAll("by (failed calls|push|pull)", "by MECHANISM");
     }
 
-    private static List<String> seen(JsonNode report) {
-        List<String> seen = new ArrayList<>();
+    private static List<String> observedEvents(JsonNode report) {
+        List<String> events = new ArrayList<>();
         for (JsonNode event : report.get("events")) {
-            seen.add(event.get("what").asString() + " " + event.get("instance").asString() + " "
-                    + (event.get("seenAfterMillis").asDouble() > 0));
+            events.add(
+                    event.get("what").asString() + " " + event.get("instance").asString() + " "
+                            + (event.get("seenAfterMillis").asDouble() > 0));
         }
-        return seen;
+        return events;
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class DemoReportTest {
     @Test
-    void aGoodRunHasNoProblems() {
+    void reportsNoProblemsForSuccessfulRun() {
         assertThat(report(0, 0, 12.0).problems(true)).isEmpty();
     }
 
@@ -23,14 +23,14 @@ class DemoReportTest {
                 .anyMatch(problem -> problem.contains("never detected that u-2 was killed"));
     }
 
-    private static DemoReport report(int failed, int byStaging, @Nullable Double seenAfter) {
+    private static DemoReport report(int failed, int stagingResponses, @Nullable Double seenAfter) {
         return new DemoReport(
                 100,
                 failed,
                 failed == 0 ? null : "status 500",
                 0,
                 Map.of(),
-                Map.of("u-6-staging", byStaging),
+                Map.of("u-6-staging", stagingResponses),
                 new DemoReport.Latency(1, 2),
                 List.of(new Observation("killed", "u-2", seenAfter, seenAfter == null ? null : "push")),
                 50);

@@ -14,10 +14,10 @@ public final class Ejections implements LoadBalancerListener {
         ids.add(event.instance().id());
     }
 
-    /** Returns the number of ejections of servers that are not in {@code failing}. */
-    public long ofOthersThan(List<Server> failing) {
-        List<String> expected =
-                failing.stream().map(server -> server.instance().id()).toList();
-        return ids.stream().filter(id -> !expected.contains(id)).count();
+    /** Returns the number of ejections of servers that are not in {@code failingServers}. */
+    public long countExcluding(List<Server> failingServers) {
+        List<String> failingIds =
+                failingServers.stream().map(server -> server.instance().id()).toList();
+        return ids.stream().filter(id -> !failingIds.contains(id)).count();
     }
 }

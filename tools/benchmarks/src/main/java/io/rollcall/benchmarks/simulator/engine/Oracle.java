@@ -29,15 +29,15 @@ public record Oracle(ToDoubleBiFunction<ServiceInstance, RequestContext> cost, S
 
     private Candidate pickCheapest(List<Candidate> candidates, RequestContext request) {
         Candidate best = candidates.get(0);
-        double lowest = Double.POSITIVE_INFINITY;
+        double lowestCost = Double.POSITIVE_INFINITY;
         int ties = 0;
         for (Candidate candidate : candidates) {
-            double own = cost.applyAsDouble(candidate.instance(), request);
-            if (own < lowest) {
+            double candidateCost = cost.applyAsDouble(candidate.instance(), request);
+            if (candidateCost < lowestCost) {
                 best = candidate;
-                lowest = own;
+                lowestCost = candidateCost;
                 ties = 1;
-            } else if (own == lowest && random.nextInt(++ties) == 0) {
+            } else if (candidateCost == lowestCost && random.nextInt(++ties) == 0) {
                 best = candidate;
             }
         }

@@ -9,40 +9,40 @@ import java.util.List;
 public final class Recording {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private final long fromNanos;
+    private final long warmupNanos;
     private final Samples latencies = new Samples();
     private final List<Samples> latenciesBySecond = new ArrayList<>();
     private long failures;
-    private final Timeline attempted = new Timeline();
-    private final Timeline began = new Timeline();
-    private final Timeline failed = new Timeline();
-    private final Timeline prompt = new Timeline();
+    private final Timeline attempts = new Timeline();
+    private final Timeline startedCalls = new Timeline();
+    private final Timeline failedCalls = new Timeline();
+    private final Timeline fastCalls = new Timeline();
 
     Recording(Duration warmup) {
-        this.fromNanos = warmup.toNanos();
+        this.warmupNanos = warmup.toNanos();
     }
 
-    void attempt(long nowNanos) {
-        attempted.count(nowNanos);
+    void recordAttempt(long nowNanos) {
+        attempts.increment(nowNanos);
     }
 
-    void call(long startNanos, long nowNanos, boolean failure) {
-        began.count(startNanos);
+    void recordCall(long startNanos, long nowNanos, boolean failure) {
+        startedCalls.increment(startNanos);
         if (failure) {
-            failed.count(nowNanos);
+            failedCalls.increment(nowNanos);
         } else {
-            succeeded(startNanos, nowNanos - startNanos);
+            recordSuccess(startNanos, nowNanos - startNanos);
         }
-        if (startNanos < fromNanos) {
+        if (startNanos < warmupNanos) {
             return;
         }
         latencies.add(nowNanos - startNanos);
         failures += failure ? 1 : 0;
     }
 
-    private void succeeded(long startNanos, long latency) {
+    private void recordSuccess(long startNanos, long latency) {
         if (latency <= SECOND.toNanos()) {
-            prompt.count(startNanos);
+            fastCalls.increment(startNanos);
         }
         int second = (int) (startNanos / SECOND.toNanos());
         while (latenciesBySecond.size() <= second) {
@@ -56,25 +56,25 @@ public final class Recording {
     }
 
     /** Returns the number of requests in each second, including retries and warm-up calls. */
-    public Timeline attempted() {
-        return attempted;
+    public Timeline attempts() {
+        return attempts;
     }
 
     /** Returns the number of calls that started in each second. */
-    public Timeline began() {
-        return began;
+    public Timeline startedCalls() {
+        return startedCalls;
     }
 
     /** Returns the number of calls that failed in each second. */
-    public Timeline failed() {
-        return failed;
+    public Timeline failedCalls() {
+        return failedCalls;
     }
 
     /**
      * Returns the number of calls that succeeded within 1 s. The calls are grouped by the second in which they started.
      */
-    public Timeline prompt() {
-        return prompt;
+    public Timeline fastCalls() {
+        return fastCalls;
     }
 
     /** Returns the fraction of calls that failed. */
@@ -86,18 +86,18 @@ public final class Recording {
         return latencies.sum() / 1e6 / calls();
     }
 
-    public double percentileMillis(double share) {
-        return latencies.millis(share);
+    public double percentileMillis(double quantile) {
+        return latencies.millis(quantile);
     }
 
     /**
      * Returns a latency percentile of the successful calls that started between {@code from} and {@code to}. Both times
      * must be whole seconds.
      */
-    public double percentileMillis(double share, Duration from, Duration to) {
-        Samples all = new Samples();
-        latenciesBySecond.subList((int) from.toSeconds(), (int) to.toSeconds()).forEach(all::add);
-        return all.millis(share);
+    public double percentileMillis(double quantile, Duration from, Duration to) {
+        Samples samples = new Samples();
+        latenciesBySecond.subList((int) from.toSeconds(), (int) to.toSeconds()).forEach(samples::add);
+        return samples.millis(quantile);
     }
 
     /** Returns the fraction of calls that got a response within {@code limit}. */

@@ -20,10 +20,10 @@ public interface ServiceTime {
     }
 
     /** Returns a uniform distribution from {@code mean - spread} to {@code mean + spread}. */
-    static ServiceTime around(Duration mean, Duration spread) {
-        long from = mean.minus(spread).toNanos();
+    static ServiceTime uniform(Duration mean, Duration spread) {
+        long minNanos = mean.minus(spread).toNanos();
         long range = 2 * spread.toNanos() + 1;
-        return random -> from + random.nextLong(range);
+        return random -> minNanos + random.nextLong(range);
     }
 
     /** Returns a distribution whose times are multiplied by {@code factor}. */

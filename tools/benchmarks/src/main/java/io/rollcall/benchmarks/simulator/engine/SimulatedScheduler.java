@@ -19,7 +19,7 @@ final class SimulatedScheduler extends ScheduledThreadPoolExecutor {
     @Override
     public ScheduledFuture<?> schedule(Runnable action, long delay, TimeUnit unit) {
         Timer timer = new Timer(action, simulation.nanoTime() + unit.toNanos(delay));
-        simulation.after(unit.toNanos(delay), timer);
+        simulation.schedule(unit.toNanos(delay), timer);
         return timer;
     }
 

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 public final class Simulation implements TimeSource {
     private final long seed;
     private final Agenda agenda = new Agenda();
-    private long streams;
+    private long streamCount;
 
     /** Creates a simulation whose clock starts at 0. */
     public Simulation(long seed) {
@@ -32,31 +32,31 @@ public final class Simulation implements TimeSource {
     }
 
     /** Schedules {@code action} to run after {@code delayNanos}. A negative delay is treated as 0. */
-    public void after(long delayNanos, Runnable action) {
+    public void schedule(long delayNanos, Runnable action) {
         agenda.add(delayNanos, action);
     }
 
     /** Schedules {@code action} to run at {@code time}, measured from the start of the simulation. */
-    public void at(Duration time, Runnable action) {
-        after(time.toNanos() - agenda.now(), action);
+    public void scheduleAt(Duration time, Runnable action) {
+        schedule(time.toNanos() - agenda.now(), action);
     }
 
     /** Runs events until no scheduled event remains. */
     public void run() {
-        agenda.pass(Long.MAX_VALUE - agenda.now());
+        agenda.advance(Long.MAX_VALUE - agenda.now());
     }
 
     /** Returns a new random generator that is derived from the seed. */
     public SplittableRandom random() {
-        return new SplittableRandom(nextStream());
+        return new SplittableRandom(nextSeed());
     }
 
     /** Returns a new source of randomness for a load balancer. */
     public Randomness randomness() {
-        return Randomness.seeded(nextStream());
+        return Randomness.seeded(nextSeed());
     }
 
-    private long nextStream() {
-        return new SplittableRandom(seed * 1_000_003 + streams++).nextLong();
+    private long nextSeed() {
+        return new SplittableRandom(seed * 1_000_003 + streamCount++).nextLong();
     }
 }

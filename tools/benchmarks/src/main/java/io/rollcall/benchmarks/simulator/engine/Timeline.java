@@ -7,13 +7,13 @@ import java.util.List;
 
 /** A counter for each second of a simulation. This class is not thread-safe. */
 public final class Timeline {
-    private static final long SECOND = 1_000_000_000;
+    private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     private long[] counts = new long[64];
     private int length;
 
-    void count(long atNanos) {
-        int index = (int) (atNanos / SECOND);
+    void increment(long timeNanos) {
+        int index = (int) (timeNanos / NANOS_PER_SECOND);
         if (index >= counts.length) {
             counts = Arrays.copyOf(counts, Math.max(index + 1, counts.length * 2));
         }
@@ -40,13 +40,13 @@ public final class Timeline {
     }
 
     /**
-     * Returns the ratio of this timeline's count to the count in {@code whole}, for each second. The result has as many
-     * elements as {@code whole} has seconds.
+     * Returns the ratio of this timeline's count to the count in {@code total}, for each second. The result has as many
+     * elements as {@code total} has seconds.
      */
-    public List<Double> shareOf(Timeline whole) {
+    public List<Double> shareOf(Timeline total) {
         List<Double> shares = new ArrayList<>();
-        for (int i = 0; i < whole.length; i++) {
-            shares.add(whole.counts[i] == 0 ? 0.0 : (double) at(i) / whole.counts[i]);
+        for (int i = 0; i < total.length; i++) {
+            shares.add(total.counts[i] == 0 ? 0.0 : (double) at(i) / total.counts[i]);
         }
         return shares;
     }

@@ -16,9 +16,9 @@ interface Fault {
      * @param seconds the time since the fault started
      * @param otherPath whether the request is for the second of two paths
      * @param owner the server that owns the request's key, or -1
-     * @param dice a random number from 0 to 1
+     * @param roll a random number from 0 to 1
      */
-    record Request(int server, double seconds, boolean otherPath, int owner, double dice) {}
+    record Request(int server, double seconds, boolean otherPath, int owner, double roll) {}
 
     /**
      * A simulated response. Its latency is the normal latency multiplied by {@code factor}, plus {@code delaySeconds}.
@@ -35,7 +35,7 @@ interface Fault {
 
     static Fault status(int servers, int status, double share) {
         return (request, response) -> {
-            if (request.server < servers && request.dice < share) {
+            if (request.server < servers && request.roll < share) {
                 response.status = status;
             }
         };

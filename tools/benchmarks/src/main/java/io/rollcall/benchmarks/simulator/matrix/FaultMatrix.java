@@ -17,7 +17,7 @@ public final class FaultMatrix {
     public static final String WITHOUT_SCORES = "without-scores";
 
     /** The title of the chart of failed calls over time. */
-    public static final String CHART = "failed calls if 2 of 3 return 500";
+    public static final String CHART_TITLE = "failed calls if 2 of 3 return 500";
 
     private FaultMatrix() {}
 
@@ -25,7 +25,7 @@ public final class FaultMatrix {
      * Runs all situations that apply to {@code strategy}. Situations that set their own strategy run only if
      * {@code strategy} is the default strategy. The oracle strategy skips situations with routes or weights.
      */
-    public static Report play(String strategy, long seed) {
+    public static Report simulate(String strategy, long seed) {
         boolean isDefault = strategy.equals(ServicePolicy.defaults().strategy().name());
         List<Figure> figures = new ArrayList<>();
         List<Report.Curve> curves = new ArrayList<>();
@@ -35,9 +35,9 @@ public final class FaultMatrix {
                 Play play = new Play(situation, strategy, seed);
                 situation.goals.forEach((metric, goal) ->
                         figures.add(Figure.of(situation.name + ": " + metric.label, play.figure(metric))
-                                .must(isDefault, goal)));
-                if (situation.name.equals(Situations.CHARTED)) {
-                    curves.add(new Report.Curve(CHART, "seconds", play.failuresOverTime()));
+                                .withGate(isDefault, goal)));
+                if (situation.name.equals(Situations.CHARTED_NAME)) {
+                    curves.add(new Report.Curve(CHART_TITLE, "seconds", play.failuresOverTime()));
                 }
             }
         }

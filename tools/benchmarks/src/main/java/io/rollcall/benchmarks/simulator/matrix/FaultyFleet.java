@@ -26,7 +26,7 @@ final class FaultyFleet {
     private final SplittableRandom random;
     private final int[] generations;
     /** The number of requests that are queued or in progress at each server. */
-    private final int[] open;
+    private final int[] inFlight;
 
     private final List<Queue<Runnable>> queues = new ArrayList<>();
 
@@ -36,7 +36,7 @@ final class FaultyFleet {
         this.faultStart = faultStart;
         this.random = simulation.random();
         this.generations = new int[situation.servers];
-        this.open = new int[situation.servers];
+        this.inFlight = new int[situation.servers];
         IntStream.range(0, situation.servers).forEach(server -> queues.add(new ArrayDeque<>()));
     }
 
@@ -69,37 +69,38 @@ final class FaultyFleet {
         Fault.Response response = response(server, otherPath, owner, random.nextDouble());
         int status = response.status == 200 && queues.get(server).size() >= situation.maxQueue ? 503 : response.status;
         if (status != 200) {
-            after(ERROR_SECONDS, () -> reply.respond(status));
+            schedule(ERROR_SECONDS, () -> reply.respond(status));
             return;
         }
-        double work =
-                situation.workSeconds * Math.exp(0.5 * random.nextGaussian()) * (otherPath ? situation.otherFactor : 1);
-        Runnable job = () -> after(response.delaySeconds + work * response.factor, () -> {
-            open[server]--;
+        double workSeconds = situation.workSeconds
+                * Math.exp(0.5 * random.nextGaussian())
+                * (otherPath ? situation.otherPathFactor : 1);
+        Runnable job = () -> schedule(response.delaySeconds + workSeconds * response.factor, () -> {
+            inFlight[server]--;
             Runnable next = queues.get(server).poll();
             if (next != null) {
                 next.run();
             }
             reply.respond(200);
         });
-        if (++open[server] <= situation.workers || situation.workers == 0) {
+        if (++inFlight[server] <= situation.workers || situation.workers == 0) {
             job.run();
         } else {
             queues.get(server).add(job);
         }
     }
 
-    private Fault.Response response(int server, boolean otherPath, int owner, double dice) {
+    private Fault.Response response(int server, boolean otherPath, int owner, double roll) {
         Fault.Response response = new Fault.Response();
         double seconds = simulation.nanoTime() / 1e9 - faultStart;
         if (seconds >= 0) {
-            situation.fault.apply(new Fault.Request(server, seconds, otherPath, owner, dice), response);
+            situation.fault.apply(new Fault.Request(server, seconds, otherPath, owner, roll), response);
         }
         return response;
     }
 
-    void after(double seconds, Runnable action) {
-        simulation.after((long) (seconds * 1e9), action);
+    void schedule(double seconds, Runnable action) {
+        simulation.schedule((long) (seconds * 1e9), action);
     }
 
     /** Returns an idealized strategy that knows the fault and the queue of every server. */
@@ -114,7 +115,7 @@ final class FaultyFleet {
         if (response.status != 200) {
             return situation.workers == 0 ? TIMEOUT.toSeconds() : 0.3;
         }
-        double queued = situation.workers == 0 ? 0 : (double) open[server] / situation.workers;
-        return response.delaySeconds + (1 + queued) * situation.workSeconds * response.factor;
+        double requestsPerWorker = situation.workers == 0 ? 0 : (double) inFlight[server] / situation.workers;
+        return response.delaySeconds + (1 + requestsPerWorker) * situation.workSeconds * response.factor;
     }
 }

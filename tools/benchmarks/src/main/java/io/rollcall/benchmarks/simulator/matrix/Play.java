@@ -32,13 +32,13 @@ final class Play {
     private final FaultyFleet fleet;
     private final List<Caller> callers = new ArrayList<>();
     private final int[] owners;
-    private final DoubleStream.Builder successes = DoubleStream.builder();
+    private final DoubleStream.Builder successLatencies = DoubleStream.builder();
     private final int[] callsBySecond = new int[CHART_SECONDS];
     private final int[] failuresBySecond = new int[CHART_SECONDS];
-    private final double[] millis;
+    private final double[] latenciesMillis;
     private int calls;
     private int attempts;
-    private int watched;
+    private int shareAttempts;
 
     /** Runs {@code situation} to completion. */
     Play(Situation situation, String strategy, long seed) {
@@ -55,18 +55,18 @@ final class Play {
                 .toArray();
         for (int i = 0; i < situation.restarts; i++) {
             int server = i;
-            fleet.after(faultStart + 60 * server, () -> {
+            fleet.schedule(faultStart + 60 * server, () -> {
                 fleet.restart(server);
                 callers.forEach(caller -> caller.balancer().update(fleet.instances()));
             });
         }
-        for (int burst = 0; situation.bursts && burst < situation.until / 10; burst++) {
+        for (int burst = 0; situation.bursts && burst < situation.endSeconds / 10; burst++) {
             for (int i = 0; i < 20; i++) {
-                fleet.after(faultStart + 10 * burst + 0.01 * i, () -> new Call(0, true).start());
+                fleet.schedule(faultStart + 10 * burst + 0.01 * i, () -> new Call(0, true).start());
             }
         }
         simulation.run();
-        this.millis = successes.build().sorted().toArray();
+        this.latenciesMillis = successLatencies.build().sorted().toArray();
     }
 
     private void addCaller(String strategy, int caller) {
@@ -82,22 +82,22 @@ final class Play {
         callers.add(new Caller(simulation, LoadBalancer.builder("service").policy(policy.build())));
         LoadBalancer balancer = callers.get(caller).balancer();
         balancer.update(fleet.instances());
-        fleet.after(random.nextDouble() * TICK_SECONDS, () -> tick(balancer));
-        fleet.after(random.nextDouble() / situation.rate, () -> arrive(caller));
+        fleet.schedule(random.nextDouble() * TICK_SECONDS, () -> tick(balancer));
+        fleet.schedule(random.nextDouble() / situation.rate, () -> onArrival(caller));
         for (int i = 0; i < situation.streams; i++) {
-            fleet.after(faultStart / 2, () -> {
+            fleet.schedule(faultStart / 2, () -> {
                 Selection stream = balancer.select(RequestContext.empty());
-                fleet.after(situation.workSeconds, () -> stream.responded(Outcome.SUCCESS));
+                fleet.schedule(situation.workSeconds, () -> stream.responded(Outcome.SUCCESS));
             });
         }
     }
 
     double figure(Situation.Metric metric) {
         return switch (metric) {
-            case FAILED -> 100.0 * (calls - millis.length) / calls;
-            case MEAN -> DoubleStream.of(millis).average().orElse(0);
-            case P99 -> millis.length == 0 ? 0 : millis[(int) (millis.length * 0.99)];
-            case SHARE -> 100.0 * watched / attempts;
+            case FAILED -> 100.0 * (calls - latenciesMillis.length) / calls;
+            case MEAN -> DoubleStream.of(latenciesMillis).average().orElse(0);
+            case P99 -> latenciesMillis.length == 0 ? 0 : latenciesMillis[(int) (latenciesMillis.length * 0.99)];
+            case SHARE -> 100.0 * shareAttempts / attempts;
         };
     }
 
@@ -108,23 +108,22 @@ final class Play {
                 .toList();
     }
 
-    /** Returns the seconds since the fault started. */
-    private double seconds() {
+    private double secondsSinceFault() {
         return simulation.nanoTime() / 1e9 - faultStart;
     }
 
     private void tick(LoadBalancer balancer) {
         balancer.tick();
-        if (seconds() < situation.until) {
-            fleet.after(TICK_SECONDS, () -> tick(balancer));
+        if (secondsSinceFault() < situation.endSeconds) {
+            fleet.schedule(TICK_SECONDS, () -> tick(balancer));
         }
     }
 
-    private void arrive(int caller) {
-        if (seconds() < situation.until) {
-            new Call(caller, random.nextDouble() < situation.otherPath).start();
+    private void onArrival(int caller) {
+        if (secondsSinceFault() < situation.endSeconds) {
+            new Call(caller, random.nextDouble() < situation.otherPathShare).start();
             if (!situation.oneAtATime) {
-                fleet.after(-Math.log(1 - random.nextDouble()) / situation.rate, () -> arrive(caller));
+                fleet.schedule(-Math.log(1 - random.nextDouble()) / situation.rate, () -> onArrival(caller));
             }
         }
     }
@@ -133,7 +132,7 @@ final class Play {
     private final class Call {
         private final int caller;
         private final boolean otherPath;
-        private final double start = seconds();
+        private final double start = secondsSinceFault();
         private final boolean measured;
         private final int key;
         private final int owner;
@@ -141,7 +140,7 @@ final class Play {
         Call(int caller, boolean otherPath) {
             this.caller = caller;
             this.otherPath = otherPath;
-            this.measured = start >= situation.from && (!otherPath || situation.measuresOtherPath);
+            this.measured = start >= situation.startSeconds && (!otherPath || situation.measuresOtherPath);
             // Requests for the second path all use the same hot key.
             this.key = otherPath || owners.length == 0 ? 0 : random.nextInt(owners.length);
             this.owner = owners.length == 0 ? -1 : owners[key];
@@ -158,24 +157,24 @@ final class Play {
             if (measured) {
                 boolean leftZone = !("z" + caller % 3).equals(instance.zone());
                 attempts++;
-                watched += isWatched(server, owner, leftZone) ? 1 : 0;
+                shareAttempts += countsTowardShare(server, owner, leftZone) ? 1 : 0;
             }
             fleet.handle(server, otherPath, owner, reply);
         }
 
         private void onResult(OptionalInt status) {
             if (situation.oneAtATime) {
-                fleet.after(1 / situation.rate, () -> arrive(caller));
+                fleet.schedule(1 / situation.rate, () -> onArrival(caller));
             }
             if (measured) {
-                record(status.equals(OptionalInt.of(200)));
+                recordResult(status.equals(OptionalInt.of(200)));
             }
         }
 
-        private void record(boolean succeeded) {
+        private void recordResult(boolean succeeded) {
             calls++;
             if (succeeded) {
-                successes.add(1e3 * (seconds() - start));
+                successLatencies.add(1e3 * (secondsSinceFault() - start));
             }
             if (start < CHART_SECONDS) {
                 callsBySecond[(int) start]++;
@@ -184,7 +183,7 @@ final class Play {
         }
     }
 
-    private boolean isWatched(int server, int owner, boolean leftZone) {
+    private boolean countsTowardShare(int server, int owner, boolean leftZone) {
         if (owner >= 0) {
             return server != owner;
         }

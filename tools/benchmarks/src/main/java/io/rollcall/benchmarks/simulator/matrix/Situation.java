@@ -46,18 +46,18 @@ final class Situation {
     /** The queue length at which a server responds with 503. */
     int maxQueue = Integer.MAX_VALUE;
     /** The measurement window, in seconds since the fault started. */
-    double from;
+    double startSeconds;
 
-    double until = 300;
+    double endSeconds = 300;
     /** The median service time of a request. */
     double workSeconds = 0.02;
     /**
-     * The fraction of calls that go to a second URL path. These calls take {@link #otherFactor} times as long as other
-     * calls.
+     * The fraction of calls that go to a second URL path. These calls take {@link #otherPathFactor} times as long as
+     * other calls.
      */
-    double otherPath;
+    double otherPathShare;
 
-    double otherFactor = 1;
+    double otherPathFactor = 1;
     boolean measuresOtherPath = true;
     /** Whether 20 calls to the second path arrive together every 10 seconds. */
     boolean bursts;
@@ -93,8 +93,8 @@ final class Situation {
         return rate <= 30 ? 4 : 1;
     }
 
-    Situation with(Consumer<Situation> change) {
-        change.accept(this);
+    Situation with(Consumer<Situation> customizer) {
+        customizer.accept(this);
         return this;
     }
 
@@ -102,13 +102,13 @@ final class Situation {
     Situation queues(int callerCount, int workerCount) {
         callers = callerCount;
         workers = workerCount;
-        until = 120;
+        endSeconds = 120;
         return this;
     }
 
     Situation paths(double share, double factor) {
-        otherPath = share;
-        otherFactor = factor;
+        otherPathShare = share;
+        otherPathFactor = factor;
         return this;
     }
 
@@ -118,14 +118,14 @@ final class Situation {
         return paths(share, 1);
     }
 
-    Situation between(double fromSeconds, double untilSeconds) {
-        from = fromSeconds;
-        until = untilSeconds;
+    Situation between(double start, double end) {
+        startSeconds = start;
+        endSeconds = end;
         return this;
     }
 
-    Situation policy(ObjIntConsumer<ServicePolicy.Builder> change) {
-        policy = change;
+    Situation policy(ObjIntConsumer<ServicePolicy.Builder> customizer) {
+        policy = customizer;
         return this;
     }
 
@@ -136,24 +136,24 @@ final class Situation {
     }
 
     /** Makes the callers send GET instead of POST requests, so that failed calls are retried. */
-    Situation get() {
+    Situation withGetRequests() {
         idempotent = true;
         return this;
     }
 
-    Situation failed(double maxPercent) {
-        return with(it -> goals.put(Metric.FAILED, Gate.atMost(maxPercent)));
+    Situation expectFailures(double maxPercent) {
+        return with(situation -> goals.put(Metric.FAILED, Gate.atMost(maxPercent)));
     }
 
-    Situation mean(double maxMillis) {
-        return with(it -> goals.put(Metric.MEAN, Gate.atMost(maxMillis)));
+    Situation expectMean(double maxMillis) {
+        return with(situation -> goals.put(Metric.MEAN, Gate.atMost(maxMillis)));
     }
 
-    Situation p99(double maxMillis) {
-        return with(it -> goals.put(Metric.P99, Gate.atMost(maxMillis)));
+    Situation expectP99(double maxMillis) {
+        return with(situation -> goals.put(Metric.P99, Gate.atMost(maxMillis)));
     }
 
-    Situation share(double minPercent, double maxPercent) {
-        return with(it -> goals.put(Metric.SHARE, Gate.between(minPercent, maxPercent)));
+    Situation expectShare(double minPercent, double maxPercent) {
+        return with(situation -> goals.put(Metric.SHARE, Gate.between(minPercent, maxPercent)));
     }
 }

@@ -17,8 +17,8 @@ enum Family {
     /** The application cancels late calls, abandons long polls, or hedges. */
     CANCELLATIONS(200, 1);
 
-    private static final int NUMBERS = 1000;
-    static final int MAX_NUMBER = values().length * NUMBERS - 1;
+    private static final int NUMBERS_PER_FAMILY = 1000;
+    static final int MAX_NUMBER = values().length * NUMBERS_PER_FAMILY - 1;
 
     final double maxMeanSeconds;
     private final int count;
@@ -29,12 +29,12 @@ enum Family {
     }
 
     static Family of(int number) {
-        return values()[number / NUMBERS];
+        return values()[number / NUMBERS_PER_FAMILY];
     }
 
-    /** Returns the numbers of the scenarios that a full run plays. */
+    /** Returns the numbers of the scenarios that a full run simulates. */
     IntStream numbers() {
-        return IntStream.range(ordinal() * NUMBERS, ordinal() * NUMBERS + count);
+        return IntStream.range(ordinal() * NUMBERS_PER_FAMILY, ordinal() * NUMBERS_PER_FAMILY + count);
     }
 
     String label() {

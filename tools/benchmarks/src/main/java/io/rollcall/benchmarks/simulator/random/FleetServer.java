@@ -23,7 +23,7 @@ final class FleetServer {
     private final double gcPhase;
     private final Queue<Runnable> queue = new ArrayDeque<>();
     private int busyWorkers;
-    private int served;
+    private int servedRequests;
 
     FleetServer(int number, RandomScenario scenario, Simulation simulation, SplittableRandom random) {
         this.number = number;
@@ -45,7 +45,7 @@ final class FleetServer {
         int status = random.nextDouble() < scenario.requests().errorShare() ? 500 : call.status();
         int immediateStatus = isFull() ? 503 : 200;
         for (InjectedFault fault : scenario.faults()) {
-            if (!has(fault) || (!fault.kind().isSlow() && random.nextDouble() >= fault.amount())) {
+            if (!isAffectedBy(fault) || (!fault.kind().isSlow() && random.nextDouble() >= fault.amount())) {
                 continue;
             }
             switch (fault.kind()) {
@@ -53,7 +53,7 @@ final class FleetServer {
                     return;
                 }
                 case DOWN -> {
-                    simulation.after(Trial.nanos(0.001), reply::refuseConnection);
+                    simulation.schedule(Trial.nanos(0.001), reply::refuseConnection);
                     return;
                 }
                 case SLOW -> {} // See slowdown().
@@ -75,8 +75,8 @@ final class FleetServer {
         queue.add(() -> {
             double duration = withGcPauses(serviceTime * slowdown());
             respond(duration + delay, status, reply);
-            simulation.after(Trial.nanos(duration), () -> {
-                served++;
+            simulation.schedule(Trial.nanos(duration), () -> {
+                servedRequests++;
                 busyWorkers--;
                 startNext();
             });
@@ -92,21 +92,21 @@ final class FleetServer {
     }
 
     private void respond(double delay, int status, Transport.Reply reply) {
-        simulation.after(Trial.nanos(delay), () -> reply.respond(status));
+        simulation.schedule(Trial.nanos(delay), () -> reply.respond(status));
     }
 
     boolean acceptsConnections() {
-        return scenario.faults().stream().noneMatch(fault -> fault.kind() == Kind.DOWN && has(fault));
+        return scenario.faults().stream().noneMatch(fault -> fault.kind() == Kind.DOWN && isAffectedBy(fault));
     }
 
     /** Returns the oracle's estimate of a request's latency. A failure costs one second plus 20 service times. */
     double expectedCost() {
         double mean = scenario.size().mean();
         int workers = scenario.size().workers();
-        double ahead = Math.max(0, busyWorkers + queue.size() + 1 - workers);
-        double cost = withGcPauses(mean * slowdown() * (1 + ahead / workers));
+        double requestsAhead = Math.max(0, busyWorkers + queue.size() + 1 - workers);
+        double cost = withGcPauses(mean * slowdown() * (1 + requestsAhead / workers));
         for (InjectedFault fault : scenario.faults()) {
-            if (has(fault) && !fault.kind().isSlow()) {
+            if (isAffectedBy(fault) && !fault.kind().isSlow()) {
                 cost += fault.amount() * (1 + 20 * mean);
             }
         }
@@ -118,19 +118,19 @@ final class FleetServer {
         return max > 0 && queue.size() >= max;
     }
 
-    private boolean has(InjectedFault fault) {
+    private boolean isAffectedBy(InjectedFault fault) {
         return fault.affects(number, scenario.size().instances(), simulation.nanoTime() / 1e9);
     }
 
     private double slowdown() {
-        int initial = scenario.size().instances();
-        double slowdown = scenario.hardware().slowdown(number % initial);
-        if (number >= initial) {
+        int initialInstances = scenario.size().instances();
+        double slowdown = scenario.hardware().slowdown(number % initialInstances);
+        if (number >= initialInstances) {
             Rollout rollout = scenario.rollout();
-            slowdown *= 1 + (rollout.coldSlowdown() - 1) * Math.exp(-served / rollout.coldCalls());
+            slowdown *= 1 + (rollout.coldSlowdown() - 1) * Math.exp(-servedRequests / rollout.coldCalls());
         }
         for (InjectedFault fault : scenario.faults()) {
-            if (fault.kind() == Kind.SLOW && has(fault)) {
+            if (fault.kind() == Kind.SLOW && isAffectedBy(fault)) {
                 return slowdown * fault.amount();
             }
         }
@@ -143,9 +143,9 @@ final class FleetServer {
         if (hardware.gcInterval() == 0) {
             return work;
         }
-        double intoInterval = (simulation.nanoTime() / 1e9 + gcPhase) % hardware.gcInterval();
-        double running = Math.max(0, intoInterval - hardware.gcPause()) + work;
-        double pauses = 1 + Math.floor(running / (hardware.gcInterval() - hardware.gcPause()));
-        return running + pauses * hardware.gcPause() - intoInterval;
+        double intervalOffset = (simulation.nanoTime() / 1e9 + gcPhase) % hardware.gcInterval();
+        double runningTime = Math.max(0, intervalOffset - hardware.gcPause()) + work;
+        double pauses = 1 + Math.floor(runningTime / (hardware.gcInterval() - hardware.gcPause()));
+        return runningTime + pauses * hardware.gcPause() - intervalOffset;
     }
 }

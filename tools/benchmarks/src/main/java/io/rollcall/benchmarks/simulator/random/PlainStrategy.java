@@ -23,7 +23,7 @@ final class PlainStrategy implements Strategy {
     /** Gives each caller its own order of the instances. */
     private final Map<String, Long> ranks = new HashMap<>();
 
-    private int turn;
+    private int nextIndex;
 
     PlainStrategy(Contender contender, SplittableRandom random) {
         this.contender = contender;
@@ -37,18 +37,21 @@ final class PlainStrategy implements Strategy {
 
     @Override
     public Picker compile(Candidates candidates) {
-        List<Candidate> all = candidates.list().stream()
+        List<Candidate> orderedCandidates = candidates.list().stream()
                 .sorted(Comparator.comparingLong(this::rankOf))
                 .toList();
         return new Picker() {
             @Override
             public Candidate pick(RequestContext request) {
-                return contender == Contender.PLAIN_ROUND_ROBIN ? all.get(turn++ % all.size()) : drawCandidate(all);
+                return contender == Contender.PLAIN_ROUND_ROBIN
+                        ? orderedCandidates.get(nextIndex++ % orderedCandidates.size())
+                        : drawCandidate(orderedCandidates);
             }
 
             @Override
             public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
-                List<Candidate> untried = all.stream().filter(tried.negate()).toList();
+                List<Candidate> untried =
+                        orderedCandidates.stream().filter(tried.negate()).toList();
                 return untried.isEmpty() ? null : drawCandidate(untried);
             }
         };

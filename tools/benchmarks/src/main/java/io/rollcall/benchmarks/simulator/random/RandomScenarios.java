@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 
-/** Plays 2,200 random scenarios, and counts how often the default policy wins and loses against plain round robin. */
+/** Runs 2,200 random scenarios, and counts how often the default policy wins and loses against plain round robin. */
 public final class RandomScenarios {
     /** The highest number of a scenario. */
     public static final int MAX_NUMBER = Family.MAX_NUMBER;
@@ -24,26 +24,26 @@ public final class RandomScenarios {
                 "random scenarios: the default policy compared with plain round robin",
                 List.of(Contender.DEFAULT.label()),
                 true,
-                (strategy, seed) -> play(seed, progress));
+                (strategy, seed) -> simulate(seed, progress));
     }
 
-    private static Report play(long seed, PrintWriter progress) {
+    private static Report simulate(long seed, PrintWriter progress) {
         List<Figure> figures = new ArrayList<>();
-        List<Verdict> all = new ArrayList<>();
+        List<Verdict> allVerdicts = new ArrayList<>();
         for (Family family : Family.values()) {
             List<Verdict> verdicts = family.numbers()
                     .parallel()
-                    .mapToObj(number -> judge(seed, number, progress))
+                    .mapToObj(number -> evaluateScenario(seed, number, progress))
                     .toList();
             figures.addAll(counts(family.label(), verdicts));
-            all.addAll(verdicts);
+            allVerdicts.addAll(verdicts);
         }
-        figures.addAll(counts("all", all));
-        figures.addAll(targets(all));
+        figures.addAll(counts("all", allVerdicts));
+        figures.addAll(targets(allVerdicts));
         return Report.of(figures);
     }
 
-    private static Verdict judge(long seed, int number, PrintWriter progress) {
+    private static Verdict evaluateScenario(long seed, int number, PrintWriter progress) {
         Verdict verdict = Verdict.of(ScenarioGenerator.draw(seed, number), seed);
         if (verdict.isLoss()) {
             String reason = verdict == Verdict.SLOWER ? "slower" : "more failed calls";
@@ -72,8 +72,8 @@ public final class RandomScenarios {
 
     /** Allows two standard deviations above the goal, so that an unlucky seed does not fail the nightly build. */
     private static Figure target(String name, double count, int total, double goal) {
-        double allowed = goal + 2 * Math.sqrt(goal / total);
-        return Figure.of(name, 100 * count / total).must(Gate.atMost(100 * allowed));
+        double maxShare = goal + 2 * Math.sqrt(goal / total);
+        return Figure.of(name, 100 * count / total).withGate(Gate.atMost(100 * maxShare));
     }
 
     private static double count(List<Verdict> verdicts, Predicate<Verdict> condition) {
@@ -92,7 +92,7 @@ public final class RandomScenarios {
         for (int i = 0; i < Verdict.TRIALS; i++) {
             out.println("trial " + (i + 1));
             for (Contender contender : Contender.values()) {
-                Measurement result = Trial.play(scenario, contender, Verdict.trialSeed(seed, i));
+                Measurement result = Trial.simulate(scenario, contender, Verdict.trialSeed(seed, i));
                 out.printf(Locale.ROOT, "  %-20s %s%n", contender.label(), result);
             }
         }

@@ -37,19 +37,19 @@ final class ScenarioGenerator {
     }
 
     private RandomScenario draw() {
-        Hardware hardware = hardware();
-        Size size = size(hardware);
-        Work work = work();
-        Requests requests = requests(size);
+        Hardware hardware = drawHardware();
+        Size size = drawSize(hardware);
+        Work work = drawWork();
+        Requests requests = drawRequests(size);
         List<InjectedFault> faults = new ArrayList<>();
         for (int i = FAULT_COUNTS[random.nextInt(FAULT_COUNTS.length)]; i > 0; i--) {
-            faults.add(fault(size));
+            faults.add(drawFault(size));
         }
-        TimeLimit limit = limit(size, hardware, work, requests);
-        return new RandomScenario(size, hardware, work, requests, rollout(), limit, List.copyOf(faults));
+        TimeLimit limit = drawTimeLimit(size, hardware, work, requests);
+        return new RandomScenario(size, hardware, work, requests, drawRollout(), limit, List.copyOf(faults));
     }
 
-    private Hardware hardware() {
+    private Hardware drawHardware() {
         boolean isMixed = chance(0.3);
         double gcInterval = chance(0.35) ? logUniform(3, 60) : 0;
         return new Hardware(
@@ -61,7 +61,7 @@ final class ScenarioGenerator {
     }
 
     /** Draws sizes until one is cheap enough to simulate, and has the load that was drawn for it. */
-    private Size size(Hardware hardware) {
+    private Size drawSize(Hardware hardware) {
         boolean fewCalls = family == Family.FEW_CALLS;
         boolean isBusy = family == Family.SHORT_TIMEOUTS || (!fewCalls && chance(0.75));
         int maxInstances = fewCalls ? 50 : 200;
@@ -71,8 +71,9 @@ final class ScenarioGenerator {
             int callers = (int) logUniform(1, 51);
             double rate = logUniform(0.05, fewCalls ? 0.5 : 2000);
             double mean = logUniform(0.002, family.maxMeanSeconds);
-            double affordable = Math.min(10_000 / rate, (fewCalls ? 300_000.0 : 50_000.0) / (instances + 10)) / callers;
-            double seconds = Math.rint(Math.max(75, Math.min(900, affordable)));
+            double affordableSeconds =
+                    Math.min(10_000 / rate, (fewCalls ? 300_000.0 : 50_000.0) / (instances + 10)) / callers;
+            double seconds = Math.rint(Math.max(75, Math.min(900, affordableSeconds)));
             double loadOfOneWorker = new Size(instances, 1, callers, rate, mean, seconds).load(hardware);
             int workers = (int) Math.ceil(loadOfOneWorker / load);
             boolean hasLoad = isBusy ? loadOfOneWorker / workers >= Math.max(0.1, 0.8 * load) : loadOfOneWorker < 0.1;
@@ -96,7 +97,7 @@ final class ScenarioGenerator {
                 && chance(500.0 / size.callers() / size.instances());
     }
 
-    private Work work() {
+    private Work drawWork() {
         double sigma = uniform(0.2, 1);
         int shape = random.nextInt(8);
         if (shape < 3) {
@@ -111,7 +112,7 @@ final class ScenarioGenerator {
         return new Work(sigma, 0, 1, 0, 0, 0);
     }
 
-    private Requests requests(Size size) {
+    private Requests drawRequests(Size size) {
         return new Requests(
                 random.nextBoolean(),
                 chance(0.4) ? logUniform(0.001, 0.1) : 0,
@@ -121,7 +122,7 @@ final class ScenarioGenerator {
                 family != Family.GENERAL && chance(0.15) ? (int) logUniform(1, 100) : 0);
     }
 
-    private Rollout rollout() {
+    private Rollout drawRollout() {
         if (!chance(0.3)) {
             return new Rollout(0, 0, 1, 1);
         }
@@ -130,7 +131,7 @@ final class ScenarioGenerator {
                 deploys ? uniform(10, 40) : 0, deploys ? 0 : uniform(0.3, 1), logUniform(2, 10), logUniform(30, 2000));
     }
 
-    private InjectedFault fault(Size size) {
+    private InjectedFault drawFault(Size size) {
         Kind kind = KINDS.get(random.nextInt(KINDS.size()));
         int count = random.nextBoolean() ? 1 : Math.max(1, (int) (size.instances() * random.nextDouble(0.1, 0.7)));
         double amount = switch (kind) {
@@ -139,17 +140,19 @@ final class ScenarioGenerator {
             case DOWN -> 1;
             default -> random.nextBoolean() ? 1 : logUniform(0.05, 0.9);
         };
-        double from = Math.rint(size.seconds() * uniform(0.25, 0.5));
+        double startSeconds = Math.rint(size.seconds() * uniform(0.25, 0.5));
         if (kind.isShared()) {
-            double until = from + Math.rint(size.seconds() * uniform(0.05, 0.25));
-            return new InjectedFault(kind, 0, size.instances(), amount, from, until, 0);
+            double endSeconds = startSeconds + Math.rint(size.seconds() * uniform(0.05, 0.25));
+            return new InjectedFault(kind, 0, size.instances(), amount, startSeconds, endSeconds, 0);
         }
-        double until = chance(0.5) ? Double.POSITIVE_INFINITY : from + Math.rint(size.seconds() * uniform(0.1, 0.4));
-        double flapping = chance(0.2) ? logUniform(1, 30) : 0;
-        return new InjectedFault(kind, random.nextInt(size.instances()), count, amount, from, until, flapping);
+        double endSeconds =
+                chance(0.5) ? Double.POSITIVE_INFINITY : startSeconds + Math.rint(size.seconds() * uniform(0.1, 0.4));
+        double flapInterval = chance(0.2) ? logUniform(1, 30) : 0;
+        return new InjectedFault(
+                kind, random.nextInt(size.instances()), count, amount, startSeconds, endSeconds, flapInterval);
     }
 
-    private TimeLimit limit(Size size, Hardware hardware, Work work, Requests requests) {
+    private TimeLimit drawTimeLimit(Size size, Hardware hardware, Work work, Requests requests) {
         double[] serviceTimes = DoubleStream.generate(() -> work.draw(size.mean(), random))
                 .limit(1000)
                 .sorted()
@@ -158,8 +161,8 @@ final class ScenarioGenerator {
         if (family == Family.SHORT_TIMEOUTS) {
             return new TimeLimit(round(logUniform(2, 10) * p99), false, 0, 0);
         }
-        double generous = size.mean() > 0.15 ? 60 : 10;
-        double timeout = chance(0.25) ? 0 : generous;
+        double longTimeout = size.mean() > 0.15 ? 60 : 10;
+        double timeout = chance(0.25) ? 0 : longTimeout;
         if (family != Family.CANCELLATIONS) {
             return new TimeLimit(timeout, false, 0, 0);
         }

@@ -43,28 +43,28 @@ final class Trial {
     private final Size size;
     private final Contender contender;
     private final Simulation simulation;
-    private final SplittableRandom arrivals;
+    private final SplittableRandom arrivalRandom;
     private final SplittableRandom fleetRandom;
     private final CallRequest request;
     private final List<FleetServer> servers = new ArrayList<>();
-    private final List<FleetServer> registered = new ArrayList<>();
+    private final List<FleetServer> registeredServers = new ArrayList<>();
     private final List<Caller> callers = new ArrayList<>();
     private final Map<Caller, List<Selection>> streams = new HashMap<>();
     private final DoubleStream.Builder latencies = DoubleStream.builder();
     private int calls;
-    private int served;
+    private int successes;
 
     private Trial(RandomScenario scenario, Contender contender, long seed) {
         this.scenario = scenario;
         this.size = scenario.size();
         this.contender = contender;
         this.simulation = new Simulation(seed);
-        this.arrivals = simulation.random();
+        this.arrivalRandom = simulation.random();
         this.fleetRandom = simulation.random();
         this.request = CallRequest.http(scenario.requests().idempotent() ? "GET" : "POST", "/orders/7");
     }
 
-    static Measurement play(RandomScenario scenario, Contender contender, long seed) {
+    static Measurement simulate(RandomScenario scenario, Contender contender, long seed) {
         return new Trial(scenario, contender, seed).run();
     }
 
@@ -78,16 +78,16 @@ final class Trial {
             startCaller();
         }
         scheduleRollout();
-        arrive();
+        onArrival();
         simulation.run();
-        return Measurement.of(calls, served, latencies.build().sorted().toArray());
+        return Measurement.of(calls, successes, latencies.build().sorted().toArray());
     }
 
     private void startServers(int count) {
         for (int i = 0; i < count; i++) {
             FleetServer server = new FleetServer(servers.size(), scenario, simulation, simulation.random());
             servers.add(server);
-            registered.add(server);
+            registeredServers.add(server);
         }
     }
 
@@ -98,11 +98,11 @@ final class Trial {
                         CompletableFuture.completedFuture(serverOf(instance).acceptsConnections()));
         Caller caller = new Caller(simulation, balancer);
         callers.add(caller);
-        discover(caller);
+        updateInstances(caller);
         for (int i = 0; i < scenario.requests().streams(); i++) {
-            after(fleetRandom.nextDouble() * size.seconds() * WARM_UP_SHARE / 2, () -> openStream(caller));
+            schedule(fleetRandom.nextDouble() * size.seconds() * WARM_UP_SHARE / 2, () -> openStream(caller));
         }
-        after(fleetRandom.nextDouble() / 4, () -> tick(caller));
+        schedule(fleetRandom.nextDouble() / 4, () -> tick(caller));
     }
 
     private ServicePolicy createPolicy() {
@@ -110,7 +110,7 @@ final class Trial {
         SplittableRandom random = simulation.random();
         if (contender != Contender.DEFAULT) {
             Strategy strategy = contender == Contender.ORACLE
-                    ? new Oracle((instance, any) -> serverOf(instance).expectedCost(), random)
+                    ? new Oracle((instance, context) -> serverOf(instance).expectedCost(), random)
                     : new PlainStrategy(contender, random);
             policy.strategy(strategy)
                     .outlierDetection(OutlierDetection.disabled())
@@ -136,7 +136,7 @@ final class Trial {
         // The other contenders need ticks only for retry suppression.
         boolean isExpensive = size.rate() < 0.5 && size.seconds() * size.callers() * (size.instances() + 10) > 60_000;
         if (now() < size.seconds() + 10) {
-            after(isExpensive || contender != Contender.DEFAULT ? 1 : 0.25, () -> tick(caller));
+            schedule(isExpensive || contender != Contender.DEFAULT ? 1 : 0.25, () -> tick(caller));
         }
     }
 
@@ -145,12 +145,16 @@ final class Trial {
         Rollout rollout = scenario.rollout();
         int batch = Math.max(1, size.instances() / 4);
         for (int i = 0; rollout.deployInterval() > 0 && i * batch < size.instances(); i++) {
-            List<FleetServer> old =
+            List<FleetServer> oldServers =
                     List.copyOf(servers.subList(i * batch, Math.min(size.instances(), (i + 1) * batch)));
-            after(size.seconds() / 4 + i * rollout.deployInterval(), () -> replace(old, old.size()));
+            schedule(
+                    size.seconds() / 4 + i * rollout.deployInterval(),
+                    () -> replaceServers(oldServers, oldServers.size()));
         }
         if (rollout.growth() > 0) {
-            after(scaleUpTime(), () -> replace(List.of(), (int) Math.ceil(size.instances() * rollout.growth())));
+            schedule(
+                    scaleUpTime(),
+                    () -> replaceServers(List.of(), (int) Math.ceil(size.instances() * rollout.growth())));
         }
     }
 
@@ -159,22 +163,24 @@ final class Trial {
     }
 
     /** Changes the fleet. Each caller learns of the change within a second. */
-    private void replace(List<FleetServer> old, int started) {
-        startServers(started);
-        registered.removeAll(old);
+    private void replaceServers(List<FleetServer> oldServers, int newServerCount) {
+        startServers(newServerCount);
+        registeredServers.removeAll(oldServers);
         for (Caller caller : callers) {
-            after(fleetRandom.nextDouble(), () -> discover(caller));
+            schedule(fleetRandom.nextDouble(), () -> updateInstances(caller));
         }
     }
 
-    private void discover(Caller caller) {
+    private void updateInstances(Caller caller) {
         caller.balancer()
-                .update(registered.stream().map(server -> server.instance).toList());
+                .update(registeredServers.stream()
+                        .map(server -> server.instance)
+                        .toList());
         for (Selection stream : List.copyOf(streamsOf(caller))) {
-            if (!registered.contains(serverOf(stream.instance()))) {
+            if (!registeredServers.contains(serverOf(stream.instance()))) {
                 streamsOf(caller).remove(stream);
                 stream.succeeded();
-                after(fleetRandom.nextDouble(), () -> openStream(caller));
+                schedule(fleetRandom.nextDouble(), () -> openStream(caller));
             }
         }
     }
@@ -182,58 +188,60 @@ final class Trial {
     private void openStream(Caller caller) {
         Selection stream = caller.balancer().select(request.context());
         streamsOf(caller).add(stream);
-        after(size.mean(), () -> stream.responded(Outcome.SUCCESS));
+        schedule(size.mean(), () -> stream.responded(Outcome.SUCCESS));
     }
 
     private List<Selection> streamsOf(Caller caller) {
         return streams.computeIfAbsent(caller, key -> new ArrayList<>());
     }
 
-    private void arrive() {
+    private void onArrival() {
         if (now() >= size.seconds()) {
             return;
         }
-        int caller = arrivals.nextInt(callers.size());
+        int caller = arrivalRandom.nextInt(callers.size());
         int burst = scenario.requests().burst();
         for (int i = 0; i < burst; i++) {
-            call(caller);
+            startCall(caller);
         }
         // After autoscaling, the load per instance returns to its earlier level within a minute.
         double growth = scenario.rollout().growth() * Math.max(0, Math.min(1, (now() - scaleUpTime()) / 60));
-        after(arrivals.nextExponential() * burst / (size.rate() * size.callers() * (1 + growth)), this::arrive);
+        schedule(
+                arrivalRandom.nextExponential() * burst / (size.rate() * size.callers() * (1 + growth)),
+                this::onArrival);
     }
 
-    private void call(int caller) {
+    private void startCall(int caller) {
         TimeLimit limit = scenario.limit();
         Call call = drawCall(caller);
         double start = now();
-        boolean isAbandoned = call.pollTime() > 0 && arrivals.nextDouble() < limit.abandonedShare();
+        boolean isAbandoned = call.pollTime() > 0 && arrivalRandom.nextDouble() < limit.abandonedShare();
         boolean isMeasured = !isAbandoned && start >= WARM_UP_SHARE * size.seconds();
         calls += isMeasured ? 1 : 0;
         Transport transport = (instance, reply) -> serverOf(instance).handle(call, reply);
-        Future<?> pending = callers.get(caller).call(request, transport, status -> {
+        Future<?> future = callers.get(caller).call(request, transport, status -> {
             if (isMeasured && status.equals(OptionalInt.of(call.status())) && now() < size.seconds() + GRACE_SECONDS) {
-                served++;
+                successes++;
                 if (call.pollTime() == 0) {
                     latencies.add(now() - start);
                 }
             }
         });
         if (isAbandoned) {
-            after(call.pollTime() * arrivals.nextDouble(), () -> pending.cancel(true));
+            schedule(call.pollTime() * arrivalRandom.nextDouble(), () -> future.cancel(true));
         }
         if (limit.cancels()) {
-            after(limit.seconds(), () -> pending.cancel(true));
+            schedule(limit.seconds(), () -> future.cancel(true));
         }
     }
 
     private Call drawCall(int caller) {
         Work work = scenario.work();
         // A missing resource gets 410, which distinguishes the correct response from a faulty instance's 404.
-        int status = arrivals.nextDouble() < scenario.requests().notFoundShare() ? 410 : 200;
-        double serviceTime = work.draw(size.mean(), arrivals);
-        boolean isPoll = arrivals.nextDouble() < work.pollShare();
-        double pollTime = isPoll ? work.pollTime() * Math.min(1, 2 * arrivals.nextDouble()) : 0;
+        int status = arrivalRandom.nextDouble() < scenario.requests().notFoundShare() ? 410 : 200;
+        double serviceTime = work.draw(size.mean(), arrivalRandom);
+        boolean isPoll = arrivalRandom.nextDouble() < work.pollShare();
+        double pollTime = isPoll ? work.pollTime() * Math.min(1, 2 * arrivalRandom.nextDouble()) : 0;
         return new Call(caller, status, serviceTime, pollTime);
     }
 
@@ -241,7 +249,7 @@ final class Trial {
         return simulation.nanoTime() / 1e9;
     }
 
-    private void after(double seconds, Runnable action) {
-        simulation.after(nanos(seconds), action);
+    private void schedule(double seconds, Runnable action) {
+        simulation.schedule(nanos(seconds), action);
     }
 }

@@ -17,11 +17,11 @@ enum Verdict {
         boolean loses = true;
         boolean failsMore = true;
         for (int i = 0; i < TRIALS && (wins || loses); i++) {
-            Measurement ours = Trial.play(scenario, Contender.DEFAULT, trialSeed(seed, i));
-            Measurement theirs = Trial.play(scenario, Contender.PLAIN_ROUND_ROBIN, trialSeed(seed, i));
-            wins &= theirs.losesTo(ours);
-            loses &= ours.losesTo(theirs);
-            failsMore &= ours.failsMoreThan(theirs);
+            Measurement rollcall = Trial.simulate(scenario, Contender.DEFAULT, trialSeed(seed, i));
+            Measurement roundRobin = Trial.simulate(scenario, Contender.PLAIN_ROUND_ROBIN, trialSeed(seed, i));
+            wins &= roundRobin.losesTo(rollcall);
+            loses &= rollcall.losesTo(roundRobin);
+            failsMore &= rollcall.failsMoreThan(roundRobin);
         }
         if (loses) {
             return failsMore ? MORE_FAILURES : SLOWER;

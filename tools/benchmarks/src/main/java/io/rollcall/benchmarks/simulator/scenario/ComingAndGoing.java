@@ -18,71 +18,79 @@ import java.util.List;
 final class ComingAndGoing {
     private static final int SERVERS = 10;
     private static final double LOAD = 0.6;
-    private static final SlowStart SLOWLY = SlowStart.over(Duration.ofSeconds(30));
-    private static final Duration JOINS = Duration.ofSeconds(20);
-    private static final Duration FAILS = Duration.ofSeconds(80);
-    private static final Duration HEALS = Duration.ofSeconds(90);
+    private static final SlowStart SLOW_START = SlowStart.over(Duration.ofSeconds(30));
+    private static final Duration JOIN_TIME = Duration.ofSeconds(20);
+    private static final Duration FAILURE_TIME = Duration.ofSeconds(80);
+    private static final Duration RECOVERY_TIME = Duration.ofSeconds(90);
     /** A time shortly after the ejections have ended. */
-    private static final Duration RETURNS = Duration.ofSeconds(111);
+    private static final Duration RETURN_TIME = Duration.ofSeconds(111);
 
-    private static final Duration LENGTH = Duration.ofSeconds(180);
-    private static final Duration STEP = Duration.ofSeconds(5);
-    private static final double FAIR = 1.0 / (SERVERS + 1);
+    private static final Duration DURATION = Duration.ofSeconds(180);
+    private static final Duration WINDOW = Duration.ofSeconds(5);
+    private static final double FAIR_SHARE = 1.0 / (SERVERS + 1);
 
     private ComingAndGoing() {}
 
-    static Report play(String strategy, long seed) {
+    static Report simulate(String strategy, long seed) {
         Cluster cluster = new Cluster(seed);
-        Fleets.add(cluster, SERVERS, 1);
-        cluster.clients(
-                CLIENTS, () -> Cluster.policy(strategy).slowStart(SLOWLY).build());
-        Fleets.add(cluster, 1, 1);
-        Server patient = cluster.servers().get(0);
-        Server newcomer = cluster.servers().get(SERVERS);
-        ServiceTime atOnce = ServiceTime.around(Duration.ofMillis(1), Duration.ZERO);
-        cluster.simulation().at(JOINS, () -> cluster.announce(cluster.servers()));
-        cluster.simulation().at(FAILS, () -> patient.fail(1, atOnce));
-        cluster.simulation().at(HEALS, () -> patient.fail(0, atOnce));
-        Recording seen =
-                cluster.traffic(LOAD * Fleets.capacity(SERVERS), LENGTH).run();
-        Shares joining = new Shares(newcomer, seen);
-        Shares returning = new Shares(patient, seen);
+        Fleets.addServers(cluster, SERVERS, 1);
+        cluster.addClients(
+                CLIENTS, () -> Cluster.policy(strategy).slowStart(SLOW_START).build());
+        Fleets.addServers(cluster, 1, 1);
+        Server failingServer = cluster.servers().get(0);
+        Server newServer = cluster.servers().get(SERVERS);
+        ServiceTime errorLatency = ServiceTime.uniform(Duration.ofMillis(1), Duration.ZERO);
+        cluster.simulation().scheduleAt(JOIN_TIME, () -> cluster.announce(cluster.servers()));
+        cluster.simulation().scheduleAt(FAILURE_TIME, () -> failingServer.fail(1, errorLatency));
+        cluster.simulation().scheduleAt(RECOVERY_TIME, () -> failingServer.fail(0, errorLatency));
+        Recording recording =
+                cluster.traffic(LOAD * Fleets.capacity(SERVERS), DURATION).run();
+        Shares newShares = new Shares(newServer, recording);
+        Shares failingShares = new Shares(failingServer, recording);
         return new Report(
                 List.of(
-                        Figure.of("new server: first 5 s, vs. fair share", joining.from(JOINS))
-                                .must(Gate.atMost(0.5)),
-                        Figure.of("new server: peak over 5 s, vs. fair share", joining.most(JOINS, FAILS))
-                                .must(joining.gate()),
-                        Figure.of("new server: after 30 s, vs. fair share", joining.from(JOINS.plusSeconds(35)))
-                                .must(Gate.atLeast(0.8)),
-                        Figure.of("failing server: after 5 s, vs. fair share", returning.from(FAILS.plus(STEP)))
-                                .must(Gate.atMost(0.05)),
-                        Figure.of("recovered server: peak over 5 s, vs. fair share", returning.most(HEALS, LENGTH))
-                                .must(returning.gate()),
+                        Figure.of("new server: first 5 s, vs. fair share", newShares.shareAt(JOIN_TIME))
+                                .withGate(Gate.atMost(0.5)),
+                        Figure.of(
+                                        "new server: peak over 5 s, vs. fair share",
+                                        newShares.peakShare(JOIN_TIME, FAILURE_TIME))
+                                .withGate(newShares.gate()),
+                        Figure.of(
+                                        "new server: after 30 s, vs. fair share",
+                                        newShares.shareAt(JOIN_TIME.plusSeconds(35)))
+                                .withGate(Gate.atLeast(0.8)),
+                        Figure.of(
+                                        "failing server: after 5 s, vs. fair share",
+                                        failingShares.shareAt(FAILURE_TIME.plus(WINDOW)))
+                                .withGate(Gate.atMost(0.05)),
+                        Figure.of(
+                                        "recovered server: peak over 5 s, vs. fair share",
+                                        failingShares.peakShare(RECOVERY_TIME, DURATION))
+                                .withGate(failingShares.gate()),
                         Figure.of(
                                         "recovered server: after 45 s, vs. fair share",
-                                        returning.from(RETURNS.plusSeconds(45)))
-                                .must(Gate.atLeast(0.8)),
-                        Figure.of("error share", seen.failureShare())),
+                                        failingShares.shareAt(RETURN_TIME.plusSeconds(45)))
+                                .withGate(Gate.atLeast(0.8)),
+                        Figure.of("error share", recording.failureShare())),
                 List.of(new Report.Curve(
                         "share of one that fails and returns",
                         "seconds",
-                        patient.received().shareOf(seen.began()))));
+                        failingServer.arrivals().shareOf(recording.startedCalls()))));
     }
 
     /** A server's share of the calls in 5-second windows. A value of 1 means an equal share. */
-    private record Shares(Server server, Recording seen) {
-        double from(Duration start) {
-            return server.received().between(start, start.plus(STEP))
-                    / (FAIR * seen.began().between(start, start.plus(STEP)));
+    private record Shares(Server server, Recording recording) {
+        double shareAt(Duration start) {
+            return server.arrivals().between(start, start.plus(WINDOW))
+                    / (FAIR_SHARE * recording.startedCalls().between(start, start.plus(WINDOW)));
         }
 
-        double most(Duration from, Duration to) {
-            double most = 0;
-            for (Duration at = from; at.plus(STEP).compareTo(to) <= 0; at = at.plusSeconds(1)) {
-                most = Math.max(most, from(at));
+        double peakShare(Duration from, Duration to) {
+            double peak = 0;
+            for (Duration start = from; start.plus(WINDOW).compareTo(to) <= 0; start = start.plusSeconds(1)) {
+                peak = Math.max(peak, shareAt(start));
             }
-            return most;
+            return peak;
         }
 
         /**
@@ -91,7 +99,7 @@ final class ComingAndGoing {
          * fail by chance.
          */
         Gate gate() {
-            double expected = FAIR * seen.began().between(JOINS, JOINS.plus(STEP));
+            double expected = FAIR_SHARE * recording.startedCalls().between(JOIN_TIME, JOIN_TIME.plus(WINDOW));
             return Gate.atMost(1 + 4 / Math.sqrt(expected));
         }
     }

@@ -20,46 +20,49 @@ import java.util.List;
  */
 final class DeadServers {
     private static final int SERVERS = 10;
-    private static final int[] PER_SECOND = {200, 2_000};
-    private static final ServiceTime TIME = ServiceTime.logNormal(Duration.ofMillis(5), 0.4);
-    private static final Duration DIE = Duration.ofSeconds(3);
-    private static final Duration RETURN = Duration.ofSeconds(10);
-    private static final Duration LENGTH = Duration.ofSeconds(30);
-    private static final Duration LAST = Duration.ofSeconds(20);
+    private static final int[] CALL_RATES = {200, 2_000};
+    private static final ServiceTime SERVICE_TIME = ServiceTime.logNormal(Duration.ofMillis(5), 0.4);
+    private static final Duration STOP_TIME = Duration.ofSeconds(3);
+    private static final Duration RESTART_TIME = Duration.ofSeconds(10);
+    private static final Duration DURATION = Duration.ofSeconds(30);
+    private static final Duration MEASUREMENT_START_TIME = Duration.ofSeconds(20);
 
     private DeadServers() {}
 
-    static Report play(String strategy, long seed) {
+    static Report simulate(String strategy, long seed) {
         List<Figure> figures = new ArrayList<>();
-        for (int perSecond : PER_SECOND) {
-            double failed = 0;
-            double refused = 0;
-            double back = 0;
-            for (int dead = 1; dead < SERVERS; dead++) {
+        for (int perSecond : CALL_RATES) {
+            double failedCalls = 0;
+            double maxRefusals = 0;
+            double regainedShare = 0;
+            for (int stoppedCount = 1; stoppedCount < SERVERS; stoppedCount++) {
                 Cluster cluster = new Cluster(seed);
-                cluster.servers(SERVERS, Server.UNLIMITED, TIME).clients(1, strategy);
-                List<Server> dying = cluster.servers().subList(0, dead);
-                cluster.simulation().at(DIE, () -> dying.forEach(server -> server.listen(false)));
-                cluster.simulation().at(RETURN, () -> dying.forEach(server -> server.listen(true)));
-                Recording seen = cluster.traffic(perSecond, LENGTH).run();
-                failed += seen.failureShare() * seen.calls();
-                refused = Math.max(refused, seen.attempted().between(Duration.ZERO, LENGTH) - seen.calls());
-                back += share(dying, seen) / dead * SERVERS / (SERVERS - 1);
+                cluster.addServers(SERVERS, Server.UNLIMITED, SERVICE_TIME).addClients(1, strategy);
+                List<Server> stoppedServers = cluster.servers().subList(0, stoppedCount);
+                cluster.simulation()
+                        .scheduleAt(STOP_TIME, () -> stoppedServers.forEach(server -> server.setListening(false)));
+                cluster.simulation()
+                        .scheduleAt(RESTART_TIME, () -> stoppedServers.forEach(server -> server.setListening(true)));
+                Recording recording = cluster.traffic(perSecond, DURATION).run();
+                failedCalls += recording.failureShare() * recording.calls();
+                maxRefusals = Math.max(
+                        maxRefusals, recording.attempts().between(Duration.ZERO, DURATION) - recording.calls());
+                regainedShare += share(stoppedServers, recording) / stoppedCount * SERVERS / (SERVERS - 1);
             }
-            figures.add(
-                    Figure.of("failed calls, at " + perSecond + "/s", failed).must(Gate.atMost(0)));
-            figures.add(Figure.of("maximum refused, at " + perSecond + "/s", refused));
-            figures.add(Figure.of("share 10 s after restart, vs. fair share, at " + perSecond + "/s", back)
-                    .must(Gate.atLeast(0.8)));
+            figures.add(Figure.of("failed calls, at " + perSecond + "/s", failedCalls)
+                    .withGate(Gate.atMost(0)));
+            figures.add(Figure.of("maximum refused, at " + perSecond + "/s", maxRefusals));
+            figures.add(Figure.of("share 10 s after restart, vs. fair share, at " + perSecond + "/s", regainedShare)
+                    .withGate(Gate.atLeast(0.8)));
         }
         return Report.of(figures);
     }
 
     /** Returns the fraction of calls that went to {@code servers} in the last seconds of the run. */
-    private static double share(List<Server> servers, Recording seen) {
-        double received = servers.stream()
-                .mapToLong(server -> server.received().between(LAST, LENGTH))
+    private static double share(List<Server> servers, Recording recording) {
+        double receivedCalls = servers.stream()
+                .mapToLong(server -> server.arrivals().between(MEASUREMENT_START_TIME, DURATION))
                 .sum();
-        return received / seen.began().between(LAST, LENGTH);
+        return receivedCalls / recording.startedCalls().between(MEASUREMENT_START_TIME, DURATION);
     }
 }

@@ -17,33 +17,34 @@ import java.util.List;
  */
 final class FastFailer {
     private static final double LOAD = 0.6;
-    private static final Duration LENGTH = Duration.ofSeconds(60);
-    private static final double FAIR = 1.0 / SERVERS;
+    private static final Duration DURATION = Duration.ofSeconds(60);
+    private static final double FAIR_SHARE = 1.0 / SERVERS;
 
     private FastFailer() {}
 
-    static Report play(String strategy, long seed) {
+    static Report simulate(String strategy, long seed) {
         List<Figure> figures = new ArrayList<>();
         figures.add(Figure.of(
-                "error share, strategy alone", errors(strategy, OutlierDetection.disabled(), new Cluster(seed))));
+                "error share, strategy alone",
+                measureErrorShare(strategy, OutlierDetection.disabled(), new Cluster(seed))));
         Cluster cluster = new Cluster(seed);
-        figures.add(Figure.of("error share", errors(strategy, OutlierDetection.defaults(), cluster))
-                .must(Gate.atMost(FAIR / 4)));
+        figures.add(Figure.of("error share", measureErrorShare(strategy, OutlierDetection.defaults(), cluster))
+                .withGate(Gate.atMost(FAIR_SHARE / 4)));
         figures.add(Figure.of(
                         "healthy servers ejected",
-                        cluster.ejections().ofOthersThan(cluster.servers().subList(0, 1)))
-                .must(Gate.atMost(0)));
+                        cluster.ejections().countExcluding(cluster.servers().subList(0, 1)))
+                .withGate(Gate.atMost(0)));
         return Report.of(figures);
     }
 
-    private static double errors(String strategy, OutlierDetection detection, Cluster cluster) {
-        Fleets.add(cluster, SERVERS, 1);
-        cluster.servers().get(0).fail(1, ServiceTime.around(Duration.ofMillis(1), Duration.ZERO));
-        cluster.clients(
+    private static double measureErrorShare(String strategy, OutlierDetection detection, Cluster cluster) {
+        Fleets.addServers(cluster, SERVERS, 1);
+        cluster.servers().get(0).fail(1, ServiceTime.uniform(Duration.ofMillis(1), Duration.ZERO));
+        cluster.addClients(
                 CLIENTS,
                 () -> Cluster.policy(strategy).outlierDetection(detection).build());
-        Recording seen =
-                cluster.traffic(LOAD * Fleets.capacity(SERVERS), LENGTH).run();
-        return seen.failureShare();
+        Recording recording =
+                cluster.traffic(LOAD * Fleets.capacity(SERVERS), DURATION).run();
+        return recording.failureShare();
     }
 }

@@ -26,21 +26,21 @@ public record Figure(String metric, double value, @Nullable Gate gate) {
     }
 
     /** Returns a copy with the given target. */
-    public Figure must(Gate condition) {
-        return new Figure(metric, value, condition);
+    public Figure withGate(Gate target) {
+        return new Figure(metric, value, target);
     }
 
     /**
-     * Returns a copy with the given target if {@code when} is true. Returns this metric unchanged if {@code when} is
-     * false.
+     * Returns a copy with the given target if {@code applies} is true. Returns this metric unchanged if {@code applies}
+     * is false.
      */
-    public Figure must(boolean when, Gate condition) {
-        return when ? must(condition) : this;
+    public Figure withGate(boolean applies, Gate target) {
+        return applies ? withGate(target) : this;
     }
 
     /** Returns true if the value meets its target, or if there is no target. */
     @JsonProperty("pass")
     public boolean passes() {
-        return gate == null || gate.holds(value);
+        return gate == null || gate.contains(value);
     }
 }

@@ -19,14 +19,14 @@ final class Fleets {
     static final int SERVERS = 50;
     static final int CLIENTS = 20;
     static final int WORKERS = 4;
-    static final Duration MEAN = Duration.ofMillis(28);
-    static final ServiceTime NORMAL = ServiceTime.logNormal(MEAN, 0.4);
+    static final Duration MEAN_SERVICE_TIME = Duration.ofMillis(28);
+    static final ServiceTime SERVICE_TIME = ServiceTime.logNormal(MEAN_SERVICE_TIME, 0.4);
 
     private Fleets() {}
 
     /** Adds {@code count} servers that are slower by {@code factor}. */
-    static void add(Cluster cluster, int count, double factor) {
-        cluster.servers(count, WORKERS, NORMAL.times(factor));
+    static void addServers(Cluster cluster, int count, double factor) {
+        cluster.addServers(count, WORKERS, SERVICE_TIME.times(factor));
     }
 
     /**
@@ -35,13 +35,13 @@ final class Fleets {
      *
      * @param policy returns the policy for the clients in a zone
      */
-    static void add(Cluster cluster, String servers, String clients, Function<String, ServicePolicy> policy) {
+    static void addZones(Cluster cluster, String servers, String clients, Function<String, ServicePolicy> policy) {
         for (String zone : servers.split("")) {
-            cluster.server(WORKERS, NORMAL, instance -> instance.zone(zone));
+            cluster.addServer(WORKERS, SERVICE_TIME, instance -> instance.zone(zone));
         }
         List<ServiceInstance> callers = new ArrayList<>();
         for (String zone : clients.split("")) {
-            cluster.client(policy.apply(zone));
+            cluster.addClient(policy.apply(zone));
             callers.add(ServiceInstance.named("caller")
                     .id("c-" + callers.size())
                     .host("10.1.0.1")
@@ -49,26 +49,26 @@ final class Fleets {
                     .zone(zone)
                     .build());
         }
-        cluster.callers(callers);
+        cluster.setCallers(callers);
     }
 
     /** Returns the requests per second that the given number of full-speed servers can handle. */
     static double capacity(double servers) {
-        return servers * WORKERS / (MEAN.toNanos() / 1e9);
+        return servers * WORKERS / (MEAN_SERVICE_TIME.toNanos() / 1e9);
     }
 
     /** Returns the latency percentiles that every scenario reports. */
-    static List<Figure> latencies(Recording seen) {
+    static List<Figure> latencies(Recording recording) {
         return List.of(
-                Figure.of("p50 ms", seen.percentileMillis(0.5)),
-                Figure.of("p99 ms", seen.percentileMillis(0.99)),
-                Figure.of("p99.9 ms", seen.percentileMillis(0.999)));
+                Figure.of("p50 ms", recording.percentileMillis(0.5)),
+                Figure.of("p99 ms", recording.percentileMillis(0.99)),
+                Figure.of("p99.9 ms", recording.percentileMillis(0.999)));
     }
 
     /** Returns a copy of {@code figures} in which the named metric has the given target. */
-    static List<Figure> gated(List<Figure> figures, String metric, Gate gate) {
+    static List<Figure> withGate(List<Figure> figures, String metric, Gate gate) {
         return figures.stream()
-                .map(figure -> figure.must(figure.metric().equals(metric), gate))
+                .map(figure -> figure.withGate(figure.metric().equals(metric), gate))
                 .toList();
     }
 }

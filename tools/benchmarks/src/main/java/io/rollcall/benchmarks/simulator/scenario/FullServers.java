@@ -19,68 +19,72 @@ import java.util.function.BooleanSupplier;
  * not change, and only very few calls may be retried.
  */
 final class FullServers {
-    private static final int PER_SECOND = 300;
-    private static final ServiceTime TIME = ServiceTime.logNormal(Duration.ofMillis(20), 0.4);
-    private static final Duration LENGTH = Duration.ofSeconds(60);
-    private static final Duration FULL = Duration.ofSeconds(20);
-    private static final Duration WELL_AGAIN = Duration.ofSeconds(40);
-    private static final Duration SOON = WELL_AGAIN.plusSeconds(5);
-    private static final Gate HARDLY_ANY = Gate.atMost(0.01);
-    private static final Gate FAIR = Gate.between(0.9, 1.1);
+    private static final int CALLS_PER_SECOND = 300;
+    private static final ServiceTime SERVICE_TIME = ServiceTime.logNormal(Duration.ofMillis(20), 0.4);
+    private static final Duration DURATION = Duration.ofSeconds(60);
+    private static final Duration OVERLOAD_START_TIME = Duration.ofSeconds(20);
+    private static final Duration OVERLOAD_END_TIME = Duration.ofSeconds(40);
+    private static final Duration RECOVERY_DEADLINE = OVERLOAD_END_TIME.plusSeconds(5);
+    private static final Gate FAILURE_GATE = Gate.atMost(0.01);
+    private static final Gate FAIR_SHARE_GATE = Gate.between(0.9, 1.1);
 
     private FullServers() {}
 
-    static Report play(String strategy, long seed) {
+    static Report simulate(String strategy, long seed) {
         List<Figure> figures = new ArrayList<>();
         for (int servers = 2; servers <= 3; servers++) {
-            String one = ", one of " + servers;
-            Cluster full = cluster(strategy, seed, servers);
-            Server filling = full.servers().get(0);
-            full.simulation().at(FULL, () -> filling.refuse(() -> true));
-            full.simulation().at(WELL_AGAIN, () -> filling.refuse(() -> false));
-            figures.add(refused("full" + one, full));
-            figures.add(share("full" + one + ", 5 s later", full, SOON).must(FAIR));
+            String suffix = ", one of " + servers;
+            Cluster fullCluster = createCluster(strategy, seed, servers);
+            Server fullServer = fullCluster.servers().get(0);
+            fullCluster.simulation().scheduleAt(OVERLOAD_START_TIME, () -> fullServer.rejectWhen(() -> true));
+            fullCluster.simulation().scheduleAt(OVERLOAD_END_TIME, () -> fullServer.rejectWhen(() -> false));
+            figures.add(measureRejections("full" + suffix, fullCluster));
+            figures.add(share("full" + suffix + ", 5 s later", fullCluster, RECOVERY_DEADLINE)
+                    .withGate(FAIR_SHARE_GATE));
 
-            Cluster limited = cluster(strategy, seed, servers);
-            limited.servers().get(0).refuse(above(PER_SECOND / servers / 4, limited));
-            figures.add(refused("limited" + one, limited));
+            Cluster limitedCluster = createCluster(strategy, seed, servers);
+            limitedCluster.servers().get(0).rejectWhen(exceedsRate(CALLS_PER_SECOND / servers / 4, limitedCluster));
+            figures.add(measureRejections("limited" + suffix, limitedCluster));
 
-            Cluster third = cluster(strategy, seed, servers);
-            third.servers().get(0).refuse(everyThird());
-            figures.add(refused("every third" + one, third));
-            figures.add(share("every third" + one, third, Duration.ZERO).must(Gate.between(0.5, 1)));
+            Cluster everyThirdCluster = createCluster(strategy, seed, servers);
+            everyThirdCluster.servers().get(0).rejectWhen(everyThird());
+            figures.add(measureRejections("every third" + suffix, everyThirdCluster));
+            figures.add(share("every third" + suffix, everyThirdCluster, Duration.ZERO)
+                    .withGate(Gate.between(0.5, 1)));
 
-            Cluster quota = cluster(strategy, seed, servers);
-            quota.servers().forEach(server -> server.refuse(() -> true));
-            Recording seen = run(quota);
-            double perCall = (double) seen.attempted().between(Duration.ZERO, LENGTH) / seen.calls();
-            figures.add(
-                    Figure.of("requests per call: quota, " + servers, perCall).must(Gate.atMost(1.05)));
-            figures.add(share("quota" + one, quota, Duration.ZERO).must(FAIR));
+            Cluster quotaCluster = createCluster(strategy, seed, servers);
+            quotaCluster.servers().forEach(server -> server.rejectWhen(() -> true));
+            Recording recording = run(quotaCluster);
+            double attemptsPerCall = (double) recording.attempts().between(Duration.ZERO, DURATION) / recording.calls();
+            figures.add(Figure.of("requests per call: quota, " + servers, attemptsPerCall)
+                    .withGate(Gate.atMost(1.05)));
+            figures.add(share("quota" + suffix, quotaCluster, Duration.ZERO).withGate(FAIR_SHARE_GATE));
         }
         return Report.of(figures);
     }
 
-    private static Cluster cluster(String strategy, long seed, int servers) {
-        return new Cluster(seed).servers(servers, Server.UNLIMITED, TIME).clients(1, strategy);
+    private static Cluster createCluster(String strategy, long seed, int servers) {
+        return new Cluster(seed)
+                .addServers(servers, Server.UNLIMITED, SERVICE_TIME)
+                .addClients(1, strategy);
     }
 
     private static Recording run(Cluster cluster) {
-        return cluster.traffic(PER_SECOND, LENGTH).run();
+        return cluster.traffic(CALLS_PER_SECOND, DURATION).run();
     }
 
-    private static Figure refused(String what, Cluster cluster) {
-        return Figure.of("refused: " + what, run(cluster).failureShare()).must(HARDLY_ANY);
+    private static Figure measureRejections(String label, Cluster cluster) {
+        return Figure.of("refused: " + label, run(cluster).failureShare()).withGate(FAILURE_GATE);
     }
 
-    /** Returns the first server's share of the requests since {@code from}. A value of 1 means an equal share. */
-    private static Figure share(String what, Cluster cluster, Duration from) {
+    /** Returns the first server's share of the requests since {@code start}. A value of 1 means an equal share. */
+    private static Figure share(String label, Cluster cluster, Duration start) {
         List<Server> servers = cluster.servers();
-        long all = servers.stream()
-                .mapToLong(server -> server.received().between(from, LENGTH))
+        long totalRequests = servers.stream()
+                .mapToLong(server -> server.arrivals().between(start, DURATION))
                 .sum();
-        double own = servers.get(0).received().between(from, LENGTH);
-        return Figure.of("share: " + what, own * servers.size() / all);
+        double firstServerRequests = servers.get(0).arrivals().between(start, DURATION);
+        return Figure.of("share: " + label, firstServerRequests * servers.size() / totalRequests);
     }
 
     private static BooleanSupplier everyThird() {
@@ -89,7 +93,7 @@ final class FullServers {
     }
 
     /** Returns a condition that is true for the requests that exceed {@code perSecond}. */
-    private static BooleanSupplier above(int perSecond, Cluster cluster) {
+    private static BooleanSupplier exceedsRate(int perSecond, Cluster cluster) {
         long[] second = {0};
         int[] calls = {0};
         return () -> {

@@ -6,43 +6,43 @@ import java.util.Locale;
 /**
  * The target range of a metric.
  *
- * @param least the lowest value that passes
- * @param most the highest value that passes
+ * @param min the lowest value that passes
+ * @param max the highest value that passes
  */
-public record Gate(double least, double most) {
+public record Gate(double min, double max) {
 
-    public static Gate atLeast(double least) {
-        return new Gate(least, Double.POSITIVE_INFINITY);
+    public static Gate atLeast(double min) {
+        return new Gate(min, Double.POSITIVE_INFINITY);
     }
 
-    public static Gate atMost(double most) {
-        return new Gate(Double.NEGATIVE_INFINITY, most);
+    public static Gate atMost(double max) {
+        return new Gate(Double.NEGATIVE_INFINITY, max);
     }
 
-    /** Returns the range from {@code least} to {@code most}, inclusive. */
-    public static Gate between(double least, double most) {
-        return new Gate(least, most);
+    /** Returns the range from {@code min} to {@code max}, inclusive. */
+    public static Gate between(double min, double max) {
+        return new Gate(min, max);
     }
 
-    /** Returns the range around {@code value} with the relative tolerance {@code share}. */
-    public static Gate within(double share, double value) {
-        return between(value * (1 - share), value * (1 + share));
+    /** Returns the range around {@code value} with the relative tolerance {@code tolerance}. */
+    public static Gate within(double tolerance, double value) {
+        return between(value * (1 - tolerance), value * (1 + tolerance));
     }
 
-    boolean holds(double value) {
-        return value >= least && value <= most;
+    boolean contains(double value) {
+        return value >= min && value <= max;
     }
 
     @JsonValue
     @Override
     public String toString() {
-        if (Double.isInfinite(least)) {
-            return "<= " + number(most);
+        if (Double.isInfinite(min)) {
+            return "<= " + formatNumber(max);
         }
-        return Double.isInfinite(most) ? ">= " + number(least) : number(least) + " to " + number(most);
+        return Double.isInfinite(max) ? ">= " + formatNumber(min) : formatNumber(min) + " to " + formatNumber(max);
     }
 
-    private static String number(double value) {
+    private static String formatNumber(double value) {
         return String.format(Locale.ROOT, "%.4g", value);
     }
 }

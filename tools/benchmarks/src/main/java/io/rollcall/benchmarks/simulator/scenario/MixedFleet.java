@@ -14,43 +14,43 @@ import java.util.List;
  */
 final class MixedFleet {
     private static final double LOAD = 0.9;
-    private static final double SLOWER = 2;
-    private static final Duration LENGTH = Duration.ofSeconds(70);
-    private static final double OF_ORACLE = 1.6;
+    private static final double SLOWDOWN = 2;
+    private static final Duration DURATION = Duration.ofSeconds(70);
+    private static final double MAX_RATIO_TO_ORACLE = 1.6;
     private static final double P99 = 0.99;
 
     private MixedFleet() {}
 
-    static Report play(String strategy, long seed) {
-        Cluster cluster = cluster(strategy, seed);
+    static Report simulate(String strategy, long seed) {
+        Cluster cluster = createCluster(strategy, seed);
         List<Figure> figures = Fleets.latencies(run(cluster));
         if (strategy.equals("peak-ewma")) {
-            double best = run(cluster(Cluster.ORACLE, seed)).percentileMillis(P99);
-            figures = Fleets.gated(figures, "p99 ms", Gate.atMost(OF_ORACLE * best));
+            double oracleP99 = run(createCluster(Cluster.ORACLE, seed)).percentileMillis(P99);
+            figures = Fleets.withGate(figures, "p99 ms", Gate.atMost(MAX_RATIO_TO_ORACLE * oracleP99));
         }
         return new Report(
                 figures,
                 List.of(new Report.Curve("share of each instance, fast half first", "instance", shares(cluster))));
     }
 
-    private static Cluster cluster(String strategy, long seed) {
+    private static Cluster createCluster(String strategy, long seed) {
         Cluster cluster = new Cluster(seed);
-        Fleets.add(cluster, SERVERS / 2, 1);
-        Fleets.add(cluster, SERVERS / 2, SLOWER);
-        return cluster.clients(CLIENTS, strategy);
+        Fleets.addServers(cluster, SERVERS / 2, 1);
+        Fleets.addServers(cluster, SERVERS / 2, SLOWDOWN);
+        return cluster.addClients(CLIENTS, strategy);
     }
 
     private static Recording run(Cluster cluster) {
-        double capacity = Fleets.capacity(SERVERS / 2.0 * (1 + 1 / SLOWER));
-        return cluster.traffic(LOAD * capacity, LENGTH).run();
+        double capacity = Fleets.capacity(SERVERS / 2.0 * (1 + 1 / SLOWDOWN));
+        return cluster.traffic(LOAD * capacity, DURATION).run();
     }
 
     /** Returns each server's share of calls, where 1 is an equal share. */
     private static List<Double> shares(Cluster cluster) {
-        double all =
-                cluster.servers().stream().mapToLong(s -> s.received().total()).sum();
+        double totalCalls =
+                cluster.servers().stream().mapToLong(s -> s.arrivals().total()).sum();
         return cluster.servers().stream()
-                .map(s -> s.received().total() / all * SERVERS)
+                .map(s -> s.arrivals().total() / totalCalls * SERVERS)
                 .toList();
     }
 }

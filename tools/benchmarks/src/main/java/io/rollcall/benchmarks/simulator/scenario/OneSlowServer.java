@@ -14,20 +14,21 @@ import java.util.List;
  */
 final class OneSlowServer {
     private static final double LOAD = 0.6;
-    private static final double SLOWER = 10;
-    private static final Duration LENGTH = Duration.ofSeconds(20);
-    private static final Gate TAIL = Gate.atMost(110);
+    private static final double SLOWDOWN = 10;
+    private static final Duration DURATION = Duration.ofSeconds(20);
+    private static final Gate TAIL_LATENCY_GATE = Gate.atMost(110);
 
     private OneSlowServer() {}
 
-    static Report play(String strategy, long seed) {
+    static Report simulate(String strategy, long seed) {
         Cluster cluster = new Cluster(seed);
-        Fleets.add(cluster, 1, SLOWER);
-        Fleets.add(cluster, SERVERS - 1, 1);
-        cluster.clients(CLIENTS, strategy);
-        double capacity = Fleets.capacity(SERVERS - 1 + 1 / SLOWER);
-        Recording seen = cluster.traffic(LOAD * capacity, LENGTH).run();
-        List<Figure> figures = Fleets.latencies(seen);
-        return Report.of(strategy.equals("peak-ewma") ? Fleets.gated(figures, "p99.9 ms", TAIL) : figures);
+        Fleets.addServers(cluster, 1, SLOWDOWN);
+        Fleets.addServers(cluster, SERVERS - 1, 1);
+        cluster.addClients(CLIENTS, strategy);
+        double capacity = Fleets.capacity(SERVERS - 1 + 1 / SLOWDOWN);
+        Recording recording = cluster.traffic(LOAD * capacity, DURATION).run();
+        List<Figure> figures = Fleets.latencies(recording);
+        return Report.of(
+                strategy.equals("peak-ewma") ? Fleets.withGate(figures, "p99.9 ms", TAIL_LATENCY_GATE) : figures);
     }
 }

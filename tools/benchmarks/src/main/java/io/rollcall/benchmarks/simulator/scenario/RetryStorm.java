@@ -18,55 +18,57 @@ final class RetryStorm {
     private static final double LOAD = 0.6;
     private static final int ATTEMPTS = 3;
     private static final double BUDGET = 0.2;
-    private static final double ERRORS = 0.5;
-    private static final int FROM = 20;
-    private static final int TO = 40;
-    private static final Duration LENGTH = Duration.ofSeconds(60);
-    private static final int WINDOW = 10;
-    private static final int SOON = 5;
+    private static final double ERROR_SHARE = 0.5;
+    private static final int STORM_START_SECOND = 20;
+    private static final int STORM_END_SECOND = 40;
+    private static final Duration DURATION = Duration.ofSeconds(60);
+    private static final int BUDGET_WINDOW_SECONDS = 10;
+    private static final int MAX_RECOVERY_SECONDS = 5;
     /**
      * Clients must not spend their accumulated retry budget in one burst. In any second, they may send 1.2 requests per
      * call, plus a margin for random variation.
      */
-    private static final double WORST_SECOND = 1.25;
+    private static final double MAX_PEAK_LOAD = 1.25;
 
-    private static final double NORMAL = 0.001;
+    private static final double TOLERANCE = 0.001;
 
     private RetryStorm() {}
 
-    static Report play(String strategy, long seed) {
+    static Report simulate(String strategy, long seed) {
         Cluster cluster = new Cluster(seed);
-        Fleets.add(cluster, SERVERS, 1);
-        cluster.clients(
+        Fleets.addServers(cluster, SERVERS, 1);
+        cluster.addClients(
                 CLIENTS,
                 () -> Cluster.policy(strategy)
                         .retry(retry -> retry.attempts(ATTEMPTS).budget(BUDGET).onStatus(500))
                         .build());
-        cluster.simulation().at(Duration.ofSeconds(FROM), () -> errors(cluster, ERRORS));
-        cluster.simulation().at(Duration.ofSeconds(TO), () -> errors(cluster, 0));
-        Recording seen =
-                cluster.traffic(LOAD * Fleets.capacity(SERVERS), LENGTH).run();
-        Duration from = Duration.ofSeconds(FROM);
-        Duration to = Duration.ofSeconds(TO);
-        double offered =
-                (double) seen.attempted().between(from, to) / seen.began().between(from, to);
+        cluster.simulation()
+                .scheduleAt(Duration.ofSeconds(STORM_START_SECOND), () -> setErrorShare(cluster, ERROR_SHARE));
+        cluster.simulation().scheduleAt(Duration.ofSeconds(STORM_END_SECOND), () -> setErrorShare(cluster, 0));
+        Recording recording =
+                cluster.traffic(LOAD * Fleets.capacity(SERVERS), DURATION).run();
+        Duration from = Duration.ofSeconds(STORM_START_SECOND);
+        Duration to = Duration.ofSeconds(STORM_END_SECOND);
+        double offeredLoad = (double) recording.attempts().between(from, to)
+                / recording.startedCalls().between(from, to);
         return new Report(
                 List.of(
-                        Figure.of("offered load, vs. the original load", offered)
-                                .must(offeredAtMost()),
-                        Figure.of("offered load, worst second", worstSecond(seen))
-                                .must(Gate.atMost(WORST_SECOND)),
-                        Figure.of("seconds to recover", recovered(seen)).must(Gate.atMost(SOON)),
+                        Figure.of("offered load, vs. the original load", offeredLoad)
+                                .withGate(offeredLoadGate()),
+                        Figure.of("offered load, worst second", peakLoad(recording))
+                                .withGate(Gate.atMost(MAX_PEAK_LOAD)),
+                        Figure.of("seconds to recover", recoverySeconds(recording))
+                                .withGate(Gate.atMost(MAX_RECOVERY_SECONDS)),
                         Figure.of(
                                         "ejections while all servers fail equally",
-                                        cluster.ejections().ofOthersThan(List.of()))
-                                .must(Gate.atMost(0)),
+                                        cluster.ejections().countExcluding(List.of()))
+                                .withGate(Gate.atMost(0)),
                         Figure.of(
                                 "errors in the storm",
-                                (double) seen.failed().between(from, to)
-                                        / seen.began().between(from, to))),
+                                (double) recording.failedCalls().between(from, to)
+                                        / recording.startedCalls().between(from, to))),
                 List.of(new Report.Curve(
-                        "requests per call", "seconds", seen.attempted().shareOf(seen.began()))));
+                        "requests per call", "seconds", recording.attempts().shareOf(recording.startedCalls()))));
     }
 
     /**
@@ -74,35 +76,36 @@ final class RetryStorm {
      * the retry budget, plus a margin. The margin is needed because the retry budget fluctuates. A client's budget
      * depends on how many calls the client made in the last 10 s.
      */
-    private static Gate offeredAtMost() {
-        double callsInWindow = LOAD * Fleets.capacity(SERVERS) / CLIENTS * WINDOW;
+    private static Gate offeredLoadGate() {
+        double callsInWindow = LOAD * Fleets.capacity(SERVERS) / CLIENTS * BUDGET_WINDOW_SECONDS;
         return Gate.atMost(1 + BUDGET * (1 + 3 / Math.sqrt(callsInWindow)));
     }
 
-    private static double worstSecond(Recording seen) {
-        return seen.attempted().shareOf(seen.began()).stream()
+    private static double peakLoad(Recording recording) {
+        return recording.attempts().shareOf(recording.startedCalls()).stream()
                 .mapToDouble(Double::doubleValue)
                 .max()
                 .orElse(0);
     }
 
-    private static void errors(Cluster cluster, double share) {
+    private static void setErrorShare(Cluster cluster, double share) {
         for (Server server : cluster.servers()) {
-            server.fail(share, Fleets.NORMAL);
+            server.fail(share, Fleets.SERVICE_TIME);
         }
     }
 
     /** Returns how many seconds errors and retries continue after the servers have recovered. */
-    private static double recovered(Recording seen) {
-        int second = TO;
-        while (second < LENGTH.toSeconds() && !isWell(seen, second)) {
+    private static double recoverySeconds(Recording recording) {
+        int second = STORM_END_SECOND;
+        while (second < DURATION.toSeconds() && !hasRecovered(recording, second)) {
             second++;
         }
-        return second - TO;
+        return second - STORM_END_SECOND;
     }
 
-    private static boolean isWell(Recording seen, int second) {
-        long calls = seen.began().at(second);
-        return seen.failed().at(second) <= NORMAL * calls && seen.attempted().at(second) <= (1 + NORMAL) * calls;
+    private static boolean hasRecovered(Recording recording, int second) {
+        long calls = recording.startedCalls().at(second);
+        return recording.failedCalls().at(second) <= TOLERANCE * calls
+                && recording.attempts().at(second) <= (1 + TOLERANCE) * calls;
     }
 }

@@ -9,14 +9,15 @@ import java.util.List;
  * @param name the id of the scenario, such as {@code H2}
  * @param title a short description
  * @param strategies the strategies to compare by default
- * @param onlyThese whether the scenario supports only the listed strategies
+ * @param listedStrategiesOnly whether the scenario supports only the listed strategies
  * @param script the code that runs the scenario
  */
-public record Scenario(String name, String title, List<String> strategies, boolean onlyThese, Script script) {
+public record Scenario(
+        String name, String title, List<String> strategies, boolean listedStrategiesOnly, Script script) {
     /** The code that runs a scenario. */
     public interface Script {
         /** Runs the scenario and returns its metrics. The same seed always gives the same metrics. */
-        Report play(String strategy, long seed);
+        Report simulate(String strategy, long seed);
     }
 
     /**
@@ -28,7 +29,7 @@ public record Scenario(String name, String title, List<String> strategies, boole
     }
 
     /** Returns whether this scenario supports {@code strategy}. */
-    public boolean plays(String strategy) {
-        return strategies.contains(strategy) || !onlyThese && !strategy.equals(Cluster.ORACLE);
+    public boolean supports(String strategy) {
+        return strategies.contains(strategy) || !listedStrategiesOnly && !strategy.equals(Cluster.ORACLE);
     }
 }

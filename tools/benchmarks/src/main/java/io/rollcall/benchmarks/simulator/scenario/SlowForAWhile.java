@@ -15,45 +15,46 @@ import java.util.List;
  */
 final class SlowForAWhile {
     private static final int SERVERS = 11;
-    private static final double PER_SECOND = 1_000;
-    private static final ServiceTime NORMAL = ServiceTime.around(Duration.ofMillis(167), Duration.ofMillis(5));
-    private static final ServiceTime SLOW = ServiceTime.around(Duration.ofSeconds(2), Duration.ZERO);
-    private static final Duration SLOW_FROM = Duration.ofSeconds(15);
-    private static final Duration NORMAL_FROM = Duration.ofSeconds(45);
-    private static final Duration LENGTH = Duration.ofSeconds(60);
-    private static final Duration LIMIT = Duration.ofSeconds(1);
-    private static final double ANSWERED = 0.999;
-    private static final double DRAINED = 0.1;
+    private static final double CALLS_PER_SECOND = 1_000;
+    private static final ServiceTime NORMAL_SERVICE_TIME =
+            ServiceTime.uniform(Duration.ofMillis(167), Duration.ofMillis(5));
+    private static final ServiceTime SLOW_SERVICE_TIME = ServiceTime.uniform(Duration.ofSeconds(2), Duration.ZERO);
+    private static final Duration SLOWDOWN_TIME = Duration.ofSeconds(15);
+    private static final Duration RECOVERY_TIME = Duration.ofSeconds(45);
+    private static final Duration DURATION = Duration.ofSeconds(60);
+    private static final Duration LATENCY_THRESHOLD = Duration.ofSeconds(1);
+    private static final double MIN_FAST_SHARE = 0.999;
+    private static final double DRAINED_SHARE = 0.1;
 
     private SlowForAWhile() {}
 
-    static Report play(String strategy, long seed) {
+    static Report simulate(String strategy, long seed) {
         Cluster cluster = new Cluster(seed);
-        cluster.servers(SERVERS, Server.UNLIMITED, NORMAL).clients(1, strategy);
-        Server slow = cluster.servers().get(0);
-        cluster.simulation().at(SLOW_FROM, () -> slow.serviceTime(SLOW));
-        cluster.simulation().at(NORMAL_FROM, () -> slow.serviceTime(NORMAL));
-        Recording seen = cluster.traffic(PER_SECOND, LENGTH).run();
-        List<Double> share = slow.received().shareOf(seen.began());
+        cluster.addServers(SERVERS, Server.UNLIMITED, NORMAL_SERVICE_TIME).addClients(1, strategy);
+        Server slowServer = cluster.servers().get(0);
+        cluster.simulation().scheduleAt(SLOWDOWN_TIME, () -> slowServer.setServiceTime(SLOW_SERVICE_TIME));
+        cluster.simulation().scheduleAt(RECOVERY_TIME, () -> slowServer.setServiceTime(NORMAL_SERVICE_TIME));
+        Recording recording = cluster.traffic(CALLS_PER_SECOND, DURATION).run();
+        List<Double> shares = slowServer.arrivals().shareOf(recording.startedCalls());
         List<Figure> figures = new ArrayList<>();
-        figures.add(Figure.of("responses within 1 s", seen.shareWithin(LIMIT))
-                .must(strategy.equals("peak-ewma"), Gate.atLeast(ANSWERED)));
-        figures.add(Figure.of("seconds to drain the slow server", drained(share)));
-        figures.addAll(Fleets.latencies(seen));
-        return new Report(figures, List.of(new Report.Curve("share of the slow server", "seconds", share)));
+        figures.add(Figure.of("responses within 1 s", recording.shareWithin(LATENCY_THRESHOLD))
+                .withGate(strategy.equals("peak-ewma"), Gate.atLeast(MIN_FAST_SHARE)));
+        figures.add(Figure.of("seconds to drain the slow server", secondsToDrain(shares)));
+        figures.addAll(Fleets.latencies(recording));
+        return new Report(figures, List.of(new Report.Curve("share of the slow server", "seconds", shares)));
     }
 
     /**
      * Returns the seconds until the slow server's traffic drops below 10% of an equal share. If the traffic never drops
      * that far, returns the length of the slow period.
      */
-    private static double drained(List<Double> share) {
-        int from = (int) SLOW_FROM.toSeconds();
-        for (int second = from; second < NORMAL_FROM.toSeconds(); second++) {
-            if (share.get(second) < DRAINED / SERVERS) {
-                return second - from;
+    private static double secondsToDrain(List<Double> shares) {
+        int startSecond = (int) SLOWDOWN_TIME.toSeconds();
+        for (int second = startSecond; second < RECOVERY_TIME.toSeconds(); second++) {
+            if (shares.get(second) < DRAINED_SHARE / SERVERS) {
+                return second - startSecond;
             }
         }
-        return NORMAL_FROM.minus(SLOW_FROM).toSeconds();
+        return RECOVERY_TIME.minus(SLOWDOWN_TIME).toSeconds();
     }
 }

@@ -18,7 +18,7 @@ class CallerTest {
     private static final long MILLISECOND = 1_000_000;
     private static final Transport HANGING = (instance, reply) -> {};
 
-    private final Cluster cluster = new Cluster(1).servers(5, 1, random -> 0);
+    private final Cluster cluster = new Cluster(1).addServers(5, 1, random -> 0);
     private final Simulation simulation = cluster.simulation();
     private final ServicePolicy.Builder policy = ServicePolicy.builder();
     private final List<Long> sentAtMillis = new ArrayList<>();
@@ -34,9 +34,10 @@ class CallerTest {
 
     @Test
     void retriesPostAfterRefusedConnectionsBeyondAttemptLimit() {
-        Transport dead = (instance, reply) -> simulation.after(MILLISECOND, reply::refuseConnection);
+        Transport deadServer = (instance, reply) -> simulation.schedule(MILLISECOND, reply::refuseConnection);
 
-        assertThat(call("POST", dead, dead, dead, dead, respondAfter(1, 200))).hasValue(200);
+        assertThat(call("POST", deadServer, deadServer, deadServer, deadServer, respondAfter(1, 200)))
+                .hasValue(200);
     }
 
     @Test
@@ -59,22 +60,22 @@ class CallerTest {
 
     @Test
     void stopsSimulationIfServerCodeThrows() {
-        Transport faulty = (instance, reply) -> {
+        Transport faultyServer = (instance, reply) -> {
             throw new ArithmeticException();
         };
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> call("GET", faulty))
+                .isThrownBy(() -> call("GET", faultyServer))
                 .withCauseInstanceOf(ArithmeticException.class);
     }
 
     private Transport respondAfter(int millis, int status) {
-        return (instance, reply) -> simulation.after(millis * MILLISECOND, () -> reply.respond(status));
+        return (instance, reply) -> simulation.schedule(millis * MILLISECOND, () -> reply.respond(status));
     }
 
     /** Runs one call, whose attempts use the given transports in order. */
     private OptionalInt call(String method, Transport... attempts) {
-        cluster.client(policy.build());
+        cluster.addClient(policy.build());
         Transport transport = (instance, reply) -> {
             attempts[sentAtMillis.size()].send(instance, reply);
             sentAtMillis.add(simulation.currentTimeMillis());

@@ -32,11 +32,12 @@ class RandomScenariosTest {
     @Test
     void givesAllContendersTheSameCalls() {
         RandomScenario scenario = oneOfThree(Kind.STATUS_500, false);
-        int calls = Trial.play(scenario, Contender.DEFAULT, 1).calls();
+        int calls = Trial.simulate(scenario, Contender.DEFAULT, 1).calls();
 
         assertThat(Contender.values())
-                .allSatisfy(contender ->
-                        assertThat(Trial.play(scenario, contender, 1).calls()).isEqualTo(calls));
+                .allSatisfy(contender -> assertThat(
+                                Trial.simulate(scenario, contender, 1).calls())
+                        .isEqualTo(calls));
     }
 
     @ParameterizedTest
@@ -50,10 +51,10 @@ class RandomScenariosTest {
         "STATUS_500, true, 0.33",
         "DOWN, false, 0"
     })
-    void retriesAsTheSdkDoes(Kind fault, boolean idempotent, double failed) {
-        Measurement result = Trial.play(oneOfThree(fault, idempotent), Contender.PLAIN_ROUND_ROBIN, 1);
+    void retriesAsTheSdkDoes(Kind fault, boolean idempotent, double failureShare) {
+        Measurement result = Trial.simulate(oneOfThree(fault, idempotent), Contender.PLAIN_ROUND_ROBIN, 1);
 
-        assertThat(result.failed()).isCloseTo(failed, within(0.01));
+        assertThat(result.failureShare()).isCloseTo(failureShare, within(0.01));
     }
 
     @Test
@@ -64,12 +65,12 @@ class RandomScenariosTest {
 
     @Test
     void countsHigherLatencyAsLossUnlessFewerCallsFail() {
-        Measurement fast = new Measurement(10_000, 0.1, 20, 100);
+        Measurement baseline = new Measurement(10_000, 0.1, 20, 100);
 
-        assertThat(new Measurement(10_000, 0.1, 20, 200).losesTo(fast)).isTrue();
-        assertThat(new Measurement(10_000, 0.05, 20, 200).losesTo(fast)).isFalse();
-        assertThat(new Measurement(10_000, 0.15, 10, 50).losesTo(fast)).isTrue();
-        assertThat(new Measurement(100, 0.15, 10, 50).losesTo(fast)).isFalse();
+        assertThat(new Measurement(10_000, 0.1, 20, 200).losesTo(baseline)).isTrue();
+        assertThat(new Measurement(10_000, 0.05, 20, 200).losesTo(baseline)).isFalse();
+        assertThat(new Measurement(10_000, 0.15, 10, 50).losesTo(baseline)).isTrue();
+        assertThat(new Measurement(100, 0.15, 10, 50).losesTo(baseline)).isFalse();
     }
 
     @ParameterizedTest

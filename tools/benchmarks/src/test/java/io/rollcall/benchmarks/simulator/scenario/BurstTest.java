@@ -8,14 +8,14 @@ class BurstTest {
 
     @Test
     void recoversWithinFiveSecondsAfterBurst() {
-        Report report = Burst.play("least-request", 1);
+        Report report = Burst.simulate("least-request", 1);
 
         assertThat(report.figures()).allMatch(Figure::passes);
     }
 
     @Test
     void staysSlowThirtySecondsAfterBurstWithoutLoadShedding() {
-        Report report = Burst.play(Burst.WITHOUT_SHEDDING, 1);
+        Report report = Burst.simulate(Burst.WITHOUT_SHEDDING, 1);
 
         assertThat(report.curves().get(0).values().get(90)).isZero();
     }

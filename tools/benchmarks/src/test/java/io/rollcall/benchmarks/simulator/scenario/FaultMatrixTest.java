@@ -11,7 +11,7 @@ class FaultMatrixTest {
 
     @Test
     void defaultPolicyMeetsEveryGoal() {
-        assertThat(FaultMatrix.play("least-request", 1).figures())
+        assertThat(FaultMatrix.simulate("least-request", 1).figures())
                 .hasSizeGreaterThanOrEqualTo(55)
                 .allMatch(figure -> figure.gate() != null && figure.passes());
     }

@@ -8,17 +8,19 @@ class GateTest {
 
     @Test
     void boundsAreInclusive() {
-        assertThat(Figure.of("p99 ms", 110).must(Gate.atMost(110)).passes()).isTrue();
-        assertThat(Figure.of("p99 ms", 110.1).must(Gate.atMost(110)).passes()).isFalse();
-        assertThat(Figure.of("share", 0.8).must(Gate.between(0.8, 1.2)).passes())
+        assertThat(Figure.of("p99 ms", 110).withGate(Gate.atMost(110)).passes()).isTrue();
+        assertThat(Figure.of("p99 ms", 110.1).withGate(Gate.atMost(110)).passes())
+                .isFalse();
+        assertThat(Figure.of("share", 0.8).withGate(Gate.between(0.8, 1.2)).passes())
                 .isTrue();
-        assertThat(Figure.of("share", 0.79).must(Gate.between(0.8, 1.2)).passes())
+        assertThat(Figure.of("share", 0.79).withGate(Gate.between(0.8, 1.2)).passes())
                 .isFalse();
     }
 
     @Test
     void nanFailsEveryGate() {
-        assertThat(Figure.of("share", Double.NaN).must(Gate.atMost(1)).passes()).isFalse();
+        assertThat(Figure.of("share", Double.NaN).withGate(Gate.atMost(1)).passes())
+                .isFalse();
         assertThat(Figure.of("share", Double.NaN).passes()).isTrue();
     }
 

@@ -20,7 +20,7 @@ class SupermarketTest {
     private static final int SERVERS = 500;
     private static final double LOAD = 0.9;
     /** Exponentially distributed, with a mean of one second. */
-    private static final ServiceTime TIME = random -> (long) (-Math.log(1 - random.nextDouble()) * 1e9);
+    private static final ServiceTime SERVICE_TIME = random -> (long) (-Math.log(1 - random.nextDouble()) * 1e9);
 
     @Test
     void closedFormMatchesPublishedValue() {
@@ -38,10 +38,10 @@ class SupermarketTest {
         assertThat(meanSeconds("random", 0.8, 500, 3_000)).isCloseTo(5, within(0.04 * 5));
     }
 
-    private static double meanSeconds(String strategy, double load, int warmup, int length) {
-        Cluster cluster = new Cluster(1).servers(SERVERS, 1, TIME).clients(1, strategy);
-        return cluster.traffic(SERVERS * load, Duration.ofSeconds(length))
-                        .warmup(Duration.ofSeconds(warmup))
+    private static double meanSeconds(String strategy, double load, int warmupSeconds, int durationSeconds) {
+        Cluster cluster = new Cluster(1).addServers(SERVERS, 1, SERVICE_TIME).addClients(1, strategy);
+        return cluster.traffic(SERVERS * load, Duration.ofSeconds(durationSeconds))
+                        .warmup(Duration.ofSeconds(warmupSeconds))
                         .run()
                         .meanMillis()
                 / 1_000;

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class WasmScenariosTest {
     private static final String WASM = "wasm:../../loadbalancer/wasm/samples/p2c.wasm";
     /** Scenarios with unequal weights. In K11 and T12, the weight of a new instance increases gradually. */
-    private static final Set<String> WEIGHTED = Set.of("S7", "Q13", "K11", "T12");
+    private static final Set<String> WEIGHTED_SCENARIOS = Set.of("S7", "Q13", "K11", "T12");
     /** These scenarios simulate many calls for minutes and add no coverage here. */
-    private static final Set<String> LONG = Set.of("J15", "B16");
+    private static final Set<String> LONG_SCENARIOS = Set.of("J15", "B16");
     /**
      * In these scenarios, least-request also uses health scores for slowness and for 404s. Modules do not get those
      * scores.
@@ -25,7 +25,7 @@ class WasmScenariosTest {
 
     static Stream<Scenario> scenarios() {
         return Scenarios.all().stream()
-                .filter(scenario -> scenario.plays("least-request") && !LONG.contains(scenario.name()))
+                .filter(scenario -> scenario.supports("least-request") && !LONG_SCENARIOS.contains(scenario.name()))
                 .filter(scenario -> !SLOW_INSTANCES.contains(scenario.name()));
     }
 
@@ -35,17 +35,17 @@ class WasmScenariosTest {
     void resultsMatchLeastRequest(Scenario scenario) {
         assertThat(Strategies.named(WASM).failure()).isNull();
 
-        List<Figure> wasm = scenario.script().play(WASM, 1).figures();
-        List<Figure> java = scenario.script().play("least-request", 1).figures();
+        List<Figure> wasm = scenario.script().simulate(WASM, 1).figures();
+        List<Figure> java = scenario.script().simulate("least-request", 1).figures();
 
         for (int i = 0; i < java.size(); i++) {
             String metric = java.get(i).metric();
-            double difference = !WEIGHTED.contains(scenario.name())
+            double tolerance = !WEIGHTED_SCENARIOS.contains(scenario.name())
                     ? java.get(i).value() / 20
                     : Math.max(0.1, java.get(i).value() / 4);
             assertThat(wasm.get(i).value())
                     .as(scenario.name() + ", " + metric)
-                    .isCloseTo(java.get(i).value(), within(difference));
+                    .isCloseTo(java.get(i).value(), within(tolerance));
         }
     }
 }
