@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 
 /** Each comment is replaced by the example under that heading of docs/integrations/ai-models.md. */
 public final class Clients implements Supplier<Map<String, UnaryOperator<String>>>, Closeable {
-    private final List<Rollcall> begun = new ArrayList<>();
+    private final List<Rollcall> rollcalls = new ArrayList<>();
     private final Map<String, UnaryOperator<String>> clients;
 
     public Clients(String url) {
@@ -31,11 +31,11 @@ public final class Clients implements Supplier<Map<String, UnaryOperator<String>
 
     private UnaryOperator<String> openAi(String url) {
         /* openai-java */
-        begun.add(rollcall);
+        rollcalls.add(rollcall);
         return text -> {
-            var question = ChatCompletionCreateParams.builder().model("m").addUserMessage(text).build();
-            try (var answer = ai.chat().completions().createStreaming(question)) {
-                return answer.stream()
+            var request = ChatCompletionCreateParams.builder().model("m").addUserMessage(text).build();
+            try (var response = ai.chat().completions().createStreaming(request)) {
+                return response.stream()
                         .flatMap(chunk -> chunk.choices().stream())
                         .flatMap(choice -> choice.delta().content().stream())
                         .collect(Collectors.joining());
@@ -45,14 +45,14 @@ public final class Clients implements Supplier<Map<String, UnaryOperator<String>
 
     private UnaryOperator<String> anthropic(String url) {
         /* anthropic-java */
-        begun.add(rollcall);
+        rollcalls.add(rollcall);
         return text -> {
-            var question = MessageCreateParams.builder().model("m").maxTokens(9).addUserMessage(text).build();
-            try (var answer = ai.messages().createStreaming(question)) {
-                return answer.stream()
+            var request = MessageCreateParams.builder().model("m").maxTokens(9).addUserMessage(text).build();
+            try (var response = ai.messages().createStreaming(request)) {
+                return response.stream()
                         .flatMap(event -> event.contentBlockDelta().stream())
                         .flatMap(event -> event.delta().text().stream())
-                        .map(words -> words.text())
+                        .map(delta -> delta.text())
                         .collect(Collectors.joining());
             }
         };
@@ -60,7 +60,7 @@ public final class Clients implements Supplier<Map<String, UnaryOperator<String>
 
     private UnaryOperator<String> langChain4j(String url) {
         /* LangChain4j */
-        begun.add(rollcall);
+        rollcalls.add(rollcall);
         return ai::chat;
     }
 
@@ -71,6 +71,6 @@ public final class Clients implements Supplier<Map<String, UnaryOperator<String>
 
     @Override
     public void close() {
-        begun.forEach(Rollcall::close);
+        rollcalls.forEach(Rollcall::close);
     }
 }

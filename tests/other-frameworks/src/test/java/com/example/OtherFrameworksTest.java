@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs the examples of the page against four instances, of which one is killed and one is draining. */
 class OtherFrameworksTest {
     private static final Path PAGE = Path.of("../../docs/integrations/other-frameworks.md");
-    private static final Pattern SHOWN = Pattern.compile("(?s)~~~(?:java|kotlin)\n(.*?)\n~~~");
-    private static final Pattern TESTED = Pattern.compile("(?s)// begin example\n(.*?)\n *// end example");
+    private static final Pattern PAGE_EXAMPLE = Pattern.compile("(?s)~~~(?:java|kotlin)\n(.*?)\n~~~");
+    private static final Pattern SOURCE_EXAMPLE = Pattern.compile("(?s)// begin example\n(.*?)\n *// end example");
 
     static Stream<Named<Function<Rollcall, Callable<String>>>> clients() {
         return Stream.of(
@@ -63,16 +63,16 @@ class OtherFrameworksTest {
 
     @Test
     void pageShowsExactlyTheTestedExamples() throws IOException {
-        List<String> tested = new ArrayList<>();
+        List<String> testedExamples = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Path.of("src/main"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                tested.addAll(examples(TESTED, file));
+                testedExamples.addAll(readExamples(SOURCE_EXAMPLE, file));
             }
         }
-        assertThat(examples(SHOWN, PAGE)).isNotEmpty().containsExactlyInAnyOrderElementsOf(tested);
+        assertThat(readExamples(PAGE_EXAMPLE, PAGE)).isNotEmpty().containsExactlyInAnyOrderElementsOf(testedExamples);
     }
 
-    private static List<String> examples(Pattern pattern, Path file) throws IOException {
+    private static List<String> readExamples(Pattern pattern, Path file) throws IOException {
         return pattern.matcher(Files.readString(file))
                 .results()
                 .map(match -> match.group(1).stripIndent())

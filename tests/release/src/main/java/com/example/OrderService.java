@@ -9,7 +9,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Answers with what an instance of user-service answers. */
+/** Responds with the status that an instance of user-service returns. */
 @SpringBootApplication
 @RestController
 public class OrderService {

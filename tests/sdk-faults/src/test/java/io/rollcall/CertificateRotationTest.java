@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,7 +15,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replaces the certificate authority and both certificates while POSTs are running over ever new connections. */
 class CertificateRotationTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int CALLS_PER_STEP = 5;
 
     @TempDir
@@ -55,47 +54,48 @@ class CertificateRotationTest {
     private final AtomicInteger okHttpCalls = new AtomicInteger();
     private final AtomicInteger jdkCalls = new AtomicInteger();
     private final AtomicBoolean running = new AtomicBoolean(true);
-    private volatile HandshakeCertificates ofServer = server(oldAuthority, oldAuthority);
+    private volatile HandshakeCertificates serverCertificates = server(oldAuthority, oldAuthority);
 
     @Test
     void losesNoCallWhileAuthorityAndCertificatesAreReplaced() throws Exception {
-        trust(oldAuthority);
-        identify("old-orders", oldAuthority);
+        writeTrustStore(oldAuthority);
+        writeIdentity("old-orders", oldAuthority);
         try (MockWebServer users = startServer();
                 Rollcall rollcall = connect(users)) {
             List<CompletableFuture<Void>> load = List.of(
-                    keepCalling(() -> okHttp(rollcall), okHttpCalls), keepCalling(() -> jdk(rollcall), jdkCalls));
+                    keepCalling(() -> postWithOkHttp(rollcall), okHttpCalls),
+                    keepCalling(() -> postWithJdk(rollcall), jdkCalls));
             try {
                 rotate();
             } finally {
                 running.set(false);
             }
 
-            assertThat(load).allSatisfy(caller -> assertThat(caller).succeedsWithin(SOON));
+            assertThat(load).allSatisfy(caller -> assertThat(caller).succeedsWithin(AWAIT_TIMEOUT));
             assertThat(failures).isEmpty();
             assertThat(users.getRequestCount()).isEqualTo(okHttpCalls.get() + jdkCalls.get());
-            assertThat(List.of(okHttp(rollcall), jdk(rollcall))).containsOnly("CN=new-orders");
+            assertThat(List.of(postWithOkHttp(rollcall), postWithJdk(rollcall))).containsOnly("CN=new-orders");
         }
     }
 
     private void rotate() throws IOException {
         awaitCalls();
-        trust(oldAuthority, newAuthority);
-        ofServer = server(oldAuthority, oldAuthority, newAuthority);
+        writeTrustStore(oldAuthority, newAuthority);
+        serverCertificates = server(oldAuthority, oldAuthority, newAuthority);
         awaitCalls();
-        ofServer = server(newAuthority, oldAuthority, newAuthority);
-        identify("new-orders", newAuthority);
+        serverCertificates = server(newAuthority, oldAuthority, newAuthority);
+        writeIdentity("new-orders", newAuthority);
         awaitCalls();
-        trust(newAuthority);
-        ofServer = server(newAuthority, newAuthority);
+        writeTrustStore(newAuthority);
+        serverCertificates = server(newAuthority, newAuthority);
         awaitCalls();
     }
 
     /** Waits for further calls of each client. No handshake that started before the last change is then in progress. */
     private void awaitCalls() {
         for (AtomicInteger calls : List.of(okHttpCalls, jdkCalls)) {
-            int before = calls.get();
-            await().atMost(SOON).until(() -> calls.get() >= before + CALLS_PER_STEP);
+            int previousCalls = calls.get();
+            await().atMost(AWAIT_TIMEOUT).until(() -> calls.get() >= previousCalls + CALLS_PER_STEP);
         }
     }
 
@@ -116,8 +116,8 @@ class CertificateRotationTest {
 
     private MockWebServer startServer() throws IOException {
         MockWebServer server = new MockWebServer();
-        server.useHttps(
-                Tls.of(() -> ofServer.sslContext(), ofServer.trustManager()).socketFactory());
+        server.useHttps(Tls.of(() -> serverCertificates.sslContext(), serverCertificates.trustManager())
+                .socketFactory());
         server.setProtocols(List.of(Protocol.HTTP_1_1));
         server.requireClientAuth();
         server.setDispatcher(new Dispatcher() {
@@ -138,7 +138,7 @@ class CertificateRotationTest {
     private Rollcall connect(MockWebServer users) {
         return Rollcall.builder()
                 .registry("static:users=127.0.0.1:" + users.getPort() + "?secure=true")
-                .defaultPolicy(policy -> policy.retry(RetryPolicy.disabled()).timeout(SOON))
+                .defaultPolicy(policy -> policy.retry(RetryPolicy.disabled()).timeout(AWAIT_TIMEOUT))
                 .serviceTls(Tls.builder()
                         .trust(directory.resolve("ca.pem"))
                         .identity(directory.resolve("orders.pem"), directory.resolve("orders-key.pem"))
@@ -147,14 +147,14 @@ class CertificateRotationTest {
                 .build();
     }
 
-    private static HandshakeCertificates server(HeldCertificate issuer, HeldCertificate... trusted) {
+    private static HandshakeCertificates server(HeldCertificate issuer, HeldCertificate... authorities) {
         HandshakeCertificates.Builder certificates =
-                new HandshakeCertificates.Builder().heldCertificate(issued("users", issuer));
-        Stream.of(trusted).forEach(authority -> certificates.addTrustedCertificate(authority.certificate()));
+                new HandshakeCertificates.Builder().heldCertificate(issueCertificate("users", issuer));
+        Stream.of(authorities).forEach(authority -> certificates.addTrustedCertificate(authority.certificate()));
         return certificates.build();
     }
 
-    private static HeldCertificate issued(String name, HeldCertificate issuer) {
+    private static HeldCertificate issueCertificate(String name, HeldCertificate issuer) {
         return new HeldCertificate.Builder()
                 .commonName(name)
                 .addSubjectAlternativeName(name)
@@ -162,14 +162,14 @@ class CertificateRotationTest {
                 .build();
     }
 
-    private void trust(HeldCertificate... authorities) throws IOException {
+    private void writeTrustStore(HeldCertificate... authorities) throws IOException {
         replace(
                 "ca.pem",
                 Stream.of(authorities).map(HeldCertificate::certificatePem).collect(Collectors.joining()));
     }
 
-    private void identify(String name, HeldCertificate issuer) throws IOException {
-        HeldCertificate certificate = issued(name, issuer);
+    private void writeIdentity(String name, HeldCertificate issuer) throws IOException {
+        HeldCertificate certificate = issueCertificate(name, issuer);
         replace("orders.pem", certificate.certificatePem());
         replace("orders-key.pem", certificate.privateKeyPkcs8Pem());
     }
@@ -181,7 +181,7 @@ class CertificateRotationTest {
                 StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static String okHttp(Rollcall rollcall) throws IOException {
+    private static String postWithOkHttp(Rollcall rollcall) throws IOException {
         Request request = new Request.Builder()
                 .url("https://users/")
                 .post(RequestBody.create(new byte[1]))
@@ -191,7 +191,7 @@ class CertificateRotationTest {
         }
     }
 
-    private static String jdk(Rollcall rollcall) throws Exception {
+    private static String postWithJdk(Rollcall rollcall) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://users/"))
                 .POST(BodyPublishers.ofString("a"))
                 .build();

@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -49,8 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that callers do not notice dead instances that are still listed. */
 @Isolated("replaces the proxies of the process")
 class DeadInstancesTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Duration TICK = Duration.ofMillis(5);
+    private static final Duration TICK_INTERVAL = Duration.ofMillis(5);
     private static final int INSTANCES = 10;
     private static final int CALLERS = 16;
     private static final int CALLS = 400;
@@ -59,13 +59,13 @@ class DeadInstancesTest {
     private final List<HttpInstance> instances = IntStream.range(0, INSTANCES)
             .mapToObj(i -> HttpInstance.start("orders", "o-" + i))
             .toList();
-    private final List<AutoCloseable> open = new ArrayList<>();
+    private final List<AutoCloseable> resources = new ArrayList<>();
 
     @AfterEach
-    void end() throws Exception {
+    void close() throws Exception {
         callers.shutdownNow();
-        for (int i = open.size() - 1; i >= 0; i--) {
-            open.get(i).close();
+        for (int i = resources.size() - 1; i >= 0; i--) {
+            resources.get(i).close();
         }
         instances.forEach(HttpInstance::close);
     }
@@ -73,12 +73,12 @@ class DeadInstancesTest {
     @ParameterizedTest(name = "{0} of 10, {1}")
     @CsvSource({"1, GET", "5, GET", "9, GET", "1, POST", "5, POST", "9, POST"})
     @Tag("F55")
-    void noCallFails(int dead, String method) throws Exception {
-        OkHttpClient http = client(listed(), "least-request");
+    void noCallFails(int deadCount, String method) throws Exception {
+        OkHttpClient http = client(staticUrl(), "least-request");
 
-        kill(dead);
+        kill(deadCount);
 
-        assertThat(failures(callers(http, method, CALLS))).isEmpty();
+        assertThat(failures(startCalls(http, method, CALLS))).isEmpty();
     }
 
     static List<String> strategies() {
@@ -89,24 +89,24 @@ class DeadInstancesTest {
     @MethodSource("strategies")
     @Tag("F55")
     void noCallFailsWithAnyStrategy(String strategy) throws Exception {
-        OkHttpClient http = client(listed(), strategy);
+        OkHttpClient http = client(staticUrl(), strategy);
 
         kill(INSTANCES - 1);
 
-        assertThat(failures(callers(http, "POST", CALLS))).isEmpty();
+        assertThat(failures(startCalls(http, "POST", CALLS))).isEmpty();
     }
 
     @Test
     @EnabledOnOs(OS.LINUX) // Linux ignores connection attempts if the backlog is full.
     @Tag("F55")
     void noCallFailsIfHostsAreUnreachable() throws Exception {
-        String sockets = silentHost() + "," + silentHost() + ","
+        String sockets = unresponsiveHost() + "," + unresponsiveHost() + ","
                 + instances.get(0).instance().build().authority();
         OkHttpClient http = client("static:orders=" + sockets, 3, "round-robin");
 
-        assertThat(failures(callers(http, "POST", CALLERS))).isEmpty();
+        assertThat(failures(startCalls(http, "POST", CALLERS))).isEmpty();
 
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(
                                 rollcall().service("orders").explain().toString())
                         .containsPattern("can be reached +3 → 1 .*not reachable \\(no connection could be made\\)"));
@@ -118,7 +118,7 @@ class DeadInstancesTest {
         AtomicReference<String> address = new AtomicReference<>("127.0.0.2"); // Nothing listens at this address.
         Dns dns = host -> List.of(InetAddress.getByName(address.get()));
 
-        assertThatItReturns("o-0", new OkHttpClient.Builder().dns(dns).build(), () -> address.set("127.0.0.1"));
+        assertRecovers("o-0", new OkHttpClient.Builder().dns(dns).build(), () -> address.set("127.0.0.1"));
     }
 
     @Test
@@ -126,46 +126,47 @@ class DeadInstancesTest {
     void restoresInstanceDespiteSocksProxy() {
         AtomicReference<String> address = new AtomicReference<>("127.0.0.2");
         Dns dns = host -> List.of(InetAddress.getByName(address.get()));
-        ProxySelector usual = ProxySelector.getDefault();
+        ProxySelector defaultSelector = ProxySelector.getDefault();
         ProxySelector.setDefault(
-                new DeadSocksProxy(instances.get(0).instance().build().port(), usual));
+                new DeadSocksProxy(instances.get(0).instance().build().port(), defaultSelector));
         try {
-            assertThatItReturns("o-0", new OkHttpClient.Builder().dns(dns).build(), () -> address.set("127.0.0.1"));
+            assertRecovers("o-0", new OkHttpClient.Builder().dns(dns).build(), () -> address.set("127.0.0.1"));
         } finally {
-            ProxySelector.setDefault(usual);
+            ProxySelector.setDefault(defaultSelector);
         }
     }
 
-    private void assertThatItReturns(String id, OkHttpClient base, Runnable recovery) {
+    private void assertRecovers(String id, OkHttpClient base, Runnable recovery) {
         String sockets = "node.example:" + instances.get(0).instance().build().port() + ","
                 + instances.get(1).instance().build().authority();
         client("static:orders=" + sockets, 2, "round-robin");
         OkHttpClient http = rollcall().httpClient(base);
-        await().atMost(SOON).untilAsserted(() -> {
+        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
             assertThat(List.of(call(http, "GET"), call(http, "GET"))).containsOnly("o-1");
             assertThat(rollcall().service("orders").explain().toString()).contains("not reachable");
         });
 
         recovery.run();
 
-        await().atMost(SOON).untilAsserted(() -> assertThat(call(http, "GET")).isEqualTo(id));
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(call(http, "GET")).isEqualTo(id));
     }
 
     /** Selects a proxy that refuses connections, for sockets to one port of any host. */
     private static final class DeadSocksProxy extends ProxySelector {
         private final int port;
-        private final ProxySelector usual;
+        private final ProxySelector defaultSelector;
 
-        DeadSocksProxy(int port, ProxySelector usual) {
+        DeadSocksProxy(int port, ProxySelector defaultSelector) {
             this.port = port;
-            this.usual = usual;
+            this.defaultSelector = defaultSelector;
         }
 
         @Override
         public List<Proxy> select(URI uri) {
             return uri.getScheme().equals("socket") && uri.toString().endsWith(":" + port)
                     ? List.of(new Proxy(Proxy.Type.SOCKS, new InetSocketAddress("127.0.0.2", port)))
-                    : usual.select(uri);
+                    : defaultSelector.select(uri);
         }
 
         @Override
@@ -173,13 +174,13 @@ class DeadInstancesTest {
     }
 
     /** Returns the address of a socket that does not respond to connection attempts. */
-    private String silentHost() throws IOException {
+    private String unresponsiveHost() throws IOException {
         ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        open.add(server);
+        resources.add(server);
         boolean accepted = true;
         while (accepted) {
             Socket client = new Socket();
-            open.add(client);
+            resources.add(client);
             try {
                 client.connect(server.getLocalSocketAddress(), 100);
             } catch (SocketTimeoutException e) {
@@ -190,29 +191,33 @@ class DeadInstancesTest {
     }
 
     static Stream<Arguments> loads() {
-        Stream<Arguments> many = strategies().stream()
-                .flatMap(strategy -> Stream.of(1, 5, 9).map(dead -> Arguments.of("static", strategy, dead, 2_000)));
-        Stream<Arguments> few = Stream.of("static", "leases")
+        Stream<Arguments> highLoads = strategies().stream()
+                .flatMap(strategy ->
+                        Stream.of(1, 5, 9).map(deadCount -> Arguments.of("static", strategy, deadCount, 2_000)));
+        Stream<Arguments> lowLoads = Stream.of("static", "leases")
                 .flatMap(registry -> IntStream.range(1, INSTANCES)
-                        .mapToObj(dead -> Arguments.of(registry, "least-request", dead, 200)));
-        return Stream.concat(many, few);
+                        .mapToObj(deadCount -> Arguments.of(registry, "least-request", deadCount, 200)));
+        return Stream.concat(highLoads, lowLoads);
     }
 
     @Tag("slow")
     @ParameterizedTest(name = "{0}, {1}, {2} of 10, {3} calls/s")
     @MethodSource("loads")
     @Tag("F55")
-    void noCallFailsUnderLoad(String registry, String strategy, int dead, int perSecond) throws Exception {
-        OkHttpClient http = client(registry.equals("leases") ? leased() : listed(), strategy);
+    void noCallFailsUnderLoad(String registry, String strategy, int deadCount, int perSecond) throws Exception {
+        OkHttpClient http = client(registry.equals("leases") ? startRegistry() : staticUrl(), strategy);
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        open.add(timer::shutdownNow);
+        resources.add(timer::shutdownNow);
         List<Future<String>> calls = new ArrayList<>();
-        int each = (int) (perSecond * TICK.toMillis() / 1_000);
+        int callsPerTick = (int) (perSecond * TICK_INTERVAL.toMillis() / 1_000);
 
-        Future<?> calling = timer.scheduleAtFixedRate(
-                () -> calls.addAll(callers(http, "GET", each)), 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
-        timer.schedule(() -> kill(dead), 500, TimeUnit.MILLISECONDS).get();
-        timer.schedule(() -> calling.cancel(false), 1_000, TimeUnit.MILLISECONDS)
+        Future<?> loadTask = timer.scheduleAtFixedRate(
+                () -> calls.addAll(startCalls(http, "GET", callsPerTick)),
+                0,
+                TICK_INTERVAL.toMillis(),
+                TimeUnit.MILLISECONDS);
+        timer.schedule(() -> kill(deadCount), 500, TimeUnit.MILLISECONDS).get();
+        timer.schedule(() -> loadTask.cancel(false), 1_000, TimeUnit.MILLISECONDS)
                 .get();
 
         assertThat(failures(calls)).isEmpty();
@@ -220,7 +225,7 @@ class DeadInstancesTest {
     }
 
     /** Returns a {@code static:} URL that lists all instances. */
-    private String listed() {
+    private String staticUrl() {
         return instances.stream()
                 .map(instance -> instance.instance().build())
                 .map(ServiceInstance::authority)
@@ -228,11 +233,11 @@ class DeadInstancesTest {
     }
 
     /** Returns the URL of a registry that lists all instances until their leases expire. */
-    private String leased() {
+    private String startRegistry() {
         MockRegistry registry = MockRegistry.builder().refreshCallers(false).start();
-        open.add(registry);
-        for (HttpInstance one : instances) {
-            ServiceInstance instance = one.instance().build();
+        resources.add(registry);
+        for (HttpInstance server : instances) {
+            ServiceInstance instance = server.instance().build();
             registry.register(RegistrationRequest.of("orders", instance.host(), instance.port())
                     .id(instance.id())
                     .build());
@@ -249,21 +254,21 @@ class DeadInstancesTest {
                 .registry(registry)
                 .service("orders", policy -> policy.strategy(strategy))
                 .build();
-        open.add(rollcall);
-        rollcall.service("orders").awaitInstances(size, SOON);
+        resources.add(rollcall);
+        rollcall.service("orders").awaitInstances(size, AWAIT_TIMEOUT);
         return rollcall.httpClient();
     }
 
     /** Returns the caller's Rollcall, which is the last resource that was opened. */
     private Rollcall rollcall() {
-        return (Rollcall) open.get(open.size() - 1);
+        return (Rollcall) resources.get(resources.size() - 1);
     }
 
     private void kill(int count) {
         instances.subList(0, count).forEach(HttpInstance::close);
     }
 
-    private List<Future<String>> callers(OkHttpClient http, String method, int calls) {
+    private List<Future<String>> startCalls(OkHttpClient http, String method, int calls) {
         return Stream.generate(() -> callers.submit(() -> call(http, method)))
                 .limit(calls)
                 .toList();
@@ -273,7 +278,7 @@ class DeadInstancesTest {
     private static List<String> failures(List<Future<String>> calls) throws Exception {
         List<String> failures = new ArrayList<>();
         for (Future<String> call : calls) {
-            String result = call.get(SOON.toSeconds(), TimeUnit.SECONDS);
+            String result = call.get(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             if (!result.startsWith("o-")) {
                 failures.add(result);
             }

@@ -151,7 +151,7 @@ class JobIsolationTest {
                 STUCK_SERVICES.forEach(service -> rollcall.service(service).instances());
                 blocksRequests = true;
             }
-            case EJECTIONS -> fillExecutor(rollcall.threads::compile);
+            case EJECTIONS -> fillExecutor(rollcall.threads::submitCompilation);
             case LISTENERS -> fillExecutor(rollcall.threads.callbacks());
             case HEALTH_CHECKS -> fillExecutor(rollcall.threads.health());
             case PROBES -> fillExecutor(this::runProbe);
@@ -215,7 +215,7 @@ class JobIsolationTest {
     }
 
     private void runProbe(Runnable task) {
-        rollcall.threads.probe(() -> {
+        rollcall.threads.submitProbe(() -> {
             task.run();
             return true;
         });

@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -28,36 +29,35 @@ import org.junit.jupiter.api.Test;
 
 /** Injects network faults between the SDK and a real registry. Each test asserts what callers see. */
 class NetworkFaultsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration TTL = Duration.ofMillis(1_500);
 
-    private final List<AutoCloseable> open = new ArrayList<>();
-    private final MockRegistry registry = opened(MockRegistry.builder()
+    private final List<AutoCloseable> resources = new ArrayList<>();
+    private final MockRegistry registry = closeLater(MockRegistry.builder()
             .ttl(TTL)
             .heartbeat(Duration.ofMillis(500))
             .sweepInterval(Duration.ofMillis(100))
             .start());
 
     @AfterEach
-    void end() throws Exception {
-        for (int i = open.size() - 1; i >= 0; i--) {
-            open.get(i).close();
+    void close() throws Exception {
+        for (int i = resources.size() - 1; i >= 0; i--) {
+            resources.get(i).close();
         }
     }
 
     @Test
     @Tag("F19")
-    void anEndpointThatNeverRespondsIsSkipped() throws IOException {
-        TcpProxy silent = opened(TcpProxy.to(registry.uri()));
-        silent.stall();
-        Rollcall rollcall = opened(Rollcall.builder()
-                .registry(silent.uri().toString(), registry.uri().toString())
+    void skipsUnresponsiveEndpoint() throws IOException {
+        TcpProxy stalledProxy = closeLater(TcpProxy.to(registry.uri()));
+        stalledProxy.stall();
+        Rollcall rollcall = closeLater(Rollcall.builder()
+                .registry(stalledProxy.uri().toString(), registry.uri().toString())
                 .registryTimeout(Duration.ofMillis(200))
                 .build());
-        HttpInstance server = opened(HttpInstance.start("user-service", "u-1"));
+        HttpInstance server = closeLater(HttpInstance.start("user-service", "u-1"));
 
-        rollcall.register(server.instance().build()).awaitUp(SOON);
-        rollcall.service("user-service").awaitInstances(1, SOON);
+        rollcall.register(server.instance().build()).awaitUp(AWAIT_TIMEOUT);
+        rollcall.service("user-service").awaitInstances(1, AWAIT_TIMEOUT);
 
         assertThat(failures(rollcall.httpClient(), 20)).isZero();
     }
@@ -65,9 +65,9 @@ class NetworkFaultsTest {
     @Test
     @Tag("F21")
     void resolvesLocalAddressWhileRegistryRequestsHang() {
-        TcpProxy silent = opened(TcpProxy.to(registry.uri()));
-        silent.stall();
-        Rollcall rollcall = opened(Rollcall.connect(silent.uri()));
+        TcpProxy stalledProxy = closeLater(TcpProxy.to(registry.uri()));
+        stalledProxy.stall();
+        Rollcall rollcall = closeLater(Rollcall.connect(stalledProxy.uri()));
         List.of("u-1", "u-2", "u-3").forEach(id -> rollcall.register(instance(id)));
 
         Registration orders =
@@ -78,32 +78,32 @@ class NetworkFaultsTest {
 
     @Test
     @Tag("F26")
-    void aHalfOpenWatchIsReplaced() {
+    void replacesHalfOpenWatch() {
         ShiftedTime time = new ShiftedTime();
-        TcpProxy link = opened(TcpProxy.to(registry.uri()));
-        Rollcall provider = opened(Rollcall.connect(registry.uri()));
+        TcpProxy link = closeLater(TcpProxy.to(registry.uri()));
+        Rollcall provider = closeLater(Rollcall.connect(registry.uri()));
         Registration first = provider.register(instance("u-1"));
-        first.awaitUp(SOON);
-        DiscoveredService service = opened(Rollcall.builder()
+        first.awaitUp(AWAIT_TIMEOUT);
+        DiscoveredService service = closeLater(Rollcall.builder()
                         .registry(link.uri().toString())
                         .registryTimeout(Duration.ofMillis(500))
                         .clock(time)
                         .build())
                 .service("user-service");
-        service.awaitInstances(1, SOON);
+        service.awaitInstances(1, AWAIT_TIMEOUT);
         // The response to the first fetch may arrive after the first push. That response stays active until the next
         // change.
         first.update(instance -> instance.weight(7));
-        await().atMost(SOON).until(() -> service.snapshot().source() == Source.PUSH);
+        await().atMost(AWAIT_TIMEOUT).until(() -> service.snapshot().source() == Source.PUSH);
 
         link.stallOpenConnections();
-        provider.register(instance("u-2")).awaitUp(SOON);
+        provider.register(instance("u-2")).awaitUp(AWAIT_TIMEOUT);
         assertThat(service.instances()).hasSize(1);
-        time.move(Duration.ofSeconds(46));
+        time.advance(Duration.ofSeconds(46));
 
-        service.awaitInstances(2, SOON);
-        provider.register(instance("u-3")).awaitUp(SOON);
-        await().atMost(SOON)
+        service.awaitInstances(2, AWAIT_TIMEOUT);
+        provider.register(instance("u-3")).awaitUp(AWAIT_TIMEOUT);
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         service.instances().size() == 3 && service.snapshot().source() == Source.PUSH);
     }
@@ -111,70 +111,70 @@ class NetworkFaultsTest {
     @Test
     @Tag("F10")
     void brokenConnectionsLoseNoRegistration() throws IOException {
-        TcpProxy link = opened(TcpProxy.to(registry.uri()));
-        Rollcall rollcall = opened(Rollcall.connect(link.uri()));
-        HttpInstance server = opened(HttpInstance.start("user-service", "u-1"));
-        rollcall.register(server.instance().build()).awaitUp(SOON);
-        rollcall.service("user-service").awaitInstances(1, SOON);
+        TcpProxy link = closeLater(TcpProxy.to(registry.uri()));
+        Rollcall rollcall = closeLater(Rollcall.connect(link.uri()));
+        HttpInstance server = closeLater(HttpInstance.start("user-service", "u-1"));
+        rollcall.register(server.instance().build()).awaitUp(AWAIT_TIMEOUT);
+        rollcall.service("user-service").awaitInstances(1, AWAIT_TIMEOUT);
 
         Set<Integer> sizes = new ConcurrentSkipListSet<>();
-        int failed = 0;
+        int failedCalls = 0;
         for (int i = 0; i < 20; i++) {
             link.cut();
-            failed += failures(rollcall.httpClient(), 10);
+            failedCalls += failures(rollcall.httpClient(), 10);
             sizes.add(registry.instances("user-service").size());
             sizes.add(rollcall.service("user-service").instances().size());
         }
 
-        assertThat(failed).isZero();
+        assertThat(failedCalls).isZero();
         assertThat(sizes).containsExactly(1);
     }
 
     @Test
     @Tag("F08")
     void registersAgainAfterNetworkPartition() {
-        TcpProxy link = opened(TcpProxy.to(registry.uri()));
-        Rollcall provider = opened(Rollcall.builder()
+        TcpProxy link = closeLater(TcpProxy.to(registry.uri()));
+        Rollcall provider = closeLater(Rollcall.builder()
                 .registry(link.uri().toString())
                 .registryTimeout(Duration.ofMillis(300))
                 .build());
         Registration registration = provider.register(instance("u-1"));
-        registration.awaitUp(SOON);
-        AtomicInteger appeared = new AtomicInteger();
-        DiscoveredService service = opened(Rollcall.connect(registry.uri())).service("user-service");
-        service.awaitInstances(1, SOON);
-        service.onChange(change -> appeared.addAndGet(change.added().size()));
+        registration.awaitUp(AWAIT_TIMEOUT);
+        AtomicInteger additions = new AtomicInteger();
+        DiscoveredService service = closeLater(Rollcall.connect(registry.uri())).service("user-service");
+        service.awaitInstances(1, AWAIT_TIMEOUT);
+        service.onChange(change -> additions.addAndGet(change.added().size()));
 
         link.stall();
-        await().atMost(SOON).until(() -> service.instances().isEmpty());
+        await().atMost(AWAIT_TIMEOUT).until(() -> service.instances().isEmpty());
         assertThat(registry.instances("user-service")).isEmpty();
         assertThat(registration.state()).isEqualTo(Registration.State.LOST);
         link.heal();
 
-        service.awaitInstances(1, SOON);
-        registration.awaitUp(SOON);
-        assertThat(appeared).hasValue(1);
+        service.awaitInstances(1, AWAIT_TIMEOUT);
+        registration.awaitUp(AWAIT_TIMEOUT);
+        assertThat(additions).hasValue(1);
         assertThat(ids()).containsExactly("u-1");
     }
 
     @Test
     @Tag("F01")
     void delayedDeregistrationDoesNotRemoveReplacement() {
-        TcpProxy link = opened(TcpProxy.to(registry.uri()));
-        Rollcall old = opened(Rollcall.builder()
+        TcpProxy link = closeLater(TcpProxy.to(registry.uri()));
+        Rollcall oldClient = closeLater(Rollcall.builder()
                 .registry(link.uri().toString())
                 .registryTimeout(Duration.ofMillis(300))
                 .drainDelay(Duration.ZERO)
                 .build());
-        Registration before = old.register(instance("u-1"));
-        before.awaitUp(SOON);
+        Registration oldRegistration = oldClient.register(instance("u-1"));
+        oldRegistration.awaitUp(AWAIT_TIMEOUT);
         link.stall();
-        Thread closing = new Thread(before::close);
-        closing.start();
+        Thread closeThread = new Thread(oldRegistration::close);
+        closeThread.start();
 
-        opened(Rollcall.connect(registry.uri())).register(instance("u-1")).awaitUp(SOON);
+        closeLater(Rollcall.connect(registry.uri())).register(instance("u-1")).awaitUp(AWAIT_TIMEOUT);
         link.heal();
-        await().atMost(SOON).until(() -> !closing.isAlive());
+        await().atMost(AWAIT_TIMEOUT).until(() -> !closeThread.isAlive());
 
         assertThat(ids()).containsExactly("u-1");
     }
@@ -205,27 +205,27 @@ class NetworkFaultsTest {
                 .build();
     }
 
-    private <T extends AutoCloseable> T opened(T closeable) {
-        open.add(closeable);
+    private <T extends AutoCloseable> T closeLater(T closeable) {
+        resources.add(closeable);
         return closeable;
     }
 
     /** The system time plus an offset. */
     private static final class ShiftedTime implements TimeSource {
-        private volatile long moved;
+        private volatile long offsetNanos;
 
-        void move(Duration by) {
-            moved += by.toNanos();
+        void advance(Duration duration) {
+            offsetNanos += duration.toNanos();
         }
 
         @Override
         public long nanoTime() {
-            return TimeSource.system().nanoTime() + moved;
+            return TimeSource.system().nanoTime() + offsetNanos;
         }
 
         @Override
         public long currentTimeMillis() {
-            return TimeSource.system().currentTimeMillis() + moved / 1_000_000;
+            return TimeSource.system().currentTimeMillis() + offsetNanos / 1_000_000;
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.time.Duration.ofMillis;
-import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -26,7 +26,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -39,30 +38,30 @@ import org.junit.jupiter.api.Test;
 
 /** Tests health checks and probes as an orchestrator and a registry see them, with real sockets and threads. */
 class ProbesTest {
-    private static final Duration SOON = ofSeconds(60);
 
     private final MockRegistry registry = MockRegistry.start();
     private final HttpClient http = HttpClient.newHttpClient();
     private volatile Result db = Result.up();
-    private final List<AutoCloseable> open = new ArrayList<>(List.of(registry));
+    private final List<AutoCloseable> resources = new ArrayList<>(List.of(registry));
     private final Rollcall rollcall = rollcall(builder -> builder.healthCheck("db", () -> db));
 
-    private Rollcall rollcall(UnaryOperator<RollcallBuilder> more) {
-        Rollcall made = more.apply(Rollcall.builder()
+    private Rollcall rollcall(UnaryOperator<RollcallBuilder> customizer) {
+        Rollcall client = customizer
+                .apply(Rollcall.builder()
                         .registry(registry.uri().toString())
                         .drainDelay(ofMillis(100))
                         .healthCheckInterval(ofMillis(20))
                         .healthCheckThresholds(1, 1)
                         .probes(0))
                 .build();
-        open.add(made);
-        return made;
+        resources.add(client);
+        return client;
     }
 
     @AfterEach
-    void end() throws Exception {
-        for (int i = open.size() - 1; i >= 0; i--) {
-            open.get(i).close();
+    void close() throws Exception {
+        for (int i = resources.size() - 1; i >= 0; i--) {
+            resources.get(i).close();
         }
     }
 
@@ -70,20 +69,20 @@ class ProbesTest {
     void isReadyOnlyWhileRegisteredAndHealthyAndReportsReason() {
         assertThat(get("/healthz/ready"))
                 .isEqualTo("503 {\"ready\":false,\"registrations\":0," + "\"reason\":\"nothing is registered\"}");
-        rollcall.register(orders()).awaitUp(SOON);
+        rollcall.register(orders()).awaitUp(AWAIT_TIMEOUT);
         assertThat(get("/healthz/ready")).isEqualTo("200 {\"ready\":true,\"registrations\":1}");
 
         db = Result.down("refused");
 
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(get("/healthz/ready"))
                                 .isEqualTo(
                                         "503 {\"ready\":false,\"registrations\":1,\"notReady\":[{\"service\":\"orders\","
                                                 + "\"id\":\"o-1\",\"state\":\"REGISTERED\",\"status\":\"DOWN\",\"reason\":\"db: refused\"}]}"));
-        assertThat(registered().status()).isEqualTo(RegisteredStatus.DOWN);
+        assertThat(registeredInstance().status()).isEqualTo(RegisteredStatus.DOWN);
         db = Result.up();
-        await().atMost(SOON).until(() -> get("/healthz/ready").startsWith("200"));
+        await().atMost(AWAIT_TIMEOUT).until(() -> get("/healthz/ready").startsWith("200"));
     }
 
     @Test
@@ -91,7 +90,7 @@ class ProbesTest {
         registry.stop();
         rollcall.register(orders());
         db = Result.down("refused");
-        await().atMost(SOON).until(() -> get("/healthz/ready").contains("failed"));
+        await().atMost(AWAIT_TIMEOUT).until(() -> get("/healthz/ready").contains("failed"));
 
         assertThat(get("/healthz/live")).isEqualTo("200 {\"live\":true}");
     }
@@ -99,11 +98,11 @@ class ProbesTest {
     @Test
     void drainRespondsWhenTheRegistryHasAcknowledgedAndTheDelayHasPassed() {
         Registration registration = rollcall.register(orders());
-        registration.awaitUp(SOON);
+        registration.awaitUp(AWAIT_TIMEOUT);
 
         assertThat(request("POST", "/drain")).isEqualTo("200 {\"drained\":true}");
 
-        assertThat(registered().status()).isEqualTo(RegisteredStatus.DRAINING);
+        assertThat(registeredInstance().status()).isEqualTo(RegisteredStatus.DRAINING);
         assertThat(registration.state()).isEqualTo(Registration.State.DRAINING);
         assertThat(get("/healthz/ready")).startsWith("503").contains("DRAINING");
         assertThat(get("/healthz/live")).startsWith("200");
@@ -111,25 +110,27 @@ class ProbesTest {
 
     @Test
     void allowsDrainOnlyFromLocalhostAndNotFromBrowsers() {
-        rollcall.register(orders()).awaitUp(SOON);
+        rollcall.register(orders()).awaitUp(AWAIT_TIMEOUT);
 
         assertThat(get("/drain")).startsWith("405");
         assertThat(send(HttpRequest.newBuilder(uri(rollcall, "/drain"))
                         .header("Origin", "http://evil.example")
                         .POST(BodyPublishers.noBody())))
                 .startsWith("403");
-        assertThat(registered().status()).isEqualTo(RegisteredStatus.UP);
+        assertThat(registeredInstance().status()).isEqualTo(RegisteredStatus.UP);
     }
 
     @Test
     void rejectsDrainFromRemoteAddress() throws IOException {
-        InetAddress own = ownAddress();
-        Rollcall exposed = rollcall(builder -> builder.probes(new InetSocketAddress(own, 0)));
+        InetAddress localAddress = nonLoopbackAddress();
+        Rollcall exposedClient = rollcall(builder -> builder.probes(new InetSocketAddress(localAddress, 0)));
 
-        String response = send(HttpRequest.newBuilder(uri(exposed, "/drain")).POST(BodyPublishers.noBody()));
+        String response =
+                send(HttpRequest.newBuilder(uri(exposedClient, "/drain")).POST(BodyPublishers.noBody()));
 
         assertThat(response).startsWith("403");
-        assertThat(send(HttpRequest.newBuilder(uri(exposed, "/healthz/live")))).startsWith("200");
+        assertThat(send(HttpRequest.newBuilder(uri(exposedClient, "/healthz/live"))))
+                .startsWith("200");
     }
 
     @Test
@@ -145,11 +146,11 @@ class ProbesTest {
 
     @Test
     void slowClientsDoNotBlockTheProbes() throws IOException {
-        InetSocketAddress at = Objects.requireNonNull(rollcall.probeAddress());
+        InetSocketAddress address = Objects.requireNonNull(rollcall.probeAddress());
         for (int i = 0; i < 2; i++) {
-            Socket slow = new Socket(at.getAddress(), at.getPort());
-            open.add(slow);
-            slow.getOutputStream().write("GET /healthz".getBytes(StandardCharsets.UTF_8));
+            Socket socket = new Socket(address.getAddress(), address.getPort());
+            resources.add(socket);
+            socket.getOutputStream().write("GET /healthz".getBytes(StandardCharsets.UTF_8));
         }
 
         assertThat(get("/healthz/live")).startsWith("200");
@@ -157,38 +158,39 @@ class ProbesTest {
 
     @Test
     void hungCheckIsDownAndDelaysNeitherHeartbeatNorClose() {
-        CountDownLatch never = new CountDownLatch(1);
-        Rollcall hung = rollcall(builder -> builder.healthCheckTimeout(ofMillis(50))
+        CountDownLatch blocker = new CountDownLatch(1);
+        Rollcall client = rollcall(builder -> builder.healthCheckTimeout(ofMillis(50))
                 .heartbeatInterval(ofMillis(100))
-                .healthCheck("db", HealthCheck.isTrue(() -> never.await(1, TimeUnit.DAYS))));
-        hung.register(orders());
+                .healthCheck("db", HealthCheck.isTrue(() -> blocker.await(1, TimeUnit.DAYS))));
+        client.register(orders());
 
-        await().atMost(SOON)
-                .until(() ->
-                        !registry.instances("orders").isEmpty() && registered().status() == RegisteredStatus.DOWN);
-        assertThat(hung.registrations()).singleElement().satisfies(one -> {
-            assertThat(one.state()).isEqualTo(Registration.State.REGISTERED);
-            assertThat(one.isUp()).isFalse();
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> !registry.instances("orders").isEmpty()
+                        && registeredInstance().status() == RegisteredStatus.DOWN);
+        assertThat(client.registrations()).singleElement().satisfies(registration -> {
+            assertThat(registration.state()).isEqualTo(Registration.State.REGISTERED);
+            assertThat(registration.isUp()).isFalse();
         });
-        hung.close();
+        client.close();
 
         assertThat(registry.instances("orders")).isEmpty();
     }
 
     @Test
     void stopsProbesOnCloseAndReportsPortInUse() {
-        InetSocketAddress at = Objects.requireNonNull(rollcall.probeAddress());
-        assertThatThrownBy(() -> rollcall(builder -> builder.probes(at.getPort())))
+        InetSocketAddress address = Objects.requireNonNull(rollcall.probeAddress());
+        assertThatThrownBy(() -> rollcall(builder -> builder.probes(address.getPort())))
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageContaining("probes: cannot listen on")
                 .hasMessageContaining("Next: ");
 
         rollcall.close();
 
-        assertThatThrownBy(() -> new Socket(at.getAddress(), at.getPort())).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> new Socket(address.getAddress(), address.getPort()))
+                .isInstanceOf(IOException.class);
     }
 
-    private static InetAddress ownAddress() throws IOException {
+    private static InetAddress nonLoopbackAddress() throws IOException {
         return NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)
                 .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
@@ -204,14 +206,14 @@ class ProbesTest {
                 .build();
     }
 
-    private RegisteredInstance registered() {
+    private RegisteredInstance registeredInstance() {
         return registry.instances("orders").get(0);
     }
 
-    private static URI uri(Rollcall of, String path) {
-        InetSocketAddress at = Objects.requireNonNull(of.probeAddress());
-        String host = at.getAddress().getHostAddress();
-        return URI.create("http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + at.getPort() + path);
+    private static URI uri(Rollcall client, String path) {
+        InetSocketAddress address = Objects.requireNonNull(client.probeAddress());
+        String host = address.getAddress().getHostAddress();
+        return URI.create("http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort() + path);
     }
 
     private String get(String path) {
@@ -224,7 +226,8 @@ class ProbesTest {
 
     private String send(HttpRequest.Builder request) {
         try {
-            HttpResponse<String> response = http.send(request.timeout(SOON).build(), BodyHandlers.ofString());
+            HttpResponse<String> response =
+                    http.send(request.timeout(AWAIT_TIMEOUT).build(), BodyHandlers.ofString());
             return response.statusCode() + " " + response.body();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

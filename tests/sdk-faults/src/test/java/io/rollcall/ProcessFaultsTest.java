@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,9 +36,8 @@ import org.junit.jupiter.api.condition.OS;
 /** What callers see when whole processes exit, hang or resume. */
 @DisabledOnOs(OS.WINDOWS)
 class ProcessFaultsTest {
-    private static final Duration SOON = ofSeconds(60);
     private static final Duration TTL = ofSeconds(2);
-    private static final Duration SWEEP = ofMillis(200);
+    private static final Duration SWEEP_INTERVAL = ofMillis(200);
     private static final Request ORDERS =
             new Request.Builder().url("http://orders/").build();
 
@@ -48,16 +48,16 @@ class ProcessFaultsTest {
             .clock(clock)
             .ttl(TTL)
             .heartbeat(ofMillis(500))
-            .sweepInterval(SWEEP)
+            .sweepInterval(SWEEP_INTERVAL)
             .start();
     private final String url = registry.uri().toString();
-    private final List<AutoCloseable> open = new ArrayList<>(List.of(registry));
+    private final List<AutoCloseable> resources = new ArrayList<>(List.of(registry));
     private final TimeSource time = TimeSource.system();
 
     @AfterEach
-    void end() throws Exception {
-        for (int i = open.size() - 1; i >= 0; i--) {
-            open.get(i).close();
+    void close() throws Exception {
+        for (int i = resources.size() - 1; i >= 0; i--) {
+            resources.get(i).close();
         }
     }
 
@@ -67,22 +67,22 @@ class ProcessFaultsTest {
         DiscoveredService orders = caller().service("orders");
         List<String> views = new CopyOnWriteArrayList<>();
         orders.onChange(change -> views.add(statuses(change.after().instances())));
-        ChildProcess child = child("o-1");
-        orders.awaitInstances(1, SOON);
+        ChildProcess child = startChild("o-1");
+        orders.awaitInstances(1, AWAIT_TIMEOUT);
 
         child.terminate();
         int code = child.awaitExit();
 
         assertThat(code).isEqualTo(143);
         assertThat(registry.instances("orders")).isEmpty();
-        await().atMost(SOON).untilAsserted(() -> assertThat(views).endsWith("[DRAINING]", "[]"));
+        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(views).endsWith("[DRAINING]", "[]"));
         assertThat(views).containsExactly("[UP]", "[DRAINING]", "[]");
     }
 
     @Test
     @Tag("F07")
     void finishesCloseIfTerminatedWhileClosing() {
-        ChildProcess child = opened(ChildProcess.start(ChildInstance.class, url, "orders", "o-1", "close"));
+        ChildProcess child = closeLater(ChildProcess.start(ChildInstance.class, url, "orders", "o-1", "close"));
         child.awaitLine("state DRAINING");
 
         child.terminate();
@@ -95,7 +95,7 @@ class ProcessFaultsTest {
     @Test
     @Tag("F07")
     void exitingProcessDeregistersFirst() {
-        ChildProcess child = opened(ChildProcess.start(ChildInstance.class, url, "orders", "o-1", "exit"));
+        ChildProcess child = closeLater(ChildProcess.start(ChildInstance.class, url, "orders", "o-1", "exit"));
 
         assertThat(child.awaitExit()).isEqualTo(3);
 
@@ -106,14 +106,16 @@ class ProcessFaultsTest {
     @Test
     void exitFromWithinAListenerDoesNotHang() {
         ChildProcess child =
-                opened(ChildProcess.start(ChildInstance.class, url, "orders", "o-1", "exit-when-superseded"));
+                closeLater(ChildProcess.start(ChildInstance.class, url, "orders", "o-1", "exit-when-superseded"));
         child.awaitReady();
-        long begun = time.nanoTime();
+        long startNanos = time.nanoTime();
 
-        caller().register(instance("o-1")).awaitUp(SOON);
+        caller().register(instance("o-1")).awaitUp(AWAIT_TIMEOUT);
 
         assertThat(child.awaitExit()).isEqualTo(4);
-        assertThat(since(begun)).as("a close() that hangs ends after 23 s").isLessThan(ofSeconds(20));
+        assertThat(elapsedSince(startNanos))
+                .as("a close() that hangs ends after 23 s")
+                .isLessThan(ofSeconds(20));
         assertThat(registry.instances("orders")).hasSize(1);
     }
 
@@ -121,18 +123,18 @@ class ProcessFaultsTest {
     @Tag("F15")
     void killedProcessIsGoneWithinItsLease() {
         Rollcall caller = caller();
-        ChildProcess child = childBesideAnother(caller);
+        ChildProcess child = startChildAndLocalInstance(caller);
         DiscoveredService orders = caller.service("orders");
 
         child.kill();
         child.awaitExit();
-        awaitLastMomentOfTheLease();
+        advanceToJustBeforeExpiry();
         assertThat(orders.instances()).hasSize(2);
         assertThat(failedCalls(caller)).isZero();
 
-        clock.advance(SWEEP);
+        clock.advance(SWEEP_INTERVAL);
 
-        await().atMost(SOON).until(() -> orders.instances().size() == 1);
+        await().atMost(AWAIT_TIMEOUT).until(() -> orders.instances().size() == 1);
         assertThat(failedCalls(caller)).isZero();
         assertThat(orders.instances()).extracting(ServiceInstance::id).containsExactly("o-2");
     }
@@ -142,17 +144,17 @@ class ProcessFaultsTest {
     @Tag("F15")
     void suspendedProcessExpiresAndRegistersAgainByItself() {
         Rollcall caller = caller();
-        ChildProcess child = childBesideAnother(caller);
+        ChildProcess child = startChildAndLocalInstance(caller);
         DiscoveredService orders = caller.service("orders");
 
         child.suspend();
-        awaitLastMomentOfTheLease();
-        clock.advance(SWEEP);
-        await().atMost(SOON).until(() -> orders.instances().size() == 1);
+        advanceToJustBeforeExpiry();
+        clock.advance(SWEEP_INTERVAL);
+        await().atMost(AWAIT_TIMEOUT).until(() -> orders.instances().size() == 1);
         assertThat(failedCalls(caller)).isZero();
         int heartbeats = heartbeats("o-1");
         child.resume();
-        await().atMost(SOON).until(() -> orders.instances().size() == 2);
+        await().atMost(AWAIT_TIMEOUT).until(() -> orders.instances().size() == 2);
 
         assertThat(heartbeats("o-1") - heartbeats).isLessThanOrEqualTo(1);
         child.awaitLine("state LOST");
@@ -160,20 +162,22 @@ class ProcessFaultsTest {
     }
 
     /** Starts {@code o-1} in a child process and {@code o-2} in this process. */
-    private ChildProcess childBesideAnother(Rollcall caller) {
-        caller.register(opened(HttpInstance.start("orders", "o-2")).instance().build());
-        ChildProcess child = child("o-1");
-        caller.service("orders").awaitInstances(2, SOON);
+    private ChildProcess startChildAndLocalInstance(Rollcall caller) {
+        caller.register(
+                closeLater(HttpInstance.start("orders", "o-2")).instance().build());
+        ChildProcess child = startChild("o-1");
+        caller.service("orders").awaitInstances(2, AWAIT_TIMEOUT);
         return child;
     }
 
     /**
      * Advances the clock to just before the lease of {@code o-1} expires, while {@code o-2} keeps sending heartbeats.
      */
-    private void awaitLastMomentOfTheLease() {
+    private void advanceToJustBeforeExpiry() {
         clock.advance(TTL.minusNanos(1));
-        int before = heartbeats("o-2");
-        await().atMost(SOON).until(() -> heartbeats("o-2") > before + 1); // The first may have been in flight.
+        int previousHeartbeats = heartbeats("o-2");
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> heartbeats("o-2") > previousHeartbeats + 1); // The first may have been in flight.
     }
 
     private int heartbeats(String id) {
@@ -184,14 +188,14 @@ class ProcessFaultsTest {
     @Test
     @Tag("F10")
     void replacedProcessDoesNotAffectItsReplacement() {
-        ChildProcess child = child("o-1");
+        ChildProcess child = startChild("o-1");
         child.suspend();
         Rollcall other = caller();
         Registration replacement = other.register(instance("o-1"));
-        replacement.awaitUp(SOON);
+        replacement.awaitUp(AWAIT_TIMEOUT);
         List<String> views = new CopyOnWriteArrayList<>();
         DiscoveredService orders = other.service("orders");
-        orders.awaitInstances(1, SOON);
+        orders.awaitInstances(1, AWAIT_TIMEOUT);
         orders.onChange(change -> views.add(change.toString()));
 
         child.resume();
@@ -209,18 +213,18 @@ class ProcessFaultsTest {
 
     @Test
     void thousandRegistrationsTakeEightThreadsAndCloseWithinSeconds() {
-        try (MockRegistry roomy = MockRegistry.start();
-                ChildProcess child =
-                        ChildProcess.start(ChildCrowd.class, roomy.uri().toString(), "1000")) {
+        try (MockRegistry longTtlRegistry = MockRegistry.start();
+                ChildProcess child = ChildProcess.start(
+                        ManyInstancesMain.class, longTtlRegistry.uri().toString(), "1000")) {
             String threads = child.awaitLine("threads ");
             assertThat(threads.split(", ")).as(threads).hasSizeLessThanOrEqualTo(8);
 
-            String closed = child.awaitLine("closed ");
+            String closeLine = child.awaitLine("closed ");
 
-            Matcher took = Pattern.compile("closed (\\d+) \\{CLOSED=1000}").matcher(closed);
-            assertThat(took.matches()).as(closed).isTrue();
-            assertThat(Integer.parseInt(took.group(1))).isLessThan(5_000);
-            assertThat(roomy.instances()).isEmpty();
+            Matcher matcher = Pattern.compile("closed (\\d+) \\{CLOSED=1000}").matcher(closeLine);
+            assertThat(matcher.matches()).as(closeLine).isTrue();
+            assertThat(Integer.parseInt(matcher.group(1))).isLessThan(5_000);
+            assertThat(longTtlRegistry.instances()).isEmpty();
             assertThat(child.awaitExit()).isZero();
         }
     }
@@ -237,9 +241,9 @@ class ProcessFaultsTest {
 
     /** Makes 20 calls and returns the number of failures. A call to a suspended process needs a timeout to complete. */
     private static long failedCalls(Rollcall caller) {
-        OkHttpClient patient =
-                caller.httpClient().newBuilder().callTimeout(SOON).build();
-        return IntStream.range(0, 20).filter(i -> !succeeds(patient)).count();
+        OkHttpClient client =
+                caller.httpClient().newBuilder().callTimeout(AWAIT_TIMEOUT).build();
+        return IntStream.range(0, 20).filter(i -> !succeeds(client)).count();
     }
 
     private static boolean succeeds(OkHttpClient client) {
@@ -250,21 +254,22 @@ class ProcessFaultsTest {
         }
     }
 
-    private Duration since(long begin) {
-        return Duration.ofNanos(time.nanoTime() - begin);
+    private Duration elapsedSince(long startNanos) {
+        return Duration.ofNanos(time.nanoTime() - startNanos);
     }
 
-    private ChildProcess child(String id) {
-        return opened(ChildProcess.start(ChildInstance.class, url, "orders", id))
+    private ChildProcess startChild(String id) {
+        return closeLater(ChildProcess.start(ChildInstance.class, url, "orders", id))
                 .awaitReady();
     }
 
     private Rollcall caller() {
-        return opened(Rollcall.builder().registry(url).drainDelay(Duration.ZERO).build());
+        return closeLater(
+                Rollcall.builder().registry(url).drainDelay(Duration.ZERO).build());
     }
 
-    private <T extends AutoCloseable> T opened(T closeable) {
-        open.add(closeable);
+    private <T extends AutoCloseable> T closeLater(T closeable) {
+        resources.add(closeable);
         return closeable;
     }
 }

@@ -35,16 +35,16 @@ import org.jspecify.annotations.Nullable;
 /** Provokes every kind of failure with secrets in use, and prints all output of the SDK. Runs in a separate JVM. */
 final class SecretsDriver {
     static final String SECRET = "s3cr3t-marker";
-    private static final Duration SHORT = Duration.ofMillis(1_000);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(1_000);
     /** The server responds immediately, but this machine may be busy. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(60);
 
     private final Path directory;
     private final WireMockServer server =
             new WireMockServer(WireMockConfiguration.options().dynamicPort());
 
     private final ExecutorService drivers = Executors.newFixedThreadPool(32);
-    private final List<Future<?>> driving = new ArrayList<>();
+    private final List<Future<?>> tasks = new ArrayList<>();
 
     private SecretsDriver(Path directory) {
         this.directory = directory;
@@ -57,8 +57,8 @@ final class SecretsDriver {
             driver.driveEveryResponse();
             driver.driveBadConfiguration();
             driver.driveBadFiles();
-            for (Future<?> drive : driver.driving) {
-                drive.get();
+            for (Future<?> task : driver.tasks) {
+                task.get();
             }
         } finally {
             driver.drivers.shutdownNow();
@@ -89,23 +89,24 @@ final class SecretsDriver {
         drive(builder -> builder.registry("http://" + SECRET + "@127.0.0.1:1"));
     }
 
-    private void drive(UnaryOperator<RollcallBuilder> way) {
-        driving.add(drivers.submit(() -> driveCalls(way)));
+    private void drive(UnaryOperator<RollcallBuilder> customizer) {
+        tasks.add(drivers.submit(() -> driveCalls(customizer)));
     }
 
-    private void driveCalls(UnaryOperator<RollcallBuilder> way) {
-        RollcallBuilder builder = way.apply(Rollcall.builder())
-                .registryTimeout(PATIENCE)
-                .lookupTimeout(PATIENCE)
+    private void driveCalls(UnaryOperator<RollcallBuilder> customizer) {
+        RollcallBuilder builder = customizer
+                .apply(Rollcall.builder())
+                .registryTimeout(REGISTRY_TIMEOUT)
+                .lookupTimeout(REGISTRY_TIMEOUT)
                 .drainDelay(Duration.ZERO)
                 .snapshotDirectory(directory.resolve("snapshots"))
                 .listener(new PrintingListener());
         try (Rollcall rollcall = builder.build()) {
             Registration registration = rollcall.register(
                     ServiceInstance.named("orders").host("10.0.0.1").port(80).build());
-            show(rollcall::services);
-            show(() -> rollcall.service("users").choose());
-            show(() -> registration.awaitUp(SHORT));
+            printFailure(rollcall::services);
+            printFailure(() -> rollcall.service("users").choose());
+            printFailure(() -> registration.awaitUp(SHORT_TIMEOUT));
             print(
                     rollcall,
                     rollcall.registrations(),
@@ -125,13 +126,14 @@ final class SecretsDriver {
                 "http://u:" + SECRET + "/@host",
                 "//u:" + SECRET + "@host",
                 SECRET + "@host")) {
-            show(() -> Rollcall.connect(url));
-            show(() -> Rollcall.builder().registry(url).registryToken(SECRET).build());
+            printFailure(() -> Rollcall.connect(url));
+            printFailure(
+                    () -> Rollcall.builder().registry(url).registryToken(SECRET).build());
         }
-        show(() -> Rollcall.builder().registryBasicAuth(SECRET + ":", SECRET));
+        printFailure(() -> Rollcall.builder().registryBasicAuth(SECRET + ":", SECRET));
         print(
                 Credentials.basic(SECRET, SECRET),
-                BackendContext.of(TimeSource.system(), SHORT).withCredentials(Credentials.token(() -> SECRET)));
+                BackendContext.of(TimeSource.system(), SHORT_TIMEOUT).withCredentials(Credentials.token(() -> SECRET)));
     }
 
     private void driveBadFiles() throws IOException {
@@ -140,17 +142,17 @@ final class SecretsDriver {
             drive(builder -> builder.registry(server.baseUrl()).registryTokenFile(file));
             drive(builder -> builder.registry(server.baseUrl()).registryToken(() -> token));
         }
-        HeldCertificate own = new HeldCertificate.Builder().build();
-        Path chain = Files.writeString(directory.resolve("chain.pem"), own.certificatePem());
+        HeldCertificate certificate = new HeldCertificate.Builder().build();
+        Path chain = Files.writeString(directory.resolve("chain.pem"), certificate.certificatePem());
         for (String form : List.of("CERTIFICATE", "PRIVATE KEY", "RSA PRIVATE KEY", "NOTHING")) {
             String pem = "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(form, "s3cr3tmarker", form);
             Path file = Files.writeString(directory.resolve("bad.pem"), pem);
-            show(() -> Tls.builder().trust(file).build());
-            show(() -> Tls.builder().identity(chain, file).build());
+            printFailure(() -> Tls.builder().trust(file).build());
+            printFailure(() -> Tls.builder().identity(chain, file).build());
         }
     }
 
-    private static void show(Runnable attempt) {
+    private static void printFailure(Runnable attempt) {
         try {
             attempt.run();
         } catch (RuntimeException e) {
@@ -158,9 +160,9 @@ final class SecretsDriver {
         }
     }
 
-    private static void print(@Nullable Object... things) {
-        for (Object thing : things) {
-            System.out.println(thing);
+    private static void print(@Nullable Object... values) {
+        for (Object value : values) {
+            System.out.println(value);
         }
     }
 

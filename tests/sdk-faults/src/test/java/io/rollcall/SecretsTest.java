@@ -37,8 +37,8 @@ class SecretsTest {
                         "BEGIN PRIVATE KEY",
                         "RegistryCallEvent[operation=REGISTER");
         assertThat(output.lines().filter(SecretsTest::revealsSecret)).isEmpty();
-        try (Stream<Path> kept = Files.walk(directory.resolve("work"))) {
-            assertThat(kept.map(Path::toString)).noneMatch(SecretsTest::revealsSecret);
+        try (Stream<Path> files = Files.walk(directory.resolve("work"))) {
+            assertThat(files.map(Path::toString)).noneMatch(SecretsTest::revealsSecret);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,15 +27,14 @@ import org.junit.jupiter.api.Test;
 
 /** Stalls the network between instances and the registry for longer than a lease. Callers stay connected. */
 class StandstillTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int INSTANCES = 6;
-    private static final String DEAD = "u-3";
+    private static final String DEAD_ID = "u-3";
 
     private final List<HttpInstance> instances = IntStream.range(0, INSTANCES)
             .mapToObj(i -> HttpInstance.start("users", "u-" + i))
             .toList();
 
-    private final Told told = new Told();
+    private final UnconfirmedRecorder recorder = new UnconfirmedRecorder();
 
     @AfterEach
     void stop() {
@@ -46,22 +46,24 @@ class StandstillTest {
     void callersRetainInstancesAfterMassLeaseExpiry() {
         try (MockRegistry registry = builder(Duration.ZERO).start();
                 TcpProxy network = TcpProxy.to(registry.uri());
-                Rollcall fleet = registered(network);
+                Rollcall fleet = registerFleet(network);
                 Rollcall caller = Rollcall.connect(registry.uri())) {
             assertThat(fleet.registrations()).hasSize(INSTANCES);
             DiscoveredService users = caller.service("users");
-            users.awaitInstances(INSTANCES, SOON);
+            users.awaitInstances(INSTANCES, AWAIT_TIMEOUT);
 
             network.stall();
-            await().atMost(SOON).until(() -> registry.instances("users").isEmpty());
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> registry.instances("users").isEmpty());
 
-            await().atMost(SOON)
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(users.retained()).hasSize(INSTANCES));
             assertThat(users.choose()).isNotNull();
 
             network.heal();
-            await().atMost(SOON).until(() -> registry.instances("users").size() == INSTANCES);
-            await().atMost(SOON).untilAsserted(() -> {
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> registry.instances("users").size() == INSTANCES);
+            await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
                 assertThat(users.retained()).isEmpty();
                 assertThat(users.instances()).hasSize(INSTANCES);
             });
@@ -73,19 +75,19 @@ class StandstillTest {
     void dropsRetainedInstanceThatRefusesConnection() {
         try (MockRegistry registry = builder(Duration.ZERO).start();
                 TcpProxy network = TcpProxy.to(registry.uri());
-                Rollcall fleet = registered(network);
+                Rollcall fleet = registerFleet(network);
                 Rollcall caller = Rollcall.connect(registry.uri())) {
             assertThat(fleet.registrations()).hasSize(INSTANCES);
             DiscoveredService users = caller.service("users");
-            users.awaitInstances(INSTANCES, SOON);
+            users.awaitInstances(INSTANCES, AWAIT_TIMEOUT);
             network.stall();
-            await().atMost(SOON).until(() -> users.retained().size() == INSTANCES);
+            await().atMost(AWAIT_TIMEOUT).until(() -> users.retained().size() == INSTANCES);
 
-            kill(DEAD);
+            kill(DEAD_ID);
             callUntilDropped(caller, users);
 
             assertThat(users.snapshot().unconfirmed())
-                    .isEqualTo(new UnconfirmedInstances(others(), Set.of(), Set.of(DEAD)));
+                    .isEqualTo(new UnconfirmedInstances(survivorIds(), Set.of(), Set.of(DEAD_ID)));
             assertThat(users.explain().toString()).contains("dropped: 1 instance unconfirmed and refusing");
             network.heal();
         }
@@ -99,32 +101,32 @@ class StandstillTest {
                         .clock(VirtualClock.create())
                         .start();
                 TcpProxy network = TcpProxy.to(registry.uri());
-                Rollcall fleet = registered(network);
+                Rollcall fleet = registerFleet(network);
                 Rollcall caller = Rollcall.builder()
                         .registry(registry.uri().toString())
-                        .listener(told)
+                        .listener(recorder)
                         .build()) {
             assertThat(fleet.registrations()).hasSize(INSTANCES);
             DiscoveredService users = caller.service("users");
-            users.awaitInstances(INSTANCES, SOON);
+            users.awaitInstances(INSTANCES, AWAIT_TIMEOUT);
             network.stall();
-            await().atMost(SOON).until(() -> {
+            await().atMost(AWAIT_TIMEOUT).until(() -> {
                 registry.clock().advance(Duration.ofMillis(300));
                 return users.snapshot().unconfirmed().suspects().size() == INSTANCES;
             });
 
-            kill(DEAD);
+            kill(DEAD_ID);
             callUntilDropped(caller, users);
 
             assertThat(registry.instances("users")).hasSize(INSTANCES);
             assertThat(users.snapshot().unconfirmed())
-                    .isEqualTo(new UnconfirmedInstances(Set.of(), others(), Set.of(DEAD)));
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(told.retentions)
-                            .contains(new UnconfirmedInstances(Set.of(), others(), Set.of(DEAD))));
+                    .isEqualTo(new UnconfirmedInstances(Set.of(), survivorIds(), Set.of(DEAD_ID)));
+            await().atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() -> assertThat(recorder.retentions)
+                            .contains(new UnconfirmedInstances(Set.of(), survivorIds(), Set.of(DEAD_ID))));
 
             network.heal();
-            await().atMost(SOON).untilAsserted(() -> {
+            await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
                 registry.clock().advance(Duration.ofMillis(50)); // Runs the sweep, which clears the suspects.
                 assertThat(users.snapshot().unconfirmed()).isEqualTo(UnconfirmedInstances.NONE);
                 assertThat(users.instances()).hasSize(INSTANCES);
@@ -140,7 +142,7 @@ class StandstillTest {
                 .selfPreservation(preservation);
     }
 
-    private Rollcall registered(TcpProxy network) {
+    private Rollcall registerFleet(TcpProxy network) {
         Rollcall fleet = Rollcall.connect(network.uri());
         instances.forEach(instance -> fleet.register(instance.instance().build()));
         return fleet;
@@ -150,17 +152,17 @@ class StandstillTest {
         instances.get(Integer.parseInt(id.substring(2))).close();
     }
 
-    private static Set<String> others() {
-        Set<String> others =
+    private static Set<String> survivorIds() {
+        Set<String> ids =
                 IntStream.range(0, INSTANCES).mapToObj(i -> "u-" + i).collect(Collectors.toCollection(HashSet::new));
-        others.remove(DEAD);
-        return others;
+        ids.remove(DEAD_ID);
+        return ids;
     }
 
     /** No call fails in the meantime, because a refused connection is retried on another instance. */
     private static void callUntilDropped(Rollcall caller, DiscoveredService users) {
         Request request = new Request.Builder().url("http://users/").build();
-        await().atMost(SOON).pollInterval(Duration.ofMillis(5)).until(() -> {
+        await().atMost(AWAIT_TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> {
             try (Response response = caller.httpClient().newCall(request).execute()) {
                 assertThat(response.code()).isEqualTo(200);
             }
@@ -168,7 +170,7 @@ class StandstillTest {
         });
     }
 
-    private static final class Told implements RollcallListener {
+    private static final class UnconfirmedRecorder implements RollcallListener {
         private final List<UnconfirmedInstances> retentions = new CopyOnWriteArrayList<>();
 
         @Override

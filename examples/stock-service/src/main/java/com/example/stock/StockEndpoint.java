@@ -9,11 +9,11 @@ import org.springframework.stereotype.Service;
 @Service
 class StockEndpoint extends StockGrpc.StockImplBase {
     @Override
-    public void count(Item item, StreamObserver<Pieces> answer) {
-        answer.onNext(Pieces.newBuilder()
+    public void count(Item item, StreamObserver<Pieces> responseObserver) {
+        responseObserver.onNext(Pieces.newBuilder()
                 .setCount(item.getName().length())
                 .setServedBy("stock-service in process " + ProcessHandle.current().pid())
                 .build());
-        answer.onCompleted();
+        responseObserver.onCompleted();
     }
 }

@@ -28,14 +28,14 @@ final class BalancerScenarios {
         balancer.update(Users.instances(3));
         ServicePolicy policy =
                 ServicePolicy.builder().attemptTimeout(Duration.ofSeconds(7)).build();
-        Selection refused =
+        Selection failingSelection =
                 balancer.select(RequestContext.empty(), Users.instance(2)).orElseThrow();
         AtomicBoolean updated = new AtomicBoolean();
         world.race(
                 () -> {
                     balancer.update(Users.instances(2));
                     updated.set(true);
-                    refused.complete(Outcome.CONNECTION_REFUSED);
+                    failingSelection.complete(Outcome.CONNECTION_REFUSED);
                 },
                 () -> {
                     boolean afterUpdate = updated.get();
@@ -66,14 +66,14 @@ final class BalancerScenarios {
     private static void spendLastRetry(World world) {
         RetryPolicy policy = RetryPolicy.builder().minPerSecond(1).build();
         RetryBudget budget = new RetryBudget(world, () -> policy);
-        List<Boolean> granted = new ArrayList<>();
+        List<Boolean> grants = new ArrayList<>();
         Runnable retry = () -> {
             budget.recordCall();
-            granted.add(budget.acquire(false));
+            grants.add(budget.acquire(false));
         };
         retry.run();
         retry.run();
         world.race(retry, retry, retry);
-        world.check(Collections.frequency(granted, true) == 3, "the budget is exceeded, or not used");
+        world.check(Collections.frequency(grants, true) == 3, "the budget is exceeded, or not used");
     }
 }

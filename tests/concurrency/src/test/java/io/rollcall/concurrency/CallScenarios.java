@@ -45,7 +45,7 @@ final class CallScenarios {
     private final CallEnvironment environment;
     private final List<Reply> replies = new ArrayList<>();
     private final List<Observation> observations = new ArrayList<>();
-    private final Queue<IntConsumer> unanswered = new ArrayDeque<>();
+    private final Queue<IntConsumer> pendingResponses = new ArrayDeque<>();
     private final Map<CompletableFuture<Reply>, List<Future<?>>> requestsByCall = new LinkedHashMap<>();
     private Runnable onSend = () -> {};
     private int attempts;
@@ -60,8 +60,8 @@ final class CallScenarios {
             observations.add(observation);
             return observation;
         };
-        CallConfig config = CallConfig.on(Thread::new)
-                .withAttempts(event -> attemptEvents++)
+        CallConfig config = CallConfig.defaults(Thread::new)
+                .withAttemptListener(event -> attemptEvents++)
                 .withObserver(CallObservers.of(List.of(observer)));
         environment = CallEnvironment.of(world.runtime, world::start, config);
     }
@@ -92,23 +92,23 @@ final class CallScenarios {
 
     void cancelInQueue() {
         startCall();
-        Future<?> queued = startCall();
-        raceAndCheck(() -> respond(200), () -> queued.cancel(true), this::startCall);
+        Future<?> queuedCall = startCall();
+        raceAndCheck(() -> respond(200), () -> queuedCall.cancel(true), this::startCall);
     }
 
     void closeAtResponse() {
         startCall();
-        raceAndCheck(() -> respond(200), this::startCall, environment.outgoing()::close);
+        raceAndCheck(() -> respond(200), this::startCall, environment.outgoingCalls()::close);
     }
 
     void competeForPermit() {
         Bulkheads bulkheads = environment.bulkheads();
-        AtomicInteger running = new AtomicInteger();
+        AtomicInteger runningCalls = new AtomicInteger();
         Runnable call = () -> {
             try (Bulkheads.Ticket ticket = bulkheads.enter(Users.NAME, POLICY.bulkhead())) {
                 ticket.admitted().join();
-                world.check(running.incrementAndGet() == 1, "the bulkhead's limit is exceeded");
-                running.decrementAndGet();
+                world.check(runningCalls.incrementAndGet() == 1, "the bulkhead's limit is exceeded");
+                runningCalls.decrementAndGet();
             }
         };
         raceAndCheck(
@@ -117,9 +117,9 @@ final class CallScenarios {
 
     private Future<?> startCall() {
         List<Future<?>> requests = new ArrayList<>();
-        DelegatedCall delegated = new DelegatedCall(users.balancer, CallRequest.idempotent("GET"), environment);
+        DelegatedCall delegatedCall = new DelegatedCall(users.balancer, CallRequest.idempotent("GET"), environment);
         CompletableFuture<Reply> call =
-                new PendingCall<Reply>(delegated, attempt -> send(attempt, requests)).start(null);
+                new PendingCall<Reply>(delegatedCall, attempt -> send(attempt, requests)).start(null);
         requestsByCall.put(call, requests);
         return call;
     }
@@ -130,7 +130,7 @@ final class CallScenarios {
         attempt.keepOpen();
         CompletableFuture<Reply> request = new CompletableFuture<>();
         requests.add(request);
-        unanswered.add(status -> {
+        pendingResponses.add(status -> {
             Reply reply = new Reply(attempt);
             attempt.responded(status);
             if (request.complete(reply)) {
@@ -141,7 +141,7 @@ final class CallScenarios {
     }
 
     private void respond(int status) {
-        unanswered.remove().accept(status);
+        pendingResponses.remove().accept(status);
     }
 
     private void raceAndCheck(Runnable... tasks) {
@@ -152,7 +152,7 @@ final class CallScenarios {
         users.checkReleased(environment);
         world.check(replies.stream().allMatch(reply -> reply.closes == 1), "a reply is not closed exactly once");
         world.check(
-                attemptEvents == attempts || environment.outgoing().isClosed(),
+                attemptEvents == attempts || environment.outgoingCalls().isClosed(),
                 "an attempt does not have exactly one event");
         world.check(
                 observations.stream().allMatch(call -> call.results == 1),
@@ -161,7 +161,7 @@ final class CallScenarios {
 
     private void completeCalls() {
         for (int i = 0; i < 4; i++) {
-            while (!unanswered.isEmpty()) {
+            while (!pendingResponses.isEmpty()) {
                 respond(200);
                 world.awaitThreads();
             }

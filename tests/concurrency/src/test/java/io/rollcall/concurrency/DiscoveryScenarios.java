@@ -20,7 +20,7 @@ final class DiscoveryScenarios implements RollcallListener {
                     world -> new DiscoveryScenarios(world).pushDuringSlowListener()),
             new Scenario("discovery.closeDuringLookup", world -> new DiscoveryScenarios(world).closeDuringLookup()));
 
-    private static final Duration SWEEP = Duration.ofMillis(300);
+    private static final Duration SWEEP_INTERVAL = Duration.ofMillis(300);
 
     private final World world;
     private final MemoryRegistry registry;
@@ -43,7 +43,7 @@ final class DiscoveryScenarios implements RollcallListener {
                 this::lookUp,
                 () -> {
                     lookUp();
-                    world.advance(SWEEP);
+                    world.advance(SWEEP_INTERVAL);
                 },
                 () -> {
                     registry.push(2);
@@ -56,7 +56,7 @@ final class DiscoveryScenarios implements RollcallListener {
     /** A random schedule rarely pauses a listener for a whole update, so the listener waits for the next push. */
     void pushDuringSlowListener() {
         lookUp();
-        world.settle(2, SWEEP);
+        world.settle(2, SWEEP_INTERVAL);
         CompletableFuture<Void> pushed = new CompletableFuture<>();
         duringNextEvent = () -> {
             world.start(() -> {
@@ -74,7 +74,7 @@ final class DiscoveryScenarios implements RollcallListener {
         world.race(discovery::close, () -> {
             try {
                 lookUp();
-                world.advance(SWEEP);
+                world.advance(SWEEP_INTERVAL);
             } catch (IllegalStateException closed) {
                 // A closed cache rejects lookups.
             }
@@ -95,11 +95,11 @@ final class DiscoveryScenarios implements RollcallListener {
     }
 
     private void lookUp() {
-        lookups.add(discovery.follow(Users.NAME).ready());
+        lookups.add(discovery.getOrCreate(Users.NAME).ready());
     }
 
     private void checkLastUpdate(int size) {
-        world.settle(2, SWEEP);
+        world.settle(2, SWEEP_INTERVAL);
         world.checkDone(lookups);
         world.check(users.balancer.snapshot().instances().size() == size, "an update is lost");
         world.check(notifiedSizes.contains(size), "an event is lost");

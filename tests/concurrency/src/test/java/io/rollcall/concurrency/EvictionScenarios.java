@@ -22,14 +22,14 @@ final class EvictionScenarios implements InstrumentationListener {
     private final World world;
     private final Discovery discovery;
     private final DiscoveredService users;
-    private final CachedService original;
+    private final CachedService originalEntry;
 
     private EvictionScenarios(World world) {
         this.world = world;
         discovery = new MemoryRegistry(world, 0).newDiscovery(new Users(world, ServicePolicy.defaults()), this);
-        CallEnvironment calls = CallEnvironment.of(world.runtime, world::start, CallConfig.on(Thread::new));
+        CallEnvironment calls = CallEnvironment.of(world.runtime, world::start, CallConfig.defaults(Thread::new));
         users = DiscoveredServices.create(Users.NAME, discovery, calls);
-        original = discovery.find(Users.NAME);
+        originalEntry = discovery.find(Users.NAME);
         world.awaitThreads();
     }
 
@@ -51,7 +51,7 @@ final class EvictionScenarios implements InstrumentationListener {
     public void onServiceEvicted(ServiceEvictedEvent event) {
         world.delayThread();
         CachedService entry = discovery.find(Users.NAME);
-        world.check(entry == null || entry == original, "listeners discard the state of a new entry");
+        world.check(entry == null || entry == originalEntry, "listeners discard the state of a new entry");
     }
 
     private void raceEviction(Runnable action) {

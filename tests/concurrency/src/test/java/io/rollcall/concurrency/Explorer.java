@@ -29,7 +29,7 @@ public final class Explorer {
     private final Scenario scenario;
     private final long seed;
     private int schedule;
-    private int completed;
+    private int completedSchedules;
 
     private Explorer(Scenario scenario, long seed) {
         this.scenario = scenario;
@@ -68,7 +68,7 @@ public final class Explorer {
     private boolean explore(int schedules) {
         OUT.printf("%s, seed %d: ", scenario.name(), seed);
         Throwable failure = new TestRunner(configure(schedules)).run();
-        if (failure == null && completed < schedule) { // Fray abandons such a schedule without a failure.
+        if (failure == null && completedSchedules < schedule) { // Fray abandons such a schedule without a failure.
             failure = new AssertionError("This or an earlier schedule exceeded " + MAX_STEPS_PER_SCHEDULE + " steps.");
         }
         if (failure == null) {
@@ -88,7 +88,7 @@ public final class Explorer {
         World world = new World(schedule);
         scenario.body().accept(world);
         world.requireNoViolations();
-        completed++;
+        completedSchedules++;
         return Unit.INSTANCE;
     }
 

@@ -31,8 +31,8 @@ final class HedgingScenarios {
             new Scenario("hedging.cancelAtResponses", world -> new HedgingScenarios(world).cancelAtResponses()),
             new Scenario("hedging.closeAtHedgeDelay", world -> new HedgingScenarios(world).closeAtHedgeDelay()));
 
-    private static final Duration DELAY = Duration.ofMillis(10);
-    private static final OkHttpClient BASE = new OkHttpClient.Builder()
+    private static final Duration HEDGE_DELAY = Duration.ofMillis(10);
+    private static final OkHttpClient BASE_CLIENT = new OkHttpClient.Builder()
             .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
             .build();
 
@@ -45,19 +45,19 @@ final class HedgingScenarios {
     private final CompletableFuture<Void> firstSent = new CompletableFuture<>();
     private final CompletableFuture<Void> hedgeSent = new CompletableFuture<>();
     private Runnable beforeFirstResponse = () -> {};
-    private Body delivered;
+    private Body deliveredBody;
 
     private HedgingScenarios(World world) {
         this.world = world;
         users = new Users(
-                world, ServicePolicy.builder().hedging(Hedging.after(DELAY)).build());
+                world, ServicePolicy.builder().hedging(Hedging.after(HEDGE_DELAY)).build());
         users.balancer.update(Users.instances(2));
         clients = new BalancedClients(
                 name -> users.balancer,
                 ServiceNames.declared(List.of()),
                 world.runtime,
-                CallConfig.on(this::newPoolThread));
-        call = clients.like(BASE)
+                CallConfig.defaults(this::newPoolThread));
+        call = clients.newBalancedClient(BASE_CLIENT)
                 .newBuilder()
                 .addInterceptor(this::respond)
                 .build()
@@ -100,7 +100,7 @@ final class HedgingScenarios {
 
     private Response respond(Interceptor.Chain chain) {
         if (firstSent.complete(null)) {
-            world.start(() -> world.advance(DELAY));
+            world.start(() -> world.advance(HEDGE_DELAY));
             beforeFirstResponse.run();
         } else {
             hedgeSent.complete(null);
@@ -119,23 +119,23 @@ final class HedgingScenarios {
 
     private void executeCall() {
         try {
-            delivered = bodies.get(Integer.parseInt(call.execute().message()));
+            deliveredBody = bodies.get(Integer.parseInt(call.execute().message()));
         } catch (IOException e) {
             world.check(call.isCanceled(), "a call fails although its instances respond: " + e);
         }
     }
 
-    private void raceAndCheck(Runnable other) {
-        world.race(this::executeCall, other);
+    private void raceAndCheck(Runnable competingTask) {
+        world.race(this::executeCall, competingTask);
         clients.close();
         poolThreads.forEach(World::join);
-        world.check(bodies.stream().allMatch(body -> body.closed || body == delivered), "a losing response stays open");
-        users.checkReleased(clients.calls());
+        world.check(bodies.stream().allMatch(body -> body.closed || body == deliveredBody), "a losing response stays open");
+        users.checkReleased(clients.environment());
     }
 
     private void checkWinner() {
         world.check(
-                delivered != null && !delivered.closed && !delivered.attempt.isCanceled(),
+                deliveredBody != null && !deliveredBody.closed && !deliveredBody.attempt.isCanceled(),
                 "the winning response is unreadable");
     }
 

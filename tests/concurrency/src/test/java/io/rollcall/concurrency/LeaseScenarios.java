@@ -40,14 +40,14 @@ final class LeaseScenarios {
                 RegistrationConfig.defaults(),
                 () -> "127.0.0.1",
                 new Listeners(List.of(listener)));
-        loop = registrar.register(registrar.complete(Users.instance(1)), () -> Health.UNCHECKED);
+        loop = registrar.register(registrar.fillDefaults(Users.instance(1)), () -> Health.UNCHECKED);
     }
 
     void updateTwice() {
         world.race(() -> addMetadata("a"), () -> addMetadata("b"), () -> world.advance(Duration.ofSeconds(11)));
         world.settle(2, Duration.ofMillis(500));
         world.check(
-                registry.registered.metadata("a") != null && registry.registered.metadata("b") != null,
+                registry.registeredInstance.metadata("a") != null && registry.registeredInstance.metadata("b") != null,
                 "an update is lost");
     }
 
@@ -65,7 +65,7 @@ final class LeaseScenarios {
         world.race(update, () -> stages.add(loop.closeAsync()), () -> world.advance(Duration.ofSeconds(1)));
         world.settle(4, Duration.ofSeconds(1));
         world.check(
-                registry.registered == null && loop.state() == Registration.State.CLOSED,
+                registry.registeredInstance == null && loop.state() == Registration.State.CLOSED,
                 "the instance stays registered");
         world.checkDone(stages);
         for (int i = 1; i < events.size(); i++) {

@@ -28,7 +28,7 @@ public final class MemoryRegistry implements RegistryBackend {
     private static MemoryRegistry latest;
 
     final List<WatchListener> watches = new ArrayList<>();
-    ServiceInstance registered;
+    ServiceInstance registeredInstance;
     private final World world;
     private ServiceView view;
     private long revision;
@@ -54,13 +54,13 @@ public final class MemoryRegistry implements RegistryBackend {
     }
 
     void push(int instances) {
-        ServiceView pushed = ServiceView.builder(Users.NAME)
+        ServiceView newView = ServiceView.builder(Users.NAME)
                 .incarnation("a")
                 .revision(++revision)
                 .instances(Users.instances(instances))
                 .build();
-        view = pushed;
-        List.copyOf(watches).forEach(watch -> watch.onChange(pushed));
+        view = newView;
+        List.copyOf(watches).forEach(watch -> watch.onChange(newView));
     }
 
     /** Creates a service cache that runs on the world's threads and timers. */
@@ -68,7 +68,7 @@ public final class MemoryRegistry implements RegistryBackend {
         DiscoverySource source = new DiscoverySource(
                 this,
                 world::start,
-                all -> all,
+                fullView -> fullView,
                 name -> new SnapshotFile(null, name, world, world, world),
                 false,
                 false);
@@ -82,7 +82,7 @@ public final class MemoryRegistry implements RegistryBackend {
         world.check(++runningWrites == 1, "requests of one registration overlap");
         world.allowThreadSwitch();
         runningWrites--;
-        registered = instance;
+        registeredInstance = instance;
     }
 
     @Override
@@ -98,7 +98,7 @@ public final class MemoryRegistry implements RegistryBackend {
 
     @Override
     public Optional<Lease> renew(ServiceInstance instance) {
-        return registered == null ? Optional.empty() : Optional.of(register(instance));
+        return registeredInstance == null ? Optional.empty() : Optional.of(register(instance));
     }
 
     @Override
@@ -107,10 +107,10 @@ public final class MemoryRegistry implements RegistryBackend {
     }
 
     @Override
-    public Optional<ServiceView> fetch(String service, ServiceView known) {
-        ServiceView read = view;
+    public Optional<ServiceView> fetch(String service, ServiceView cachedView) {
+        ServiceView currentView = view;
         world.allowThreadSwitch();
-        return Optional.of(read);
+        return Optional.of(currentView);
     }
 
     @Override

@@ -71,9 +71,9 @@ final class RollcallScenarios {
         users.setPolicy(POLICY);
         List<CompletableFuture<?>> requests = new ArrayList<>();
         Runnable call = () -> awaitResult(() -> users.callAsync(CallRequest.idempotent("GET"), attempt -> {
-            CompletableFuture<String> unanswered = new CompletableFuture<>();
-            requests.add(unanswered);
-            return unanswered;
+            CompletableFuture<String> pendingRequest = new CompletableFuture<>();
+            requests.add(pendingRequest);
+            return pendingRequest;
         }));
         world.race(call, call, rollcall::close);
         List.copyOf(requests).forEach(request -> awaitResult(() -> request));

@@ -58,9 +58,9 @@ final class StoreScenarios {
                 () -> register(Users.NAME, 2),
                 () -> store.heartbeat(Users.NAME, "a", RegisteredStatus.DRAINING, 1),
                 () -> store.deregister(Users.NAME, "a", 1));
-        RegisteredInstance kept = store.find(Users.NAME, "a").orElse(null);
+        RegisteredInstance instance = store.find(Users.NAME, "a").orElse(null);
         world.check(
-                kept != null && kept.generation() == 2 && kept.status() == RegisteredStatus.UP,
+                instance != null && instance.generation() == 2 && instance.status() == RegisteredStatus.UP,
                 "an old generation changes a new one");
     }
 
@@ -82,9 +82,9 @@ final class StoreScenarios {
 
     private void readSnapshot() {
         Snapshot snapshot = store.snapshot(Users.NAME);
-        List<RegisteredInstance> seen =
-                seenByRevision.computeIfAbsent(snapshot.revision(), first -> snapshot.instances());
-        world.check(seen.equals(snapshot.instances()), "one revision has two instance lists");
+        List<RegisteredInstance> firstInstances =
+                seenByRevision.computeIfAbsent(snapshot.revision(), revision -> snapshot.instances());
+        world.check(firstInstances.equals(snapshot.instances()), "one revision has two instance lists");
     }
 
     private void raceAndCheck(Runnable... tasks) {
@@ -92,9 +92,9 @@ final class StoreScenarios {
         world.start(this::readSnapshot);
         world.race(tasks);
         readSnapshot();
-        int listed = store.names().stream()
+        int listedCount = store.names().stream()
                 .mapToInt(name -> store.snapshot(name).instances().size())
                 .sum();
-        world.check(listed == store.instances(), "the snapshots and the used capacity differ");
+        world.check(listedCount == store.instances(), "the snapshots and the used capacity differ");
     }
 }

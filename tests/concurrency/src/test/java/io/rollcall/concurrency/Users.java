@@ -60,7 +60,7 @@ final class Users implements LoadBalancerListener {
         checkSelectionsComplete();
         world.check(
                 calls.bulkheads().runningCalls(NAME) + calls.bulkheads().queuedCalls(NAME) == 0, "a permit is lost");
-        world.check(!calls.outgoing().isAnyRunning(), "shutdown would wait for a completed call");
+        world.check(!calls.outgoingCalls().isAnyRunning(), "shutdown would wait for a completed call");
         world.check(!outcomes.contains(Outcome.CONNECTION_ERROR), "a healthy instance gets a connection error");
     }
 }

@@ -42,7 +42,7 @@ final class WebClientScenarios {
     private final Users users;
     private final CallEnvironment environment;
     private final List<Connection> connections = new ArrayList<>();
-    private final Queue<Connection> unanswered = new ArrayDeque<>();
+    private final Queue<Connection> pendingConnections = new ArrayDeque<>();
     private final Disposable call;
     private boolean succeeded;
 
@@ -61,17 +61,17 @@ final class WebClientScenarios {
                         .attemptTimeout(TIMEOUT)
                         .bulkhead(limits -> limits.maxConcurrentCalls(1))
                         .build());
-        environment = CallEnvironment.of(world.runtime, world::start, CallConfig.on(Thread::new));
+        environment = CallEnvironment.of(world.runtime, world::start, CallConfig.defaults(Thread::new));
         DiscoveredService service =
                 DiscoveredServices.create(Users.NAME, new MemoryRegistry(world, 3).newDiscovery(users), environment);
         world.awaitThreads();
         ClientRequest get = ClientRequest.create(HttpMethod.GET, URI.create("http://users/"))
                 .build();
         WebClientExchange exchange =
-                new WebClientExchange(BalancedService.of(service), (attempt, sent) -> sent, get, sent -> connect());
+                new WebClientExchange(BalancedService.of(service), (attempt, request) -> request, get, request -> connect());
         call = Mono.deferContextual(exchange::execute)
                 .flatMap(ClientResponse::releaseBody)
-                .doOnSuccess(done -> succeeded = true)
+                .doOnSuccess(ignored -> succeeded = true)
                 .onErrorComplete()
                 .subscribe();
     }
@@ -96,19 +96,19 @@ final class WebClientScenarios {
     private Mono<ClientResponse> connect() {
         Connection connection = new Connection();
         connections.add(connection);
-        unanswered.add(connection);
+        pendingConnections.add(connection);
         return connection.exchange();
     }
 
     private void respond() {
-        if (!unanswered.isEmpty()) {
-            unanswered.remove().respond();
+        if (!pendingConnections.isEmpty()) {
+            pendingConnections.remove().respond();
         }
     }
 
     private void raceAndCheck(Runnable... tasks) {
         world.race(tasks);
-        while (!unanswered.isEmpty()) {
+        while (!pendingConnections.isEmpty()) {
             respond();
             world.awaitThreads();
         }
@@ -126,7 +126,7 @@ final class WebClientScenarios {
         }
 
         void respond() {
-            Flux<DataBuffer> body = Flux.<DataBuffer>empty().hide().doOnSubscribe(read -> released = true);
+            Flux<DataBuffer> body = Flux.<DataBuffer>empty().hide().doOnSubscribe(subscription -> released = true);
             response.tryEmitValue(
                     ClientResponse.create(HttpStatus.OK, STRATEGIES).body(body).build());
         }

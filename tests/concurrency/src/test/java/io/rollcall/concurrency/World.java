@@ -33,8 +33,8 @@ final class World extends ScheduledThreadPoolExecutor implements TimeSource {
     }
 
     /** Records a violation without throwing, because Rollcall catches the exceptions of callbacks. */
-    void check(boolean holds, String violation) {
-        if (!holds) {
+    void check(boolean condition, String violation) {
+        if (!condition) {
             violations.add(violation);
         }
     }
@@ -90,10 +90,10 @@ final class World extends ScheduledThreadPoolExecutor implements TimeSource {
     void advance(Duration time) {
         now += time.toNanos();
         for (Timer<?> timer : List.copyOf(timers)) {
-            if (timer.due <= now && timers.remove(timer) && !timer.isCancelled()) {
+            if (timer.dueNanos <= now && timers.remove(timer) && !timer.isCancelled()) {
                 timer.task.run();
                 if (timer.period > 0) {
-                    timer.due = now + timer.period;
+                    timer.dueNanos = now + timer.period;
                     timers.add(timer);
                 }
             }
@@ -142,22 +142,22 @@ final class World extends ScheduledThreadPoolExecutor implements TimeSource {
     private final class Timer<V> extends CompletableFuture<V> implements ScheduledFuture<V> {
         final Runnable task;
         final long period;
-        long due;
+        long dueNanos;
 
-        Timer(Runnable task, long due, long period) {
+        Timer(Runnable task, long dueNanos, long period) {
             this.task = task;
-            this.due = due;
+            this.dueNanos = dueNanos;
             this.period = period;
         }
 
         @Override
         public long getDelay(TimeUnit unit) {
-            return unit.convert(due - now, TimeUnit.NANOSECONDS);
+            return unit.convert(dueNanos - now, TimeUnit.NANOSECONDS);
         }
 
         @Override
         public int compareTo(Delayed other) {
-            return Long.compare(due - now, other.getDelay(TimeUnit.NANOSECONDS));
+            return Long.compare(dueNanos - now, other.getDelay(TimeUnit.NANOSECONDS));
         }
     }
 }

@@ -49,20 +49,20 @@ class ApiListingTest {
 
     @Test
     void listingMatchesCompiledClasses() throws IOException {
-        List<String> actual = listing();
+        List<String> actual = buildListing();
         Files.write(Path.of("target/api.txt"), actual);
 
-        List<String> committed = Files.readAllLines(ROOT.resolve("docs/reference/api.txt"));
-        assertThat(committed.equals(actual))
+        List<String> expected = Files.readAllLines(ROOT.resolve("docs/reference/api.txt"));
+        assertThat(expected.equals(actual))
                 .withFailMessage(() -> "The public API has changed. Next: if the change is intended, copy"
                         + " tests/readme/target/api.txt to docs/reference/api.txt, and review the difference.")
                 .isTrue();
     }
 
-    private static List<String> listing() throws IOException {
+    private static List<String> buildListing() throws IOException {
         Set<String> packages = PACKAGE.matcher(Files.readString(ROOT.resolve("docs/reference/versioning.md")))
                 .results()
-                .map(found -> found.group(1))
+                .map(match -> match.group(1))
                 .collect(toSet());
         return new ClassFileImporter()
                         .withImportOption(location -> !location.contains("/internal/"))
@@ -72,38 +72,38 @@ class ApiListingTest {
                         .stream()
                         .filter(type -> packages.contains(type.getPackageName()) && isExported(type))
                         .sorted(Comparator.comparing(JavaClass::getName))
-                        .flatMap(ApiListingTest::lines)
+                        .flatMap(ApiListingTest::describeType)
                         .toList();
     }
 
-    private static Stream<String> lines(JavaClass type) {
+    private static Stream<String> describeType(JavaClass type) {
         String supertypes = names(Stream.concat(type.getSuperclass().stream(), type.getInterfaces().stream())
                 .filter(parent -> !parent.getName().matches("java\\.lang\\.(Object|Record|Enum).*"))
                 .toList());
         String kind =
                 type.isInterface() ? "interface " : type.isEnum() ? "enum " : type.isRecord() ? "record " : "class ";
-        String head = (type.isInterface() || type.isEnum() || type.isRecord() ? "" : modifiers(type))
+        String declaration = (type.isInterface() || type.isEnum() || type.isRecord() ? "" : modifiers(type))
                 + kind
                 + type.getName()
                 + (supertypes.isEmpty() ? "" : " : " + supertypes)
                 + (isExperimental(type) ? " @Experimental" : "");
         return Stream.concat(
-                Stream.of(head),
+                Stream.of(declaration),
                 type.getMembers().stream()
                         .filter(member -> isVisible(member) && !OBJECT_METHODS.contains(member.getName()))
-                        .map(member ->
-                                "  " + signature(member) + (isMarked(member.getAnnotations()) ? " @Experimental" : ""))
+                        .map(member -> "  " + signature(member)
+                                + (hasExperimentalAnnotation(member.getAnnotations()) ? " @Experimental" : ""))
                         .sorted());
     }
 
     private static String signature(JavaMember member) {
         if (member instanceof JavaCodeUnit code) {
-            String thrown = names(code.getExceptionTypes());
+            String exceptions = names(code.getExceptionTypes());
             return member.getName() + "(" + names(code.getParameterTypes()) + ")"
                     + (code instanceof JavaMethod
                             ? ": " + modifiers(member) + names(List.of(code.getReturnType()))
                             : "")
-                    + (thrown.isEmpty() ? "" : " throws " + thrown);
+                    + (exceptions.isEmpty() ? "" : " throws " + exceptions);
         }
         return member.getName() + ": " + modifiers(member) + names(List.of(((JavaField) member).getType()));
     }
@@ -132,14 +132,15 @@ class ApiListingTest {
     }
 
     private static boolean isExperimental(JavaClass type) {
-        return isMarked(type.getAnnotations())
+        return hasExperimentalAnnotation(type.getAnnotations())
                 || type.getEnclosingClass()
                         .map(ApiListingTest::isExperimental)
-                        .orElseGet(() -> isMarked(type.getPackage().getAnnotations()));
+                        .orElseGet(() ->
+                                hasExperimentalAnnotation(type.getPackage().getAnnotations()));
     }
 
-    private static boolean isMarked(Collection<? extends JavaAnnotation<?>> annotations) {
+    private static boolean hasExperimentalAnnotation(Collection<? extends JavaAnnotation<?>> annotations) {
         return annotations.stream()
-                .anyMatch(one -> one.getRawType().getSimpleName().equals("Experimental"));
+                .anyMatch(annotation -> annotation.getRawType().getSimpleName().equals("Experimental"));
     }
 }

@@ -21,26 +21,26 @@ import org.junit.jupiter.api.condition.OS;
 @DisabledOnOs(OS.WINDOWS)
 @Tag("slow")
 class ExampleTest {
-    private static final Path RUN = Path.of("../..", "examples", "run");
+    private static final Path RUN_SCRIPT = Path.of("../..", "examples", "run");
     /** The example starts 11 processes. */
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(10);
 
-    private static final int TERMINATED = 128 + 15;
-    private static final Pattern ANSWERS = Pattern.compile(" +(\\d+) (.*)");
-    private static final Pattern REFUSED = Pattern.compile("That instance rejected (\\d+) requests, .*");
-    private static final Pattern STAYED = Pattern.compile("(\\d+) of them stayed in their zone, .*");
+    private static final int SIGTERM_EXIT_CODE = 128 + 15;
+    private static final Pattern COUNT_LINE = Pattern.compile(" +(\\d+) (.*)");
+    private static final Pattern REJECTED_LINE = Pattern.compile("That instance rejected (\\d+) requests, .*");
+    private static final Pattern SAME_ZONE_LINE = Pattern.compile("(\\d+) of them stayed in their zone, .*");
 
     @Test
     void runsAllScenariosAndStopsAllProcesses() {
-        try (ChildProcess example = ChildProcess.startScript(RUN)) {
-            awaitShown(example);
+        try (ChildProcess example = ChildProcess.startScript(RUN_SCRIPT)) {
+            awaitScenarios(example);
             List<ProcessHandle> processes = example.children();
-            assertShowsWhatItSays(example);
+            assertScenarioOutput(example);
             assertThat(processes).hasSize(9);
 
             example.terminate();
 
-            assertThat(example.awaitExit()).as(example.lines()::toString).isEqualTo(TERMINATED);
+            assertThat(example.awaitExit()).as(example.lines()::toString).isEqualTo(SIGTERM_EXIT_CODE);
             assertThat(processes).noneMatch(ProcessHandle::isAlive);
         }
     }
@@ -49,13 +49,13 @@ class ExampleTest {
     void runsWithConsul() {
         try (ConsulAgent consul = ConsulAgent.inMemory();
                 ChildProcess example =
-                        ChildProcess.startScript(RUN, consul.uri("").toString())) {
-            awaitShown(example);
-            assertShowsWhatItSays(example);
+                        ChildProcess.startScript(RUN_SCRIPT, consul.uri("").toString())) {
+            awaitScenarios(example);
+            assertScenarioOutput(example);
 
             example.terminate();
 
-            assertThat(example.awaitExit()).as(example.lines()::toString).isEqualTo(TERMINATED);
+            assertThat(example.awaitExit()).as(example.lines()::toString).isEqualTo(SIGTERM_EXIT_CODE);
             assertThat(consul.get("/v1/agent/services").size())
                     .as("the killed instance, which could not deregister")
                     .isEqualTo(1);
@@ -64,71 +64,72 @@ class ExampleTest {
 
     @Test
     void runsWithoutRegistry() {
-        try (ChildProcess example = ChildProcess.startScript(RUN, "gossip:")) {
-            awaitShown(example);
-            assertShowsWhatItSays(example);
+        try (ChildProcess example = ChildProcess.startScript(RUN_SCRIPT, "gossip:")) {
+            awaitScenarios(example);
+            assertScenarioOutput(example);
 
             example.terminate();
 
-            assertThat(example.awaitExit()).as(example.lines()::toString).isEqualTo(TERMINATED);
+            assertThat(example.awaitExit()).as(example.lines()::toString).isEqualTo(SIGTERM_EXIT_CODE);
         }
     }
 
     @Test
     void runsWithRelay() {
-        try (ChildProcess example = ChildProcess.startScript(RUN, "relay")) {
-            awaitShown(example);
+        try (ChildProcess example = ChildProcess.startScript(RUN_SCRIPT, "relay")) {
+            awaitScenarios(example);
             assertThat(example.children())
                     .as("with the registry, and without the killed instance")
                     .hasSize(10);
-            assertShowsWhatItSays(example);
+            assertScenarioOutput(example);
 
             example.terminate();
 
-            assertThat(example.awaitExit()).as(example.lines()::toString).isEqualTo(TERMINATED);
+            assertThat(example.awaitExit()).as(example.lines()::toString).isEqualTo(SIGTERM_EXIT_CODE);
         }
     }
 
-    private static void awaitShown(ChildProcess example) {
-        await().atMost(PATIENCE)
+    private static void awaitScenarios(ChildProcess example) {
+        await().atMost(STARTUP_TIMEOUT)
                 .failFast(() -> assertThat(example.isAlive())
                         .as(example.lines()::toString)
                         .isTrue())
                 .until(() -> example.lines().stream().anyMatch(line -> line.contains("until Ctrl-C")));
     }
 
-    private static void assertShowsWhatItSays(ChildProcess example) {
+    private static void assertScenarioOutput(ChildProcess example) {
         List<String> lines = example.lines();
-        int full = indexOf(lines, "200 calls");
-        int killed = indexOf(lines, "kill -9");
-        Map<String, Integer> before = answers(lines.subList(indexOf(lines, "100 calls"), full));
-        Map<String, Integer> meanwhile = answers(lines.subList(full, killed));
-        int preview = indexOf(lines, "x-lane");
-        int grpc = indexOf(lines, "by gRPC:");
-        Map<String, Integer> after = answers(lines.subList(killed, preview));
+        int overloadIndex = indexOf(lines, "200 calls");
+        int killIndex = indexOf(lines, "kill -9");
+        Map<String, Integer> initialCounts = parseCounts(lines.subList(indexOf(lines, "100 calls"), overloadIndex));
+        Map<String, Integer> overloadCounts = parseCounts(lines.subList(overloadIndex, killIndex));
+        int laneIndex = indexOf(lines, "x-lane");
+        int grpcIndex = indexOf(lines, "by gRPC:");
+        Map<String, Integer> countsAfterKill = parseCounts(lines.subList(killIndex, laneIndex));
 
-        assertThat(before).hasSize(3);
-        assertThat(sum(before)).isEqualTo(100);
-        assertThat(sum(meanwhile)).isEqualTo(200);
-        assertThat(before.keySet()).as("no call failed").containsAll(meanwhile.keySet());
-        assertThat(number(REFUSED, lines)).isPositive();
-        assertThat(number(STAYED, lines))
+        assertThat(initialCounts).hasSize(3);
+        assertThat(sum(initialCounts)).isEqualTo(100);
+        assertThat(sum(overloadCounts)).isEqualTo(200);
+        assertThat(initialCounts.keySet()).as("no call failed").containsAll(overloadCounts.keySet());
+        assertThat(findNumber(REJECTED_LINE, lines)).isPositive();
+        assertThat(findNumber(SAME_ZONE_LINE, lines))
                 .as("of the 80 that no canary gets; half of them would without zones")
                 .isBetween(55, 99);
-        assertThat(before.keySet()).allMatch(answer -> answer.matches("user-service (1\\.4|2\\.0)\\.0 on port \\d+"));
-        assertThat(before).anySatisfy((answer, calls) -> {
-            assertThat(answer).contains("2.0.0");
+        assertThat(initialCounts.keySet())
+                .allMatch(instance -> instance.matches("user-service (1\\.4|2\\.0)\\.0 on port \\d+"));
+        assertThat(initialCounts).anySatisfy((instance, calls) -> {
+            assertThat(instance).contains("2.0.0");
             assertThat(calls).isBetween(1, 50);
         });
-        assertThat(sum(after)).isEqualTo(100);
-        assertThat(before.keySet()).as("no call failed").containsAll(after.keySet());
-        assertThat(answers(lines.subList(preview, grpc))).hasSize(1).allSatisfy((answer, calls) -> {
-            assertThat(answer).startsWith("user-service 1.5.0 ");
+        assertThat(sum(countsAfterKill)).isEqualTo(100);
+        assertThat(initialCounts.keySet()).as("no call failed").containsAll(countsAfterKill.keySet());
+        assertThat(parseCounts(lines.subList(laneIndex, grpcIndex))).hasSize(1).allSatisfy((instance, calls) -> {
+            assertThat(instance).startsWith("user-service 1.5.0 ");
             assertThat(calls).isEqualTo(20);
         });
-        assertThat(answers(lines.subList(grpc, lines.size())))
+        assertThat(parseCounts(lines.subList(grpcIndex, lines.size())))
                 .hasSize(2)
-                .satisfies(answers -> assertThat(sum(answers)).isEqualTo(100));
+                .satisfies(counts -> assertThat(sum(counts)).isEqualTo(100));
     }
 
     private static int indexOf(List<String> lines, String text) {
@@ -139,7 +140,7 @@ class ExampleTest {
     }
 
     /** Returns the number in the first line that matches the pattern. */
-    private static int number(Pattern pattern, List<String> lines) {
+    private static int findNumber(Pattern pattern, List<String> lines) {
         return lines.stream()
                 .map(pattern::matcher)
                 .filter(Matcher::matches)
@@ -149,15 +150,15 @@ class ExampleTest {
     }
 
     /** Parses the output of {@code uniq -c} into the number of calls per instance. */
-    private static Map<String, Integer> answers(List<String> lines) {
+    private static Map<String, Integer> parseCounts(List<String> lines) {
         return lines.stream()
                 .skip(1)
-                .map(ANSWERS::matcher)
+                .map(COUNT_LINE::matcher)
                 .filter(Matcher::matches)
                 .collect(Collectors.toMap(line -> line.group(2), line -> Integer.parseInt(line.group(1))));
     }
 
-    private static int sum(Map<String, Integer> answers) {
-        return answers.values().stream().mapToInt(Integer::intValue).sum();
+    private static int sum(Map<String, Integer> counts) {
+        return counts.values().stream().mapToInt(Integer::intValue).sum();
     }
 }

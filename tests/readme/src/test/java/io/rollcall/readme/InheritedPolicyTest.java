@@ -43,7 +43,7 @@ class InheritedPolicyTest {
             spec: {hosts: [users], http: [{route: [{destination: {host: users, subset: own}}]}]}
             """;
 
-    private final ServicePolicies java =
+    private final ServicePolicies javaPolicies =
             Rollcall.builder().defaultPolicy(DEFAULTS).service("users", JAVA).policies();
 
     @Test
@@ -57,27 +57,27 @@ class InheritedPolicyTest {
     }
 
     private String row(String name, Function<ServicePolicy, Object> setting) {
-        String inherited = setting.apply(java.defaultPolicy()).toString();
-        return Stream.of(java.forService("users"), parse(RULES), parse(ISTIO))
-                .map(policy -> describe(inherited, setting.apply(policy).toString()))
+        String defaultValue = setting.apply(javaPolicies.defaultPolicy()).toString();
+        return Stream.of(javaPolicies.forService("users"), parse(RULES), parse(ISTIO))
+                .map(policy -> describe(defaultValue, setting.apply(policy).toString()))
                 .collect(Collectors.joining(" | ", "| " + name + " | ", " |"));
     }
 
-    private static String describe(String inherited, String result) {
-        if (result.equals(inherited)) {
+    private static String describe(String defaultValue, String result) {
+        if (result.equals(defaultValue)) {
             return "kept";
         }
         if (!result.contains("own")) {
             return "dropped";
         }
-        if (result.startsWith(inherited.replace("]", ""))) {
+        if (result.startsWith(defaultValue.replace("]", ""))) {
             return "added to";
         }
         return result.contains("default") ? "merged by key" : "replaced";
     }
 
     private ServicePolicy parse(String text) {
-        return RuleDocument.parse(text, "rules.yaml", CallerIdentity.unknown(), name -> java.defaultPolicy())
+        return RuleDocument.parse(text, "rules.yaml", CallerIdentity.unknown(), name -> javaPolicies.defaultPolicy())
                 .policies()
                 .get("users");
     }

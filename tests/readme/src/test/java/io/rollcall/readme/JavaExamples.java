@@ -37,7 +37,7 @@ record JavaExamples(String header, String members) {
     /** Returns the page's Java examples, unchanged. */
     static Stream<String> of(Path page) {
         try {
-            return JAVA.matcher(Files.readString(page)).results().map(found -> found.group(1));
+            return JAVA.matcher(Files.readString(page)).results().map(match -> match.group(1));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -45,13 +45,13 @@ record JavaExamples(String header, String members) {
 
     /** Compiles an example against this test's class path, and returns the errors. */
     List<String> errors(String example, Path classes) {
-        DiagnosticCollector<JavaFileObject> found = new DiagnosticCollector<>();
+        DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
         List<String> options =
                 List.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", classes.toString());
-        JAVAC.getTask(null, FILES, found, options, null, List.of(new Source(whole(example))))
+        JAVAC.getTask(null, FILES, diagnostics, options, null, List.of(new Source(toCompilationUnit(example))))
                 .call();
         List<String> errors = new ArrayList<>();
-        for (Diagnostic<?> diagnostic : found.getDiagnostics()) {
+        for (Diagnostic<?> diagnostic : diagnostics.getDiagnostics()) {
             if (diagnostic.getKind() == Diagnostic.Kind.ERROR) {
                 errors.add(diagnostic.toString());
             }
@@ -59,20 +59,20 @@ record JavaExamples(String header, String members) {
         return errors;
     }
 
-    private String whole(String example) {
+    private String toCompilationUnit(String example) {
         if (example.contains("import ")) {
             return example;
         }
-        boolean member = example.startsWith("@") || TYPE.matcher(example).find();
-        String body = member ? example : "void shown() throws Exception {\n" + statements(example) + "\n}";
+        boolean isMember = example.startsWith("@") || TYPE.matcher(example).find();
+        String body = isMember ? example : "void shown() throws Exception {\n" + toStatements(example) + "\n}";
         return header + "class Frame {\n" + members + body + "\n}\n";
     }
 
     /** Turns a fragment into statements: removes ellipses, and prepends a builder to a partial call chain. */
-    private static String statements(String example) {
+    private static String toStatements(String example) {
         String code = example.replace("…", "").strip();
-        String begun = code.startsWith(".") ? "Rollcall.builder().registry(\"http://registry:8848\")" + code : code;
-        return begun.endsWith(")") ? begun + ";" : begun;
+        String chain = code.startsWith(".") ? "Rollcall.builder().registry(\"http://registry:8848\")" + code : code;
+        return chain.endsWith(")") ? chain + ";" : chain;
     }
 
     private static final class Source extends SimpleJavaFileObject {

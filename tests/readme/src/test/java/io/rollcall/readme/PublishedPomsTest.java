@@ -11,7 +11,7 @@ import org.w3c.dom.Document;
 
 /** Gradle picks the highest version that any pom declares, so ours must not pass on a newer Spring or JUnit. */
 class PublishedPomsTest {
-    private static final String RAISING = """
+    private static final String VERSION_RAISING_DEPENDENCIES = """
             /project/dependencies/dependency
               [starts-with(groupId, 'org.springframework') or starts-with(groupId, 'org.junit')]
               [scope = 'compile' or scope = 'runtime'][not(optional = 'true')]
@@ -31,6 +31,7 @@ class PublishedPomsTest {
                 .newDocumentBuilder()
                 .parse(Path.of("../..", module, ".flattened-pom.xml").toFile());
 
-        assertThat(XPathFactory.newInstance().newXPath().evaluate(RAISING, pom)).isEmpty();
+        assertThat(XPathFactory.newInstance().newXPath().evaluate(VERSION_RAISING_DEPENDENCIES, pom))
+                .isEmpty();
     }
 }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisabledOnOs(OS.WINDOWS)
 @Tag("process")
 class ReadmeTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(2);
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path SPRING_APPLICATION = ROOT.resolve("tests/spring-apps/boot-4.1/target/app.jar");
 
@@ -52,7 +52,7 @@ class ReadmeTest {
                 Rollcall observer = Rollcall.connect(consul.uri())) {
             service.awaitLine("user 42, from port ");
             app.awaitReady();
-            observer.service("order-service").awaitInstances(1, PATIENCE);
+            observer.service("order-service").awaitInstances(1, STARTUP_TIMEOUT);
             ServiceInstance orderService = observer.service("order-service").choose();
 
             assertThat(orderService.env()).isEqualTo("prod");
@@ -75,7 +75,7 @@ class ReadmeTest {
                 Files.copy(library, libraries.resolve(library.getFileName().toString()));
             }
         }
-        String source = shown("java", "class OrderController").replace("@RestController", """
+        String source = findCodeBlock("java", "class OrderController").replace("@RestController", """
                 @org.springframework.boot.autoconfigure.EnableAutoConfiguration
                 class Main {
                     public static void main(String[] args) {
@@ -91,7 +91,8 @@ class ReadmeTest {
                 "-cp",
                 libraries + "/*",
                 save("Main.java", source, registryPort).toString(),
-                "--spring.config.location=file:" + save("application.yaml", shown("yaml", "rollcall:"), registryPort),
+                "--spring.config.location=file:"
+                        + save("application.yaml", findCodeBlock("yaml", "rollcall:"), registryPort),
                 "--server.port=0");
     }
 
@@ -104,7 +105,7 @@ class ReadmeTest {
         }
 
         assertThat(maskVaryingParts(output))
-                .contains(maskVaryingParts(shown("text", "search:").strip()));
+                .contains(maskVaryingParts(findCodeBlock("text", "search:").strip()));
     }
 
     private String runCanary() throws Exception {
@@ -128,18 +129,18 @@ class ReadmeTest {
                     .instances(1)
                     .metadata("version", "2.0.0")
                     .start();
-            await().atMost(PATIENCE)
+            await().atMost(STARTUP_TIMEOUT)
                     .until(() -> registry.instances("user-service").size() == 2);
-            Path yaml = save("application.yaml", shown("yaml", "split:"), registry.port());
+            Path yaml = save("application.yaml", findCodeBlock("yaml", "split:"), registry.port());
 
             try (ChildProcess app = startOrderService(yaml, registry)) {
-                RegisteredInstance own = awaitRegistration(app, registry);
+                RegisteredInstance instance = awaitRegistration(app, registry);
                 List<String> orders = new ArrayList<>();
                 for (int i = 0; i < 100; i++) {
-                    orders.add(getOrder(own.ip() + ":" + own.port()));
+                    orders.add(getOrder(instance.ip() + ":" + instance.port()));
                 }
 
-                assertThat(own.metadata()).containsEntry("weight", "300").containsEntry("version", "1.4.0");
+                assertThat(instance.metadata()).containsEntry("weight", "300").containsEntry("version", "1.4.0");
                 assertThat(orders)
                         .filteredOn(order -> order.contains("from port"))
                         .hasSizeBetween(80, 99);
@@ -166,7 +167,7 @@ class ReadmeTest {
 
     private static RegisteredInstance awaitRegistration(ChildProcess app, MockRegistry registry) {
         await("the application")
-                .atMost(PATIENCE)
+                .atMost(STARTUP_TIMEOUT)
                 .failFast(() ->
                         assertThat(app.isAlive()).as(app.lines()::toString).isTrue())
                 .until(() -> !registry.instances("order-service").isEmpty());
@@ -181,12 +182,12 @@ class ReadmeTest {
 
     /** Saves a program from the README, and runs the README's command for it in the repository root. */
     private ChildProcess run(String program, int registryPort) throws IOException {
-        return run(program, shown("java", "class " + program.replace(".java", " ")), registryPort);
+        return run(program, findCodeBlock("java", "class " + program.replace(".java", " ")), registryPort);
     }
 
     private ChildProcess run(String program, String source, int registryPort) throws IOException {
         Path file = save(program, source, registryPort);
-        String command = found("(java -cp \\S+) " + program) + " " + file;
+        String command = findInReadme("(java -cp \\S+) " + program) + " " + file;
         return ChildProcess.startScript(
                 Path.of("/bin/bash"), "-c", "cd " + ROOT + " && PATH=$JAVA_HOME/bin:$PATH exec " + command);
     }
@@ -207,11 +208,11 @@ class ReadmeTest {
                 folder.resolve(name), content.replaceAll("localhost:(8848|8500)", "localhost:" + registryPort));
     }
 
-    private String shown(String language, String what) {
-        return found("```" + language + "\n((?:(?!```).)*?" + what + ".*?)```");
+    private String findCodeBlock(String language, String marker) {
+        return findInReadme("```" + language + "\n((?:(?!```).)*?" + marker + ".*?)```");
     }
 
-    private String found(String pattern) {
+    private String findInReadme(String pattern) {
         return Pattern.compile(pattern, Pattern.DOTALL)
                 .matcher(readme)
                 .results()

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 class ToolsTest {
     /** Six applications start concurrently. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(5);
 
     private static final Path PROJECT = Path.of("..", "model-apps", "tools");
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
@@ -52,7 +52,7 @@ class ToolsTest {
 
     @BeforeEach
     void compile() throws IOException {
-        Path source = Files.writeString(classes.resolve("Tools.java"), found("~~~java\n(.*?)~~~"));
+        Path source = Files.writeString(classes.resolve("Tools.java"), findInPage("~~~java\n(.*?)~~~"));
         int result = ToolProvider.getSystemJavaCompiler()
                 .run(
                         null,
@@ -70,12 +70,12 @@ class ToolsTest {
     }
 
     @AfterEach
-    void end() {
+    void stop() {
         processes.forEach(ChildProcess::close);
         registry.close();
     }
 
-    private String found(String pattern) {
+    private String findInPage(String pattern) {
         return Pattern.compile(pattern, Pattern.DOTALL)
                 .matcher(page)
                 .results()
@@ -84,49 +84,52 @@ class ToolsTest {
                 .group(1);
     }
 
-    /** Starts a program with the arguments that the page gives for {@code shown}, modified by {@code other}. */
-    private ChildProcess start(String program, String shown, UnaryOperator<String> other) {
-        String arguments =
-                found("com.example." + shown + " \\S+arguments=\"([^\"]*)\"").replace("8848", "" + registry.port());
+    /**
+     * Starts a program with the arguments that the page gives for {@code documentedProgram}, modified by
+     * {@code argumentEditor}.
+     */
+    private ChildProcess start(String program, String documentedProgram, UnaryOperator<String> argumentEditor) {
+        String arguments = findInPage("com.example." + documentedProgram + " \\S+arguments=\"([^\"]*)\"")
+                .replace("8848", "" + registry.port());
         List<String> command = new ArrayList<>(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.addAll(List.of("-cp", classPath, "com.example." + program));
-        command.addAll(List.of(other.apply(arguments).split(" ")));
-        ChildProcess started = ChildProcess.startScript(JAVA, command.toArray(String[]::new));
-        processes.add(started);
-        return started;
+        command.addAll(List.of(argumentEditor.apply(arguments).split(" ")));
+        ChildProcess process = ChildProcess.startScript(JAVA, command.toArray(String[]::new));
+        processes.add(process);
+        return process;
     }
 
     private ChildProcess startInventory() {
-        return start("Inventory", "Inventory", shown -> shown);
+        return start("Inventory", "Inventory", arguments -> arguments);
     }
 
     private ChildProcess startSessionlessOrders() {
         return start(
                 "Inventory",
                 "Inventory",
-                shown -> shown.replace("inventory", "orders").replace("STREAMABLE", "STATELESS"));
+                arguments -> arguments.replace("inventory", "orders").replace("STREAMABLE", "STATELESS"));
     }
 
     private void awaitInstances(String service, int count) {
-        await().atMost(PATIENCE)
+        await().atMost(STARTUP_TIMEOUT)
                 .failFast(() -> assertThat(processes).allMatch(ChildProcess::isAlive))
                 .until(() -> registry.instances(service).size() == count);
     }
 
-    private HttpResponse<String> ask(String path) throws IOException, InterruptedException {
+    private HttpResponse<String> callAgent(String path) throws IOException, InterruptedException {
         RegisteredInstance agent = registry.instances("agent").get(0);
         URI uri = URI.create("http://" + agent.ip() + ":" + agent.port() + path);
         return HTTP.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
     }
 
-    /** Makes 100 calls and returns the number of failures. After the tenth call, {@code end} stops a server. */
-    private int failures(String tool, Runnable end) throws Exception {
+    /** Makes 100 calls and returns the number of failures. After the tenth call, {@code stopServer} stops a server. */
+    private int countFailures(String tool, Runnable stopServer) throws Exception {
         int failures = 0;
         for (int i = 0; i < 100; i++) {
             if (i == 10) {
-                end.run();
+                stopServer.run();
             }
-            failures += ask(tool).statusCode() == 200 ? 0 : 1;
+            failures += callAgent(tool).statusCode() == 200 ? 0 : 1;
         }
         return failures;
     }
@@ -134,47 +137,48 @@ class ToolsTest {
     /** The programs in this test run with the class path that the build creates from the project's pom. */
     @Test
     void documentedDependenciesMatchProject() throws IOException {
-        String built = Files.readString(PROJECT.resolve("pom.xml")).replaceAll("\\s+", "");
+        String pom = Files.readString(PROJECT.resolve("pom.xml")).replaceAll("\\s+", "");
 
-        assertThat(built).contains(found("(<parent>.*?)</parent>").replaceAll("\\s+", ""));
-        assertThat(found("<dependencies>(.*?)</dependencies>")
+        assertThat(pom).contains(findInPage("(<parent>.*?)</parent>").replaceAll("\\s+", ""));
+        assertThat(findInPage("<dependencies>(.*?)</dependencies>")
                         .replaceAll("\\s+", "")
                         .split("(?=<dependency>)"))
                 .hasSize(4)
-                .allSatisfy(element -> assertThat(built).contains(element));
+                .allSatisfy(element -> assertThat(pom).contains(element));
     }
 
     @Test
     void agentStartsBeforeServersAndSurvivesServerShutdown() throws Exception {
         String orders = " --spring.ai.mcp.client.streamable-http.connections.orders.url=http://orders";
-        start("Caller", "Agent", shown -> shown + " --server.port=0" + orders);
+        start("Caller", "Agent", arguments -> arguments + " --server.port=0" + orders);
         awaitInstances("agent", 1);
-        assertThat(ask("/").body()).as("no server is there").isEqualTo("[]");
+        assertThat(callAgent("/").body()).as("no server is there").isEqualTo("[]");
 
         List<ChildProcess> servers = List.of(startInventory(), startInventory(), startInventory());
-        List<ChildProcess> sessionless = List.of(startSessionlessOrders(), startSessionlessOrders());
+        List<ChildProcess> statelessServers = List.of(startSessionlessOrders(), startSessionlessOrders());
         awaitInstances("inventory", 3);
         awaitInstances("orders", 2);
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(ask("/").body())
+        await().atMost(STARTUP_TIMEOUT)
+                .untilAsserted(() -> assertThat(callAgent("/").body())
                         .isEqualTo("[\"inventory_price\",\"inventory_stock\",\"orders_price\",\"orders_stock\"]"));
 
-        ChildProcess killed = withSession(servers);
-        assertThat(failures("/inventory_stock", killed::kill)).isLessThanOrEqualTo(1);
-        ChildProcess stopped = withSession(servers);
-        assertThat(failures("/inventory_stock", stopped::terminate)).isLessThanOrEqualTo(1);
-        assertThat(failures("/orders_stock", sessionless.get(0)::kill)).isLessThanOrEqualTo(1);
+        ChildProcess killedServer = findServerWithSession(servers);
+        assertThat(countFailures("/inventory_stock", killedServer::kill)).isLessThanOrEqualTo(1);
+        ChildProcess stoppedServer = findServerWithSession(servers);
+        assertThat(countFailures("/inventory_stock", stoppedServer::terminate)).isLessThanOrEqualTo(1);
+        assertThat(countFailures("/orders_stock", statelessServers.get(0)::kill))
+                .isLessThanOrEqualTo(1);
 
-        stopped.awaitExit();
-        assertThat(stopped.lines())
+        stoppedServer.awaitExit();
+        assertThat(stoppedServer.lines())
                 .as("the session did not hold it up")
                 .anyMatch(line -> line.contains("Graceful shutdown complete"));
 
-        ChildProcess shown = start("Agent", "Agent", arguments -> arguments + " --server.port=0");
-        assertThat(shown.awaitLine("inventory_stock")).isEqualTo(found("prints `([^`]*)`"));
+        ChildProcess agent = start("Agent", "Agent", arguments -> arguments + " --server.port=0");
+        assertThat(agent.awaitLine("inventory_stock")).isEqualTo(findInPage("prints `([^`]*)`"));
     }
 
-    private static ChildProcess withSession(List<ChildProcess> servers) {
+    private static ChildProcess findServerWithSession(List<ChildProcess> servers) {
         return servers.stream()
                 .filter(server -> server.isAlive()
                         && server.lines().stream().anyMatch(line -> line.contains("Client initialize request")))

@@ -7,12 +7,12 @@ public final class SmallMemory {
     /**
      * Sets low memory limits on the builder.
      *
-     * @param subscriptions the limit in bytes for event stream subscriptions
-     * @param unsent the limit in bytes for data that clients have not read yet
+     * @param subscriptionBytes the limit in bytes for event stream subscriptions
+     * @param unsentBytes the limit in bytes for data that clients have not read yet
      */
-    public static MockRegistryBuilder of(MockRegistryBuilder registry, long subscriptions, long unsent) {
-        registry.config.subscriptionBytes = subscriptions;
-        registry.config.unsentBytes = unsent;
+    public static MockRegistryBuilder of(MockRegistryBuilder registry, long subscriptionBytes, long unsentBytes) {
+        registry.config.subscriptionBytes = subscriptionBytes;
+        registry.config.unsentBytes = unsentBytes;
         return registry;
     }
 }

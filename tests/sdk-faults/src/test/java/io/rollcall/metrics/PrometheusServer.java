@@ -1,5 +1,6 @@
 package io.rollcall.metrics;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.testing.process.Prerequisite;
@@ -9,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import okhttp3.HttpUrl;
@@ -21,13 +21,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A real Prometheus on a free port of the loopback address, which scrapes and evaluates once a second. */
 final class PrometheusServer implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final JsonMapper JSON = new JsonMapper();
 
     private final OkHttpClient http = new OkHttpClient();
     private final int port = ServerProcess.freePort();
     private final Process process;
-    private final Thread onExit;
+    private final Thread shutdownHook;
 
     private PrometheusServer(Path folder) throws IOException {
         this.process = new ProcessBuilder(
@@ -39,10 +38,10 @@ final class PrometheusServer implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile())
                 .start();
-        this.onExit = new Thread(process::destroyForcibly);
-        Runtime.getRuntime().addShutdownHook(onExit);
+        this.shutdownHook = new Thread(process::destroyForcibly);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
         await("Prometheus, see " + folder + "/log")
-                .atMost(PATIENCE)
+                .atMost(AWAIT_TIMEOUT)
                 .ignoreExceptions()
                 .until(this::isReady);
     }
@@ -125,10 +124,10 @@ final class PrometheusServer implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         process.destroy();
-        if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!process.waitFor(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             process.destroyForcibly().waitFor();
         }
-        Runtime.getRuntime().removeShutdownHook(onExit);
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
         http.connectionPool().evictAll();
         http.dispatcher().executorService().shutdown();
     }

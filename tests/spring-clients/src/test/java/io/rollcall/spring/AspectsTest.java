@@ -20,7 +20,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.util.ClassUtils;
 
 class AspectsTest {
-    private final Set<String> advised = ConcurrentHashMap.newKeySet();
+    private final Set<String> advisedMethods = ConcurrentHashMap.newKeySet();
 
     @Test
     void registersAndDiscoversWithAnAspectOnEverySpringInterface() {
@@ -36,18 +36,20 @@ class AspectsTest {
             }
 
             assertThat(registry.instances("orders")).isEmpty();
-            assertThat(advised).contains("RollcallDiscoveryClient.getInstances", "DefaultRollcallRegistration.start");
+            assertThat(advisedMethods)
+                    .contains("RollcallDiscoveryClient.getInstances", "DefaultRollcallRegistration.start");
         }
     }
 
     private Advisor advisor() {
-        ComposablePointcut ofRollcall =
+        ComposablePointcut pointcut =
                 new ComposablePointcut((Class<?> type) -> type.getName().startsWith("io.rollcall.")
                         && ClassUtils.getAllInterfacesForClassAsSet(type).stream()
-                                .flatMap(direct -> Stream.concat(Stream.of(direct), Stream.of(direct.getInterfaces())))
-                                .anyMatch(implemented -> implemented.getName().startsWith("org.springframework.")));
-        return new DefaultPointcutAdvisor(ofRollcall, (MethodInterceptor) call -> {
-            advised.add(call.getMethod().getDeclaringClass().getSimpleName() + "."
+                                .flatMap(directInterface -> Stream.concat(
+                                        Stream.of(directInterface), Stream.of(directInterface.getInterfaces())))
+                                .anyMatch(supertype -> supertype.getName().startsWith("org.springframework.")));
+        return new DefaultPointcutAdvisor(pointcut, (MethodInterceptor) call -> {
+            advisedMethods.add(call.getMethod().getDeclaringClass().getSimpleName() + "."
                     + call.getMethod().getName());
             return call.proceed();
         });

@@ -1,5 +1,6 @@
 package io.rollcall.spring;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -15,7 +16,6 @@ import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import io.rollcall.spring.internal.dev.EmbeddedRegistry;
 import io.rollcall.spring.internal.diagnostics.InvalidSettingFailureAnalyzer;
 import io.rollcall.testing.process.ServerProcess;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -39,13 +39,12 @@ import org.springframework.mock.env.MockEnvironment;
 @ExtendWith(OutputCaptureExtension.class)
 @Isolated("reads what the process prints")
 class DevRegistryTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final ApplicationContextRunner app = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(RollcallAutoConfiguration.class, RollcallRegistrationAutoConfiguration.class))
             .withPropertyValues("spring.application.name=caller");
-    private final ApplicationContextRunner withoutLibrary =
+    private final ApplicationContextRunner appWithoutLibrary =
             app.withClassLoader(new FilteredClassLoader(MockRegistry.class));
 
     @Test
@@ -94,27 +93,29 @@ class DevRegistryTest {
     void cannotBeRequiredIfCustomizerSetsRegistry() {
         app.withPropertyValues("rollcall.dev-registry.enabled=true")
                 .withBean(RollcallBuilderCustomizer.class, () -> builder -> builder.registry("http://localhost:9"))
-                .run(context -> assertThat(analysis(context).getDescription())
+                .run(context -> assertThat(analyzeFailure(context).getDescription())
                         .isEqualTo("rollcall.dev-registry.enabled: true (expected: false if a"
                                 + " RollcallBuilderCustomizer sets a registry)"));
     }
 
     @Test
-    void withoutItsLibraryARegistryIsRequired() {
-        withoutLibrary.run(context -> {
-            assertThat(analysis(context).getDescription()).startsWith("rollcall.registry: none (expected:");
-            assertThat(analysis(context).getAction())
+    void requiresRegistryIfLibraryIsMissing() {
+        appWithoutLibrary.run(context -> {
+            assertThat(analyzeFailure(context).getDescription()).startsWith("rollcall.registry: none (expected:");
+            assertThat(analyzeFailure(context).getAction())
                     .contains("Set rollcall.registry", "io.rollcall:rollcall-mock-registry");
         });
     }
 
     @Test
     void cannotBeRequiredWithoutItsLibrary() {
-        withoutLibrary
+        appWithoutLibrary
                 .withPropertyValues("rollcall.registry=http://localhost:9", "rollcall.dev-registry.enabled=true")
                 .run(context -> {
-                    assertThat(analysis(context).getDescription()).startsWith("rollcall.dev-registry.enabled: true");
-                    assertThat(analysis(context).getAction()).startsWith("Add io.rollcall:rollcall-mock-registry");
+                    assertThat(analyzeFailure(context).getDescription())
+                            .startsWith("rollcall.dev-registry.enabled: true");
+                    assertThat(analyzeFailure(context).getAction())
+                            .startsWith("Add io.rollcall:rollcall-mock-registry");
                 });
     }
 
@@ -128,20 +129,22 @@ class DevRegistryTest {
 
     @Test
     void reportsPortInUseAndExplainsHowToShareRegistry() {
-        try (MockRegistry other = MockRegistry.start()) {
-            app.withPropertyValues("rollcall.dev-registry.port=" + other.port()).run(context -> {
-                assertThat(analysis(context).getDescription())
-                        .isEqualTo("rollcall.dev-registry.port: " + other.port() + " (expected: a free port)");
-                assertThat(analysis(context).getAction())
-                        .contains("set rollcall.registry to http://localhost:" + other.port());
-            });
+        try (MockRegistry otherRegistry = MockRegistry.start()) {
+            app.withPropertyValues("rollcall.dev-registry.port=" + otherRegistry.port())
+                    .run(context -> {
+                        assertThat(analyzeFailure(context).getDescription())
+                                .isEqualTo("rollcall.dev-registry.port: " + otherRegistry.port()
+                                        + " (expected: a free port)");
+                        assertThat(analyzeFailure(context).getAction())
+                                .contains("set rollcall.registry to http://localhost:" + otherRegistry.port());
+                    });
         }
     }
 
     @Test
-    void aPortOutOfRangeIsReported() {
+    void reportsPortOutOfRange() {
         app.withPropertyValues("rollcall.dev-registry.port=65536")
-                .run(context -> assertThat(analysis(context).getDescription())
+                .run(context -> assertThat(analyzeFailure(context).getDescription())
                         .isEqualTo("rollcall.dev-registry.port: 65536 (expected: 0 to 65535)"));
     }
 
@@ -149,7 +152,7 @@ class DevRegistryTest {
     void logsWebUiUrlAndServesItUntilApplicationStops(CapturedOutput output) {
         ConfigurableApplicationContext shop = start("shop");
         MockRegistry registry = registry(shop);
-        await().atMost(SOON).until(() -> services(registry).equals(List.of("shop")));
+        await().atMost(AWAIT_TIMEOUT).until(() -> services(registry).equals(List.of("shop")));
         assertThat(output).contains("Started a development registry").contains(registry.uri() + "/");
 
         shop.close();
@@ -164,8 +167,8 @@ class DevRegistryTest {
     void startsSeparateRegistryPerApplication() {
         try (ConfigurableApplicationContext orders = start("orders");
                 ConfigurableApplicationContext users = start("users")) {
-            await().atMost(SOON).until(() -> services(registry(orders)).equals(List.of("orders")));
-            await().atMost(SOON).until(() -> services(registry(users)).equals(List.of("users")));
+            await().atMost(AWAIT_TIMEOUT).until(() -> services(registry(orders)).equals(List.of("orders")));
+            await().atMost(AWAIT_TIMEOUT).until(() -> services(registry(users)).equals(List.of("users")));
 
             orders.close();
 
@@ -200,7 +203,7 @@ class DevRegistryTest {
                 .anyMatch(registry -> registry.runningRegistry().isPresent());
     }
 
-    private static FailureAnalysis analysis(AssertableApplicationContext context) {
+    private static FailureAnalysis analyzeFailure(AssertableApplicationContext context) {
         Throwable failure = requireNonNull(context.getStartupFailure());
         return requireNonNull(new InvalidSettingFailureAnalyzer(new MockEnvironment()).analyze(failure));
     }

@@ -29,47 +29,52 @@ import org.springframework.boot.WebApplicationType;
 /** Stops a servlet application and a WebFlux application under load, with requests that outlast the drain delay. */
 class DrainUnderLoadTest {
     private static final String SERVICE = "drained-service";
-    private static final Duration SOON = Duration.ofMinutes(2);
-    private static final int TERMINATED = 128 + 15;
+    private static final Duration PROCESS_TIMEOUT = Duration.ofMinutes(2);
+    private static final int SIGTERM_EXIT_CODE = 128 + 15;
     private static final int CALLS = 100;
-    private static final Set<String> POSTS = Set.of("POST short: SERVLET", "POST short: REACTIVE", "POST short: u-1");
+    private static final Set<String> POST_RESPONSES =
+            Set.of("POST short: SERVLET", "POST short: REACTIVE", "POST short: u-1");
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final Map<String, Integer> answers = new ConcurrentHashMap<>();
+    private final Map<String, Integer> responseCounts = new ConcurrentHashMap<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
-    private volatile boolean ended;
+    private volatile boolean finished;
 
     @Test
     @Tag("F07")
     void noCallFails() {
         try (MockRegistry registry = Fleet.registry();
-                Fleet others = Fleet.start(registry, SERVICE, "1.0.0");
-                ChildProcess servlets = start(WebApplicationType.SERVLET, registry);
-                ChildProcess reactive = start(WebApplicationType.REACTIVE, registry);
+                Fleet fleet = Fleet.start(registry, SERVICE, "1.0.0");
+                ChildProcess servletApp = start(WebApplicationType.SERVLET, registry);
+                ChildProcess reactiveApp = start(WebApplicationType.REACTIVE, registry);
                 Rollcall caller = Rollcall.connect(registry.uri())) {
-            List<ChildProcess> stopped = List.of(servlets, reactive);
-            caller.service(others.service()).awaitInstances(3, SOON);
+            List<ChildProcess> drainedApps = List.of(servletApp, reactiveApp);
+            caller.service(fleet.service()).awaitInstances(3, PROCESS_TIMEOUT);
             OkHttpClient client = caller.httpClient();
-            List<CompletableFuture<Void>> load = constantCalls(client);
-            await().atMost(SOON).untilAsserted(() -> assertThat(answers).containsKeys(POSTS.toArray(String[]::new)));
+            List<CompletableFuture<Void>> load = startLoad(client);
+            await().atMost(PROCESS_TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(responseCounts).containsKeys(POST_RESPONSES.toArray(String[]::new)));
             // Each long call targets one instance, which must respond even on a busy machine.
-            OkHttpClient patient = new OkHttpClient.Builder().readTimeout(SOON).build();
-            List<CompletableFuture<Void>> longCalls = caller.service(others.service()).instances().stream()
+            OkHttpClient longTimeoutClient =
+                    new OkHttpClient.Builder().readTimeout(PROCESS_TIMEOUT).build();
+            List<CompletableFuture<Void>> longCalls = caller.service(fleet.service()).instances().stream()
                     .filter(instance -> !instance.id().equals("u-1"))
-                    .map(instance -> run(() -> call(patient, instance.authority(), "GET", "long")))
+                    .map(instance -> run(() -> call(longTimeoutClient, instance.authority(), "GET", "long")))
                     .toList();
-            await().atMost(SOON).until(() -> stopped.stream().allMatch(DrainUnderLoadTest::hasLongRequest));
+            await().atMost(PROCESS_TIMEOUT)
+                    .until(() -> drainedApps.stream().allMatch(DrainUnderLoadTest::hasLongRequest));
 
-            stopped.forEach(ChildProcess::terminate);
-            assertThat(stopped).extracting(ChildProcess::awaitExit).containsOnly(TERMINATED);
-            moreCalls();
-            ended = true;
+            drainedApps.forEach(ChildProcess::terminate);
+            assertThat(drainedApps).extracting(ChildProcess::awaitExit).containsOnly(SIGTERM_EXIT_CODE);
+            awaitMoreCalls();
+            finished = true;
             Stream.concat(load.stream(), longCalls.stream()).forEach(CompletableFuture::join);
 
             assertThat(failures).isEmpty();
-            assertThat(answers).containsKeys("GET long: SERVLET", "GET long: REACTIVE");
+            assertThat(responseCounts).containsKeys("GET long: SERVLET", "GET long: REACTIVE");
         } finally {
-            ended = true;
+            finished = true;
             threads.shutdownNow();
         }
     }
@@ -79,14 +84,14 @@ class DrainUnderLoadTest {
     }
 
     private static boolean hasLongRequest(ChildProcess application) {
-        return application.lines().contains(DrainedApplication.BEGUN);
+        return application.lines().contains(DrainedApplication.LONG_REQUEST_STARTED);
     }
 
     /** Starts one thread for retryable requests and one thread for non-retryable requests. */
-    private List<CompletableFuture<Void>> constantCalls(OkHttpClient client) {
+    private List<CompletableFuture<Void>> startLoad(OkHttpClient client) {
         return Stream.of("GET", "POST")
                 .map(method -> run(() -> {
-                    while (!ended) {
+                    while (!finished) {
                         call(client, SERVICE, method, "short");
                     }
                 }))
@@ -106,7 +111,7 @@ class DrainUnderLoadTest {
         try (Response response = client.newCall(request).execute()) {
             String body = response.body().string();
             if (response.isSuccessful()) {
-                answers.merge(call + body, 1, Integer::sum);
+                responseCounts.merge(call + body, 1, Integer::sum);
             } else {
                 failures.add(call + response + " " + body);
             }
@@ -115,12 +120,12 @@ class DrainUnderLoadTest {
         }
     }
 
-    private void moreCalls() {
-        int before = calls();
-        await().atMost(SOON).until(() -> calls() >= before + CALLS);
+    private void awaitMoreCalls() {
+        int initialCalls = countCalls();
+        await().atMost(PROCESS_TIMEOUT).until(() -> countCalls() >= initialCalls + CALLS);
     }
 
-    private int calls() {
-        return answers.values().stream().mapToInt(Integer::intValue).sum() + failures.size();
+    private int countCalls() {
+        return responseCounts.values().stream().mapToInt(Integer::intValue).sum() + failures.size();
     }
 }

@@ -18,17 +18,17 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * A web application in a separate process that responds with its type: {@code SERVLET} or {@code REACTIVE}. A request
- * for {@code /long} prints {@link #BEGUN} when it starts. That request completes some time after the application has
- * drained and deregistered.
+ * for {@code /long} prints {@link #LONG_REQUEST_STARTED} when it starts. That request completes some time after the
+ * application has drained and deregistered.
  */
 @SpringBootConfiguration(proxyBeanMethods = false)
 @Import(SmallApplication.class)
 @RestController
 class DrainedApplication {
-    static final String BEGUN = "long request";
+    static final String LONG_REQUEST_STARTED = "long request";
 
     private static final PrintStream OUT = System.out;
-    private static final Duration LONGER = Duration.ofMillis(500);
+    private static final Duration RESPONSE_DELAY = Duration.ofMillis(500);
 
     private final RollcallRegistration registration;
     private final WebApplicationType kind;
@@ -63,13 +63,13 @@ class DrainedApplication {
     /** Blocks the request thread, unless that thread is an event loop. */
     @GetMapping("/long")
     Mono<String> longRequest() {
-        Mono<String> answer = Mono.fromSupplier(this::afterDeregistration);
-        return kind == WebApplicationType.SERVLET ? answer : answer.subscribeOn(Schedulers.boundedElastic());
+        Mono<String> response = Mono.fromSupplier(this::respondAfterDeregistration);
+        return kind == WebApplicationType.SERVLET ? response : response.subscribeOn(Schedulers.boundedElastic());
     }
 
-    private String afterDeregistration() {
-        OUT.println(BEGUN);
-        await().forever().during(LONGER).until(() -> !registration.isRunning());
+    private String respondAfterDeregistration() {
+        OUT.println(LONG_REQUEST_STARTED);
+        await().forever().during(RESPONSE_DELAY).until(() -> !registration.isRunning());
         return kind.name();
     }
 }

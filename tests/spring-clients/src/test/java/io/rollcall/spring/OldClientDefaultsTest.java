@@ -25,26 +25,26 @@ class OldClientDefaultsTest {
     @ParameterizedTest
     @CsvSource({"eureka, localhost:8761", "consul, localhost:8500", "nacos, localhost:8848"})
     void usesDefaultAddressOfTheOnlyBackend(String backend, String address) {
-        with(backend)
+        appWithBackends(backend)
                 .withPropertyValues(NO_DEV_REGISTRY)
                 .run(context -> assertThat(registry(context)).startsWith(backend + "://" + address));
     }
 
     @Test
     void failsIfSeveralBackendsArePresent() {
-        with("eureka", "consul")
+        appWithBackends("eureka", "consul")
                 .withPropertyValues(NO_DEV_REGISTRY)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("rollcall.registry: none"));
     }
 
     @Test
     void prefersDevelopmentRegistry() {
-        with("eureka").run(context -> assertThat(registry(context)).startsWith("http://"));
+        appWithBackends("eureka").run(context -> assertThat(registry(context)).startsWith("http://"));
     }
 
     @Test
     void appliesNoDefaultIfCodeSetsTheRegistry() {
-        with("consul")
+        appWithBackends("consul")
                 .withPropertyValues("spring.application.name=order_service", "spring.config.import=consul:agent:1")
                 .withBean(RollcallBuilderCustomizer.class, () -> builder -> builder.registry("consul://127.0.0.1:1"))
                 .run(context -> {
@@ -57,7 +57,7 @@ class OldClientDefaultsTest {
     @Test
     void registersAtImportedAgentUnderTheOldName() {
         try (MockRegistry agent = MockRegistry.start()) {
-            with("consul")
+            appWithBackends("consul")
                     .withPropertyValues(
                             "spring.application.name=order_service",
                             "spring.config.import=optional:consul:127.0.0.1:" + agent.port(),
@@ -73,13 +73,13 @@ class OldClientDefaultsTest {
     }
 
     /** Returns an application in which only the given backends are visible. */
-    private static ApplicationContextRunner with(String... backends) {
-        String[] hidden = Stream.of("eureka", "consul", "nacos")
+    private static ApplicationContextRunner appWithBackends(String... backends) {
+        String[] hiddenPackages = Stream.of("eureka", "consul", "nacos")
                 .filter(backend -> !List.of(backends).contains(backend))
                 .map(backend -> "io.rollcall." + backend)
                 .toArray(String[]::new);
         return new ApplicationContextRunner()
-                .withClassLoader(new FilteredClassLoader(hidden))
+                .withClassLoader(new FilteredClassLoader(hiddenPackages))
                 .withConfiguration(AutoConfigurations.of(
                         RollcallAutoConfiguration.class, RollcallRegistrationAutoConfiguration.class));
     }

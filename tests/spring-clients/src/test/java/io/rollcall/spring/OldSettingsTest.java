@@ -1,5 +1,6 @@
 package io.rollcall.spring;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,7 +12,6 @@ import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRefreshAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import io.rollcall.spring.internal.registration.ApplicationInstance;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +27,6 @@ import org.springframework.core.env.MapPropertySource;
 
 /** Tests applications that have switched to Rollcall but still have the settings of another registry's client. */
 class OldSettingsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @ParameterizedTest
     @ValueSource(
@@ -44,11 +43,12 @@ class OldSettingsTest {
                 ConfigurableApplicationContext app =
                         start(settings.replace("PORT", "" + registry.port()).split(" "))) {
             assertThat(app.getBean(Rollcall.class).registrations()).hasSize(1);
-            await().atMost(SOON).until(() -> registry.instances("orders").size() == 1);
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> registry.instances("orders").size() == 1);
 
-            RegisteredInstance own = registry.instances("orders").get(0);
-            assertThat(own.metadata()).containsEntry("costCentre", "7");
-            assertThat(own.port()).isEqualTo(TestApplication.port(app));
+            RegisteredInstance instance = registry.instances("orders").get(0);
+            assertThat(instance.metadata()).containsEntry("costCentre", "7");
+            assertThat(instance.port()).isEqualTo(TestApplication.port(app));
         }
     }
 
@@ -68,14 +68,18 @@ class OldSettingsTest {
 
     @Test
     void failsWithAnUnsupportedKeyUnlessItIsIgnored() {
-        String unsupported = "spring.cloud.consul.discovery.prefer-agent-address";
-        assertThatThrownBy(() -> small().properties(unsupported + "=true").run())
+        String unsupportedKey = "spring.cloud.consul.discovery.prefer-agent-address";
+        assertThatThrownBy(
+                        () -> minimalApp().properties(unsupportedKey + "=true").run())
                 .rootCause()
-                .hasMessageStartingWith(unsupported + ": not supported")
+                .hasMessageStartingWith(unsupportedKey + ": not supported")
                 .hasMessageContaining("rollcall.instance.host");
 
-        small().properties(
-                        unsupported + "=true", "spring.cloud.consul.port=1", "rollcall.migration.ignore=" + unsupported)
+        minimalApp()
+                .properties(
+                        unsupportedKey + "=true",
+                        "spring.cloud.consul.port=1",
+                        "rollcall.migration.ignore=" + unsupportedKey)
                 .run()
                 .close();
     }
@@ -83,8 +87,8 @@ class OldSettingsTest {
     /** Spring Cloud's bootstrap adds the properties of a config server in an initializer. */
     @Test
     void readsSettingsThatAnInitializerAdds() {
-        try (ConfigurableApplicationContext app = small().initializers(
-                        context -> add(context, "eureka.client.enabled", "false"))
+        try (ConfigurableApplicationContext app = minimalApp()
+                .initializers(context -> addProperty(context, "eureka.client.enabled", "false"))
                 .run()) {
             assertThat(app.getBeanProvider(Rollcall.class).getIfAvailable()).isNull();
         }
@@ -93,22 +97,22 @@ class OldSettingsTest {
     /** Apollo's client adds its properties in a post-processor. */
     @Test
     void readsSettingsThatAreAddedAfterTheConditions() {
-        try (ConfigurableApplicationContext app = late(
+        try (ConfigurableApplicationContext app = appWithLateProperty(
                         "eureka.client.service-url.defaultZone", "http://127.0.0.1:1/eureka")
                 .run()) {
             assertThat(app.getBean(RollcallProperties.class).registry()).containsExactly("eureka://127.0.0.1:1/eureka");
         }
-        assertThatThrownBy(() ->
-                        late("eureka.client.register-with-eureka", "false").run())
+        assertThatThrownBy(() -> appWithLateProperty("eureka.client.register-with-eureka", "false")
+                        .run())
                 .hasMessageStartingWith("rollcall.registration.enabled: false, because of old settings");
     }
 
     @Test
     void readsTheTokenWhenItIsUsed() {
-        try (ConfigurableApplicationContext app = small().properties(
-                        "spring.cloud.consul.port=1", "spring.cloud.consul.discovery.aclToken=first")
+        try (ConfigurableApplicationContext app = minimalApp()
+                .properties("spring.cloud.consul.port=1", "spring.cloud.consul.discovery.aclToken=first")
                 .run()) {
-            add(app, "spring.cloud.consul.discovery.aclToken", "renewed");
+            addProperty(app, "spring.cloud.consul.discovery.aclToken", "renewed");
 
             assertThat(app.getEnvironment().getProperty("rollcall.token")).isEqualTo("renewed");
         }
@@ -116,12 +120,13 @@ class OldSettingsTest {
 
     @Test
     void appliesARefreshButKeepsTheIdAndAcceptsUnsupportedKeys() {
-        try (ConfigurableApplicationContext app = small().properties(
+        try (ConfigurableApplicationContext app = minimalApp()
+                .properties(
                         "eureka.client.service-url.defaultZone=http://127.0.0.1:1/eureka",
                         "eureka.instance.instance-id=orders:${random.value}")
                 .run()) {
-            add(app, "eureka.instance.metadata-map.zone", "eu-1b");
-            add(app, "eureka.client.tls.enabled", "true");
+            addProperty(app, "eureka.instance.metadata-map.zone", "eu-1b");
+            addProperty(app, "eureka.client.tls.enabled", "true");
 
             app.publishEvent(new EnvironmentChangeEvent(Set.of("eureka.instance.metadata-map.zone")));
 
@@ -135,7 +140,8 @@ class OldSettingsTest {
     /** Settings translated in the bootstrap context would also apply to the application context. */
     @Test
     void ignoresTheBootstrapContext() {
-        try (ConfigurableApplicationContext app = small().properties("eureka.instance.prefer-ip-address=true")
+        try (ConfigurableApplicationContext app = minimalApp()
+                .properties("eureka.instance.prefer-ip-address=true")
                 .initializers(context -> context.getEnvironment()
                         .getPropertySources()
                         .addFirst(new MapPropertySource("bootstrap", Map.of())))
@@ -151,17 +157,19 @@ class OldSettingsTest {
     })
     static class OnlyRollcall {}
 
-    private static SpringApplicationBuilder small() {
+    private static SpringApplicationBuilder minimalApp() {
         return new SpringApplicationBuilder(OnlyRollcall.class)
                 .web(WebApplicationType.NONE)
                 .properties("spring.application.name=orders");
     }
 
-    private static SpringApplicationBuilder late(String key, String value) {
-        return small().initializers(context -> context.addBeanFactoryPostProcessor(beans -> add(context, key, value)));
+    private static SpringApplicationBuilder appWithLateProperty(String key, String value) {
+        return minimalApp()
+                .initializers(
+                        context -> context.addBeanFactoryPostProcessor(beans -> addProperty(context, key, value)));
     }
 
-    private static void add(ConfigurableApplicationContext context, String key, String value) {
+    private static void addProperty(ConfigurableApplicationContext context, String key, String value) {
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource(key, Map.of(key, value)));
     }
 

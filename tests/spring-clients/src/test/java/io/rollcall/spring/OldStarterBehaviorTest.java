@@ -1,5 +1,6 @@
 package io.rollcall.spring;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -67,7 +68,6 @@ import reactor.core.scheduler.Schedulers;
 @Isolated("reads what the process prints")
 @ExtendWith(OutputCaptureExtension.class)
 class OldStarterBehaviorTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String HEALTH_CHECK = "eureka.client.healthcheck.enabled=true";
     private static final String PROBES = "management.endpoint.health.probes.enabled=true";
 
@@ -167,7 +167,7 @@ class OldStarterBehaviorTest {
                     .getInstance("orders", ServiceInstanceListSupplier.class);
 
             assertThat(List.of(
-                            supplier.get().blockFirst(SOON).get(0),
+                            supplier.get().blockFirst(AWAIT_TIMEOUT).get(0),
                             app.getBean(DiscoveryClient.class)
                                     .getInstances("orders")
                                     .get(0),
@@ -204,13 +204,13 @@ class OldStarterBehaviorTest {
 
     @Test
     void adviceForStickySessionsKeepsTheCookieWorking() {
-        String sticky = "spring.cloud.loadbalancer.clients.shop.configurations=request-based-sticky-session";
-        assertThatThrownBy(() -> application(eureka, sticky).run())
+        String stickySetting = "spring.cloud.loadbalancer.clients.shop.configurations=request-based-sticky-session";
+        assertThatThrownBy(() -> application(eureka, stickySetting).run())
                 .hasMessageContaining("rollcall.loadbalancer.exclude");
 
         registry.add("shop", "http://127.0.0.1:7001");
         registry.add("shop", "http://127.0.0.1:7002");
-        try (var app = application(eureka, sticky, "rollcall.loadbalancer.exclude=shop")
+        try (var app = application(eureka, stickySetting, "rollcall.loadbalancer.exclude=shop")
                 .run()) {
             LoadBalancerClient client = app.getBean(LoadBalancerClient.class);
             String id = client.choose("shop").getInstanceId();
@@ -234,7 +234,7 @@ class OldStarterBehaviorTest {
             ServiceInstanceListSupplier supplier = app.getBean(LoadBalancerClientFactory.class)
                     .getInstance("users", ServiceInstanceListSupplier.class);
 
-            assertThat(supplier.get().blockFirst(SOON))
+            assertThat(supplier.get().blockFirst(AWAIT_TIMEOUT))
                     .extracting(ServiceInstance::getPort)
                     .containsExactly(port);
             assertThat(app.getBean(LoadBalancerClient.class).choose("users").getPort())
@@ -256,11 +256,11 @@ class OldStarterBehaviorTest {
             ServiceInstanceListSupplier supplier = app.getBean(LoadBalancerClientFactory.class)
                     .getInstance("users", ServiceInstanceListSupplier.class);
 
-            assertThat(supplier.get().map(instances -> Thread.currentThread()).blockLast(SOON))
+            assertThat(supplier.get().map(instances -> Thread.currentThread()).blockLast(AWAIT_TIMEOUT))
                     .isSameAs(Thread.currentThread());
-            ServiceInstance instance = supplier.get().blockLast(SOON).get(0);
+            ServiceInstance instance = supplier.get().blockLast(AWAIT_TIMEOUT).get(0);
             assertThat(instance.getPort()).isEqualTo(reactive ? 7003 : 7002);
-            assertThat(supplier.get().blockLast(SOON).get(0)).isSameAs(instance);
+            assertThat(supplier.get().blockLast(AWAIT_TIMEOUT).get(0)).isSameAs(instance);
         }
     }
 
@@ -273,9 +273,9 @@ class OldStarterBehaviorTest {
             ServiceInstanceListSupplier supplier = app.getBean(LoadBalancerClientFactory.class)
                     .getInstance("users", ServiceInstanceListSupplier.class);
 
-            assertThat(supplier.get().map(instances -> Thread.currentThread()).blockLast(SOON))
+            assertThat(supplier.get().map(instances -> Thread.currentThread()).blockLast(AWAIT_TIMEOUT))
                     .isSameAs(Thread.currentThread());
-            assertThat(supplier.get().subscribeOn(Schedulers.parallel()).blockLast(SOON))
+            assertThat(supplier.get().subscribeOn(Schedulers.parallel()).blockLast(AWAIT_TIMEOUT))
                     .hasSize(1);
         }
     }
@@ -320,20 +320,20 @@ class OldStarterBehaviorTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void warnsOnceIfRegistrationIsReadTooEarly(boolean early, CapturedOutput output) {
+    void warnsOnceIfRegistrationIsReadTooEarly(boolean readsEarly, CapturedOutput output) {
         SpringApplicationBuilder builder = application(eureka);
-        if (early) {
+        if (readsEarly) {
             builder.sources(EarlyRegistrationReader.class);
         }
         try (var app = builder.run()) {
             assertThat(app.getBean(Registration.class).getHost()).isNotEmpty();
             assertThat(output.getOut().lines().filter(line -> line.contains("Registration was used")))
-                    .hasSize(early ? 1 : 0);
+                    .hasSize(readsEarly ? 1 : 0);
         }
     }
 
     private void awaitStatus(String status) {
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(registry.instances("orders"))
                         .extracting(instance -> instance.status().name())
                         .containsExactly(status));

@@ -12,9 +12,9 @@ public final class OwnEventLoops implements ApplicationContextInitializer<Generi
     @Override
     public void initialize(GenericApplicationContext context) {
         context.registerBean(ReactorResourceFactory.class, () -> {
-            ReactorResourceFactory own = new ReactorResourceFactory();
-            own.setUseGlobalResources(false);
-            return own;
+            ReactorResourceFactory resources = new ReactorResourceFactory();
+            resources.setUseGlobalResources(false);
+            return resources;
         });
     }
 }

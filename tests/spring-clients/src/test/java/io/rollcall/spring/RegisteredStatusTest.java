@@ -2,6 +2,7 @@ package io.rollcall.spring;
 
 import static io.rollcall.spring.SmallApplication.builder;
 import static io.rollcall.spring.SmallApplication.start;
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,7 +25,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests an application's status in the registry, over real sockets. */
 class RegisteredStatusTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = MockRegistry.start();
 
@@ -35,27 +35,27 @@ class RegisteredStatusTest {
 
     @Test
     void isStartingUntilTheRunnersHaveReturned() {
-        List<RegisteredStatus> duringRunner = new ArrayList<>();
-        ApplicationRunner runner = arguments -> duringRunner.add(registered());
+        List<RegisteredStatus> statusesInRunner = new ArrayList<>();
+        ApplicationRunner runner = arguments -> statusesInRunner.add(awaitRegisteredStatus());
 
         try (ConfigurableApplicationContext app = builder("order-service", registry.uri())
                 .initializers(context -> context.getBeanFactory().registerSingleton("runner", runner))
                 .run()) {
-            assertThat(duringRunner).containsExactly(RegisteredStatus.STARTING);
+            assertThat(statusesInRunner).containsExactly(RegisteredStatus.STARTING);
             awaitStatus(RegisteredStatus.UP);
         }
     }
 
     @Test
     void isUpImmediatelyIfReadinessIsIgnored() {
-        List<RegisteredStatus> duringRunner = new ArrayList<>();
-        ApplicationRunner runner = arguments -> duringRunner.add(registered());
+        List<RegisteredStatus> statusesInRunner = new ArrayList<>();
+        ApplicationRunner runner = arguments -> statusesInRunner.add(awaitRegisteredStatus());
 
         try (ConfigurableApplicationContext app = builder(
                         "order-service", registry.uri(), "rollcall.registration.follow-readiness=false")
                 .initializers(context -> context.getBeanFactory().registerSingleton("runner", runner))
                 .run()) {
-            assertThat(duringRunner).containsExactly(RegisteredStatus.UP);
+            assertThat(statusesInRunner).containsExactly(RegisteredStatus.UP);
             AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
             assertThat(registration(app).instance().status()).isEqualTo(InstanceStatus.UP);
         }
@@ -99,13 +99,13 @@ class RegisteredStatusTest {
         ConfigurableApplicationContext app = start("order-service", registry.uri(), "rollcall.drain-delay=700ms");
         awaitStatus(RegisteredStatus.UP);
 
-        long before = System.nanoTime();
-        Thread closing = new Thread(app::close);
-        closing.start();
+        long startNanos = System.nanoTime();
+        Thread closeThread = new Thread(app::close);
+        closeThread.start();
         awaitStatus(RegisteredStatus.DRAINING);
-        closing.join();
+        closeThread.join();
 
-        assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofMillis(650));
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMillis(650));
         assertThat(registry.instances("order-service")).isEmpty();
     }
 
@@ -134,11 +134,12 @@ class RegisteredStatusTest {
 
     @Test
     void allIndicatorsExcludeTheRegistry() {
-        HealthIndicator down = () -> Health.down().build();
+        HealthIndicator downIndicator = () -> Health.down().build();
 
         try (ConfigurableApplicationContext app = TestApplication.builder(
                         "order-service", registry.uri(), "rollcall.registration.health-indicators=*")
-                .initializers(context -> context.getBeanFactory().registerSingleton("consulHealthIndicator", down))
+                .initializers(
+                        context -> context.getBeanFactory().registerSingleton("consulHealthIndicator", downIndicator))
                 .run()) {
             awaitStatus(RegisteredStatus.UP);
             assertThat(registration(app).problem()).isNull();
@@ -146,7 +147,7 @@ class RegisteredStatusTest {
     }
 
     private void awaitStatus(RegisteredStatus status) {
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> registry.instances("order-service").stream()
                         .map(RegisteredInstance::status)
                         .toList()
@@ -154,8 +155,8 @@ class RegisteredStatusTest {
     }
 
     /** Waits until the only instance is registered, and returns its status. */
-    private RegisteredStatus registered() {
-        return await().atMost(SOON)
+    private RegisteredStatus awaitRegisteredStatus() {
+        return await().atMost(AWAIT_TIMEOUT)
                 .until(() -> registry.instances("order-service"), list -> list.size() == 1)
                 .get(0)
                 .status();

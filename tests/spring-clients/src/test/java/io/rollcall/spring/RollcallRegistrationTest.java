@@ -4,6 +4,7 @@ import static io.rollcall.spring.SmallApplication.start;
 import static io.rollcall.spring.SmallApplication.startWithoutWeb;
 import static io.rollcall.spring.TestApplication.get;
 import static io.rollcall.spring.TestApplication.port;
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -22,7 +23,6 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.URI;
-import java.time.Duration;
 import okhttp3.OkHttpClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +38,6 @@ import org.springframework.web.client.RestClient;
 /** Applications against a registry, over real sockets. */
 @Isolated("reads what the process prints")
 class RollcallRegistrationTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = MockRegistry.start();
     private final URI uri = registry.uri();
@@ -58,7 +57,7 @@ class RollcallRegistrationTest {
                 "rollcall.instance.zone=eu-1a",
                 "rollcall.instance.weight=50",
                 "rollcall.instance.metadata.team=orders")) {
-            RegisteredInstance instance = registered("order-service");
+            RegisteredInstance instance = awaitRegistration("order-service");
 
             assertThat(instance.port()).isEqualTo(port(app));
             assertThat(instance.ip()).isEqualTo("127.0.0.1");
@@ -77,7 +76,7 @@ class RollcallRegistrationTest {
     void registersWebServerBindAddress() throws SocketException {
         String address = NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)
-                .filter(found -> found instanceof Inet4Address && !found.isLoopbackAddress())
+                .filter(candidate -> candidate instanceof Inet4Address && !candidate.isLoopbackAddress())
                 .map(InetAddress::getHostAddress)
                 .findFirst()
                 .orElse(null);
@@ -90,7 +89,7 @@ class RollcallRegistrationTest {
                         "--rollcall.drain-delay=0s",
                         "--server.address=" + address,
                         "--server.port=0")) {
-            assertThat(registered("order-service").ip()).isEqualTo(address);
+            assertThat(awaitRegistration("order-service").ip()).isEqualTo(address);
         }
     }
 
@@ -109,14 +108,15 @@ class RollcallRegistrationTest {
 
     @Test
     void registersInAdditionalRegistryDuringMigration() {
-        try (MockRegistry other = MockRegistry.start();
+        try (MockRegistry otherRegistry = MockRegistry.start();
                 ConfigurableApplicationContext app = start(
                         "order-service",
                         uri,
-                        "rollcall.also-register-in=" + other.uri(),
+                        "rollcall.also-register-in=" + otherRegistry.uri(),
                         "rollcall.also-discover-from=static:user-service=10.0.0.1:8080,10.0.0.2:8080")) {
-            registered("order-service");
-            await().atMost(SOON).until(() -> other.instances("order-service").size() == 1);
+            awaitRegistration("order-service");
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> otherRegistry.instances("order-service").size() == 1);
             assertThat(app.getBean(Rollcall.class).service("user-service").instances())
                     .hasSize(2);
         }
@@ -136,7 +136,7 @@ class RollcallRegistrationTest {
     void registersActuatorPathAsMetadata() {
         try (ConfigurableApplicationContext app =
                 TestApplication.start("order-service", uri, "server.servlet.context-path=/shop")) {
-            assertThat(registered("order-service").metadata())
+            assertThat(awaitRegistration("order-service").metadata())
                     .containsEntry("management.context-path", "/shop/actuator")
                     .doesNotContainKey("management.port");
         }
@@ -148,7 +148,7 @@ class RollcallRegistrationTest {
                 "order-service", uri, "management.server.port=0", "management.endpoints.web.base-path=/")) {
             String port = app.getEnvironment().getRequiredProperty("local.management.port");
 
-            RegisteredInstance instance = registered("order-service");
+            RegisteredInstance instance = awaitRegistration("order-service");
 
             assertThat(instance.port()).isEqualTo(port(app));
             assertThat(instance.metadata())
@@ -158,10 +158,10 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    void anotherApplicationDiscoversItAndCallsIt() throws IOException {
+    void isDiscoveredAndCalledByAnotherApplication() throws IOException {
         try (ConfigurableApplicationContext callee = start("user-service", uri);
                 ConfigurableApplicationContext caller = startWithoutWeb("caller", uri)) {
-            callee.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(SOON);
+            callee.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(AWAIT_TIMEOUT);
 
             assertThat(get(caller, "http://user-service/hello")).isEqualTo("hello");
         }
@@ -171,7 +171,7 @@ class RollcallRegistrationTest {
     @Tag("F07")
     void deregistersBeforeTheWebServerStops() {
         ConfigurableApplicationContext app = TestApplication.start("order-service", uri);
-        registered("order-service");
+        awaitRegistration("order-service");
         ShutdownProbe probe = new ShutdownProbe(
                 () -> registry.instances("order-service"), "http://127.0.0.1:" + port(app) + "/hello");
         app.getBeanFactory().registerSingleton("probe", probe);
@@ -187,19 +187,20 @@ class RollcallRegistrationTest {
     @Tag("F24")
     void closingTheContextEndsAllThreads() {
         StartedThreads threads = new StartedThreads();
-        threads.by(() -> startCallAndClose(threads));
+        threads.runTracked(() -> startCallAndClose(threads));
 
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(threads.named("rollcall-")).isEmpty());
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(threads.namesStartingWith("rollcall-")).isEmpty());
     }
 
     private void startCallAndClose(StartedThreads threads) {
         try (ConfigurableApplicationContext callee = TestApplication.start("user-service", uri);
                 ConfigurableApplicationContext caller =
                         TestApplication.startWithoutWeb("caller", uri, "rollcall.instance.port=9")) {
-            callee.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(SOON);
+            callee.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(AWAIT_TIMEOUT);
             assertThat(get(caller, "http://user-service/hello")).isEqualTo("hello");
-            assertThat(threads.named("rollcall-")).isNotEmpty();
+            assertThat(threads.namesStartingWith("rollcall-")).isNotEmpty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -217,7 +218,7 @@ class RollcallRegistrationTest {
                             }));
                 })
                 .run()) {
-            assertThat(registered("order-service").port()).isEqualTo(port(app));
+            assertThat(awaitRegistration("order-service").port()).isEqualTo(port(app));
         }
     }
 
@@ -226,7 +227,7 @@ class RollcallRegistrationTest {
     void registersWithoutWebServer() {
         try (ConfigurableApplicationContext app = startWithoutWeb("worker", uri, "rollcall.instance.port=7000")) {
             assertThat(app.getBean(RollcallRegistration.class).isRunning()).isTrue();
-            assertThat(registered("worker").port()).isEqualTo(7000);
+            assertThat(awaitRegistration("worker").port()).isEqualTo(7000);
         }
         assertThat(registry.instances("worker")).isEmpty();
     }
@@ -249,7 +250,7 @@ class RollcallRegistrationTest {
         try (ConfigurableApplicationContext app = start("order-service", uri)) {
             registry.restart();
 
-            assertThat(registered("order-service").port()).isEqualTo(port(app));
+            assertThat(awaitRegistration("order-service").port()).isEqualTo(port(app));
         }
     }
 
@@ -264,9 +265,9 @@ class RollcallRegistrationTest {
     }
 
     @Test
-    void aPausedContextStaysRegistered() {
+    void staysRegisteredWhileContextIsPaused() {
         try (ConfigurableApplicationContext app = startWithoutWeb("worker", uri, "rollcall.instance.port=7000")) {
-            registered("worker");
+            awaitRegistration("worker");
 
             app.pause();
 
@@ -278,7 +279,7 @@ class RollcallRegistrationTest {
     @Test
     void registersAgainWhenItIsStoppedAndStarted() {
         try (ConfigurableApplicationContext app = startWithoutWeb("worker", uri, "rollcall.instance.port=7000")) {
-            registered("worker");
+            awaitRegistration("worker");
             RollcallRegistration registration = app.getBean(RollcallRegistration.class);
 
             registration.stop();
@@ -286,12 +287,12 @@ class RollcallRegistrationTest {
             assertThat(registration.current()).isEmpty();
             registration.start();
 
-            assertThat(registered("worker").port()).isEqualTo(7000);
+            assertThat(awaitRegistration("worker").port()).isEqualTo(7000);
         }
     }
 
-    private RegisteredInstance registered(String service) {
-        return await().atMost(SOON)
+    private RegisteredInstance awaitRegistration(String service) {
+        return await().atMost(AWAIT_TIMEOUT)
                 .until(() -> registry.instances(service), list -> list.size() == 1)
                 .get(0);
     }

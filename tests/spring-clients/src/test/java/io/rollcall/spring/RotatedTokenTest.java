@@ -1,5 +1,6 @@
 package io.rollcall.spring;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,7 +20,6 @@ import tools.jackson.databind.JsonNode;
 /** Simulates a vault that rotates the token in an application's environment. The registry is a Consul with ACLs. */
 @Tag("process")
 class RotatedTokenTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String RULES =
             "{\"Name\":\"app\",\"Rules\":\"service_prefix \\\"\\\" { policy = \\\"write\\\" }"
                     + " node_prefix \\\"\\\" { policy = \\\"read\\\" }\"}";
@@ -38,11 +38,11 @@ class RotatedTokenTest {
         return token;
     }
 
-    private void delete(JsonNode token) {
+    private void deleteToken(JsonNode token) {
         consul.delete("/v1/acl/token/" + token.path("AccessorID").stringValue());
     }
 
-    private ConfigurableApplicationContext started() {
+    private ConfigurableApplicationContext startApplication() {
         return SmallApplication.builder("orders", consul.uri("ttl=3s"), "rollcall.token=${consul.token}")
                 .initializers(app ->
                         app.getEnvironment().getPropertySources().addFirst(new MapPropertySource("vault", vault)))
@@ -52,30 +52,30 @@ class RotatedTokenTest {
     @Test
     void keepsRegistrationAndDiscoveryAfterTokenRotation() {
         consul.put("/v1/acl/policy", RULES);
-        JsonNode first = newToken();
-        try (ConfigurableApplicationContext app = started()) {
+        JsonNode firstToken = newToken();
+        try (ConfigurableApplicationContext app = startApplication()) {
             Rollcall rollcall = app.getBean(Rollcall.class);
-            rollcall.service("orders").awaitInstances(1, SOON);
+            rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
 
-            JsonNode second = newToken();
-            delete(first);
+            JsonNode secondToken = newToken();
+            deleteToken(firstToken);
             awaitHeartbeats();
             vault.remove("consul.token"); // Rollcall keeps using the last token.
             awaitHeartbeats();
 
-            delete(second); // Revoke the token before a new token exists.
-            await().atMost(SOON).until(() -> !isPassing());
+            deleteToken(secondToken); // Revoke the token before a new token exists.
+            await().atMost(AWAIT_TIMEOUT).until(() -> !isPassing());
             newToken();
-            await().atMost(SOON).until(this::isPassing);
+            await().atMost(AWAIT_TIMEOUT).until(this::isPassing);
             consul.registerForeign("{\"Name\":\"orders\",\"Port\":81}");
-            rollcall.service("orders").awaitInstances(2, SOON);
+            rollcall.service("orders").awaitInstances(2, AWAIT_TIMEOUT);
         }
         assertThat(consul.get("/v1/health/service/orders")).hasSize(1);
     }
 
     /** Asserts that the check keeps passing for longer than the lease. */
     private void awaitHeartbeats() {
-        await().during(Duration.ofSeconds(5)).atMost(SOON).until(this::isPassing);
+        await().during(Duration.ofSeconds(5)).atMost(AWAIT_TIMEOUT).until(this::isPassing);
     }
 
     private boolean isPassing() {

@@ -1,5 +1,6 @@
 package io.rollcall.spring;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,7 +8,6 @@ import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,6 @@ import org.springframework.test.context.TestContextManager;
 
 /** Tests several applications in one JVM, as in a test suite where Spring caches and pauses contexts. */
 class SeveralContextsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final MockRegistry REGISTRY = MockRegistry.start();
 
     @AfterAll
@@ -35,17 +34,18 @@ class SeveralContextsTest {
         TestContext orders = testContext(OrdersTest.class);
         TestContext users = testContext(UsersTest.class);
         orders.getApplicationContext();
-        RegisteredInstance before = registered("orders");
+        RegisteredInstance originalInstance = awaitRegistration("orders");
 
         orders.markApplicationContextUnused();
         users.getApplicationContext();
-        registered("users");
+        awaitRegistration("users");
         users.markApplicationContextUnused();
-        assertThat(registered("orders")).isEqualTo(before);
+        assertThat(awaitRegistration("orders")).isEqualTo(originalInstance);
 
-        ConfigurableApplicationContext again = (ConfigurableApplicationContext) orders.getApplicationContext();
-        assertThat(again.getBean(RollcallRegistration.class).isRunning()).isTrue();
-        assertThat(registered("orders")).isEqualTo(before);
+        ConfigurableApplicationContext resumedContext = (ConfigurableApplicationContext) orders.getApplicationContext();
+        assertThat(resumedContext.getBean(RollcallRegistration.class).isRunning())
+                .isTrue();
+        assertThat(awaitRegistration("orders")).isEqualTo(originalInstance);
 
         orders.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
         assertThat(REGISTRY.instances("orders")).isEmpty();
@@ -56,28 +56,29 @@ class SeveralContextsTest {
 
     @Test
     void twoContextsShareNoState() {
-        try (MockRegistry other = MockRegistry.start();
-                ConfigurableApplicationContext one = SmallApplication.startWithoutWeb(
+        try (MockRegistry otherRegistry = MockRegistry.start();
+                ConfigurableApplicationContext firstApp = SmallApplication.startWithoutWeb(
                         "worker",
                         REGISTRY.uri(),
                         "rollcall.instance.port=7001",
                         "rollcall.services.users.strategy=random");
-                ConfigurableApplicationContext two =
-                        SmallApplication.startWithoutWeb("worker", other.uri(), "rollcall.instance.port=7002")) {
-            await().atMost(SOON).until(() -> ports(REGISTRY).equals(List.of(7001)));
-            await().atMost(SOON).until(() -> ports(other).equals(List.of(7002)));
-            assertThat(strategy(one)).isEqualTo("random");
-            assertThat(strategy(two)).isEqualTo("least-request");
+                ConfigurableApplicationContext secondApp = SmallApplication.startWithoutWeb(
+                        "worker", otherRegistry.uri(), "rollcall.instance.port=7002")) {
+            await().atMost(AWAIT_TIMEOUT).until(() -> ports(REGISTRY).equals(List.of(7001)));
+            await().atMost(AWAIT_TIMEOUT).until(() -> ports(otherRegistry).equals(List.of(7002)));
+            assertThat(strategy(firstApp)).isEqualTo("random");
+            assertThat(strategy(secondApp)).isEqualTo("least-request");
 
-            one.close();
+            firstApp.close();
 
             assertThat(ports(REGISTRY)).isEmpty();
-            assertThat(two.getBean(RollcallRegistration.class)
+            assertThat(secondApp
+                            .getBean(RollcallRegistration.class)
                             .current()
                             .orElseThrow()
                             .isUp())
                     .isTrue();
-            assertThat(two.getBean(Rollcall.class).services()).containsExactly("worker");
+            assertThat(secondApp.getBean(Rollcall.class).services()).containsExactly("worker");
         }
     }
 
@@ -95,8 +96,8 @@ class SeveralContextsTest {
         return new TestContextManager(test).getTestContext();
     }
 
-    private static RegisteredInstance registered(String service) {
-        return await().atMost(SOON)
+    private static RegisteredInstance awaitRegistration(String service) {
+        return await().atMost(AWAIT_TIMEOUT)
                 .until(
                         () -> REGISTRY.instances(service),
                         list -> list.size() == 1 && list.get(0).status() == RegisteredStatus.UP)

@@ -11,14 +11,14 @@ import org.springframework.context.SmartLifecycle;
 
 /** Records the state at the start of the web server's graceful shutdown. This bean stops just before the web server. */
 final class ShutdownProbe implements SmartLifecycle {
-    private final Supplier<List<?>> registered;
+    private final Supplier<List<?>> registrationSupplier;
     private final String url;
     private boolean running;
     private List<?> registrations = List.of("not stopped yet");
-    private String received = "not stopped yet";
+    private String responseBody = "not stopped yet";
 
-    ShutdownProbe(Supplier<List<?>> registered, String url) {
-        this.registered = registered;
+    ShutdownProbe(Supplier<List<?>> registrationSupplier, String url) {
+        this.registrationSupplier = registrationSupplier;
         this.url = url;
     }
 
@@ -27,7 +27,7 @@ final class ShutdownProbe implements SmartLifecycle {
     }
 
     String responseWhenWebServerStops() {
-        return received;
+        return responseBody;
     }
 
     @Override
@@ -38,13 +38,13 @@ final class ShutdownProbe implements SmartLifecycle {
     @Override
     public void stop() {
         running = false;
-        registrations = registered.get();
+        registrations = registrationSupplier.get();
         OkHttpClient client = new OkHttpClient();
         try (Response response =
                 client.newCall(new Request.Builder().url(url).build()).execute()) {
-            received = response.body().string();
+            responseBody = response.body().string();
         } catch (IOException e) {
-            received = e.toString();
+            responseBody = e.toString();
         }
     }
 

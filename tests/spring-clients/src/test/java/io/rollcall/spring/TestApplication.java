@@ -45,15 +45,15 @@ public class TestApplication {
     }
 
     static SpringApplicationBuilder builder(Class<?> application, String name, URI registry, String... properties) {
-        List<String> all = new ArrayList<>(List.of(
+        List<String> allProperties = new ArrayList<>(List.of(
                 "spring.application.name=" + name,
                 "rollcall.registry=" + registry,
                 "rollcall.instance.host=127.0.0.1",
                 "rollcall.drain-delay=50ms",
                 "server.address=127.0.0.1",
                 "server.port=0"));
-        all.addAll(List.of(properties));
-        return new SpringApplicationBuilder(application).properties(all.toArray(new String[0]));
+        allProperties.addAll(List.of(properties));
+        return new SpringApplicationBuilder(application).properties(allProperties.toArray(new String[0]));
     }
 
     /** Returns the port of the application's web server. */

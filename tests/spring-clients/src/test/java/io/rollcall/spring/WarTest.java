@@ -1,5 +1,6 @@
 package io.rollcall.spring;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,7 +8,6 @@ import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Set;
 import org.apache.catalina.Context;
 import org.apache.catalina.startup.Tomcat;
@@ -26,7 +26,6 @@ import org.springframework.web.context.support.WebApplicationContextUtils;
 @ExtendWith(OutputCaptureExtension.class)
 @Isolated("reads what the process prints")
 class WarTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
     private Path folder;
@@ -36,7 +35,8 @@ class WarTest {
         try (MockRegistry registry = MockRegistry.start()) {
             Tomcat server = deploy("rollcall.registry=" + registry.uri(), "server.port=8443");
 
-            await().atMost(SOON).until(() -> registry.instances("orders").size() == 1);
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> registry.instances("orders").size() == 1);
 
             assertThat(registry.instances("orders"))
                     .extracting(RegisteredInstance::port)

@@ -25,7 +25,7 @@ public final class ChildProcess implements AutoCloseable {
     public static final String READY = "ready";
 
     /** Long enough for a JVM to start on a busy machine and register 1,000 instances. */
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration PROCESS_TIMEOUT = Duration.ofMinutes(3);
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Process process;
@@ -33,7 +33,7 @@ public final class ChildProcess implements AutoCloseable {
 
     private ChildProcess(Process process) {
         this.process = process;
-        this.reader = new Thread(this::read, "child-" + process.pid());
+        this.reader = new Thread(this::readOutput, "child-" + process.pid());
         reader.setDaemon(true);
         reader.start();
     }
@@ -45,27 +45,27 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Starts {@code main} with JVM options, such as a different class path, and returns without waiting. */
     public static ChildProcess start(Class<?> main, List<String> options, String... args) {
-        List<String> what = new ArrayList<>(List.of("-cp", System.getProperty("java.class.path")));
-        what.addAll(options);
-        what.add(main.getName());
-        return start(what, args);
+        List<String> jvmArguments = new ArrayList<>(List.of("-cp", System.getProperty("java.class.path")));
+        jvmArguments.addAll(options);
+        jvmArguments.add(main.getName());
+        return start(jvmArguments, args);
     }
 
     /** Starts an executable jar with {@code args}, and does not wait for it. */
     public static ChildProcess startJar(Path jar, List<String> options, String... args) {
-        List<String> what = new ArrayList<>(options);
-        what.addAll(List.of("-jar", jar.toString()));
-        return start(what, args);
+        List<String> jvmArguments = new ArrayList<>(options);
+        jvmArguments.addAll(List.of("-jar", jar.toString()));
+        return start(jvmArguments, args);
     }
 
-    private static ChildProcess start(List<String> what, String... args) {
+    private static ChildProcess start(List<String> jvmArguments, String... args) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-XX:-UsePerfData"));
-        command.addAll(what);
+        command.addAll(jvmArguments);
         command.addAll(List.of(args));
         return launch(command);
     }
@@ -87,7 +87,7 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    private void read() {
+    private void readOutput() {
         try (BufferedReader output = process.inputReader()) {
             for (String line = output.readLine(); line != null; line = output.readLine()) {
                 lines.add(line);
@@ -103,23 +103,23 @@ public final class ChildProcess implements AutoCloseable {
         return this;
     }
 
-    /** Waits for a line that starts with {@code beginning}, and returns the line. */
-    public String awaitLine(String beginning) {
+    /** Waits for a line that starts with {@code prefix}, and returns the line. */
+    public String awaitLine(String prefix) {
         try {
-            await().atMost(PATIENCE)
-                    .until(() ->
-                            !reader.isAlive() || line(beginning).findFirst().isPresent());
-        } catch (ConditionTimeoutException late) {
+            await().atMost(PROCESS_TIMEOUT)
+                    .until(() -> !reader.isAlive()
+                            || linesStartingWith(prefix).findFirst().isPresent());
+        } catch (ConditionTimeoutException e) {
             // The exception below includes the process's output.
         }
-        return line(beginning)
+        return linesStartingWith(prefix)
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("no line begins with \"" + beginning + "\"; the child "
+                .orElseThrow(() -> new AssertionError("no line begins with \"" + prefix + "\"; the child "
                         + (process.isAlive() ? "runs" : "has ended") + " and printed " + lines));
     }
 
-    private Stream<String> line(String beginning) {
-        return lines.stream().filter(line -> line.startsWith(beginning));
+    private Stream<String> linesStartingWith(String prefix) {
+        return lines.stream().filter(line -> line.startsWith(prefix));
     }
 
     /** Returns the lines that the process has printed so far. */
@@ -178,8 +178,9 @@ public final class ChildProcess implements AutoCloseable {
      */
     public int awaitExit() {
         try {
-            if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-                throw new IllegalStateException("The child still runs after " + PATIENCE + "; it printed " + lines);
+            if (!process.waitFor(PROCESS_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new IllegalStateException(
+                        "The child still runs after " + PROCESS_TIMEOUT + "; it printed " + lines);
             }
             reader.join();
         } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.rollcall.testing.process;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -26,7 +27,6 @@ public final class ConsulAgent implements RegistryServer {
     /** The token that has all permissions when ACLs are enabled. */
     private static final String MASTER_TOKEN = "5d40d6e6-5c4b-4d6e-9c3c-0d7c6a7f9b11";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final OkHttpClient HTTP = new OkHttpClient();
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -36,11 +36,11 @@ public final class ConsulAgent implements RegistryServer {
     private final int securePort = ServerProcess.freePort();
     private final int serverPort = ServerProcess.freePort();
     private final int serfPort = ServerProcess.freePort();
-    private final boolean elects;
-    private int life;
+    private final boolean expectsLeader;
+    private int dataFolderNumber;
 
-    private ConsulAgent(boolean elects, String... options) {
-        this.elects = elects;
+    private ConsulAgent(boolean expectsLeader, String... options) {
+        this.expectsLeader = expectsLeader;
         process.with("agent", "-bind=127.0.0.1", "-client=127.0.0.1")
                 .with("-http-port=" + port, "-server-port=" + serverPort, "-serf-lan-port=" + serfPort)
                 .with("-serf-wan-port=-1", "-dns-port=-1", "-grpc-port=-1", "-log-level=warn")
@@ -155,7 +155,7 @@ public final class ConsulAgent implements RegistryServer {
     }
 
     private ConsulAgent awaitReady() {
-        process.awaitReady(() -> elects
+        process.awaitReady(() -> expectsLeader
                 ? get("/v1/status/leader").asString("").contains(":")
                 : !get("/v1/agent/self").isEmpty());
         return this;
@@ -175,7 +175,7 @@ public final class ConsulAgent implements RegistryServer {
     /** Restarts the agent with a new, empty data folder. */
     @Override
     public void restartEmpty() {
-        process.with("-data-dir=" + process.folder() + "/data" + ++life);
+        process.with("-data-dir=" + process.folder() + "/data" + ++dataFolderNumber);
         restart();
     }
 
@@ -254,16 +254,16 @@ public final class ConsulAgent implements RegistryServer {
     /** Removes every service from the agent, and waits until the catalog is updated. */
     public void clear() {
         get("/v1/agent/services").propertyNames().forEach(id -> put("/v1/agent/service/deregister/" + id, ""));
-        await().atMost(PATIENCE)
+        await().atMost(AWAIT_TIMEOUT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> get("/v1/catalog/services").size() == 1);
     }
 
     /** Closes each argument that is not null. A test's fields stay null if its agent failed to start. */
-    public static void closeAll(@Nullable AutoCloseable... what) throws Exception {
-        for (AutoCloseable one : what) {
-            if (one != null) {
-                one.close();
+    public static void closeAll(@Nullable AutoCloseable... resources) throws Exception {
+        for (AutoCloseable resource : resources) {
+            if (resource != null) {
+                resource.close();
             }
         }
     }

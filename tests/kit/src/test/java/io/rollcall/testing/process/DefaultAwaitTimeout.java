@@ -1,6 +1,5 @@
 package io.rollcall.testing.process;
 
-import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
@@ -13,6 +12,6 @@ public final class DefaultAwaitTimeout implements TestExecutionListener {
 
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
-        Awaitility.setDefaultTimeout(Duration.ofSeconds(60));
+        Awaitility.setDefaultTimeout(TestTimeouts.AWAIT_TIMEOUT);
     }
 }

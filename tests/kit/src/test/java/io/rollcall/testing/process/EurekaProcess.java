@@ -60,19 +60,19 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
 
     /** Starts two servers that replicate to each other. */
     public static List<EurekaProcess> startPeers() {
-        EurekaProcess one = new EurekaProcess();
-        EurekaProcess other = new EurekaProcess();
-        one.knows(other);
-        other.knows(one);
-        one.restart();
-        other.restart();
-        return List.of(one, other);
+        EurekaProcess first = new EurekaProcess();
+        EurekaProcess second = new EurekaProcess();
+        first.addPeer(second);
+        second.addPeer(first);
+        first.restart();
+        second.restart();
+        return List.of(first, second);
     }
 
     /** Starts a Spring Cloud Netflix application that registers as {@code name} and polls for changes every second. */
     public static EurekaProcess startApplication(String name, EurekaProcess server) {
         EurekaProcess application = new EurekaProcess();
-        application.knows(server);
+        application.addPeer(server);
         application.process.with(
                 "--spring.application.name=" + name,
                 "--eureka.client.register-with-eureka=true",
@@ -85,19 +85,18 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         return application;
     }
 
-    /** Adds a peer. The peer needs a different host name, because Eureka treats its own host name as itself. */
-    private void knows(EurekaProcess other) {
+    private void addPeer(EurekaProcess peer) {
         process.with(
                 "--eureka.instance.hostname=127.0.0.1",
-                "--eureka.client.service-url.defaultZone=http://localhost:" + other.port + "/eureka/");
+                "--eureka.client.service-url.defaultZone=http://localhost:" + peer.port + "/eureka/");
     }
 
     /** Returns the instances of {@code service} that Spring Cloud's discovery client finds. */
-    public List<String> found(String service) {
-        JsonNode found = call(new Request.Builder()
+    public List<String> discoverInstances(String service) {
+        JsonNode instances = call(new Request.Builder()
                 .url("http://127.0.0.1:" + port + "/found/" + service)
                 .build());
-        return found.valueStream().map(JsonNode::asString).toList();
+        return instances.valueStream().map(JsonNode::asString).toList();
     }
 
     @Override
@@ -107,7 +106,7 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
 
     @Override
     public void restart() {
-        Prerequisite.present(JAR, "mvn package -Pall -pl registries/eureka/test-server");
+        Prerequisite.requireFile(JAR, "mvn package -Pall -pl registries/eureka/test-server");
         process.kill();
         process.launch();
         process.awaitReady(() -> applications().has("applications"));
@@ -187,7 +186,7 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
     }
 
     /** Starts the server, or empties it if it is already running. */
-    public EurekaProcess running() {
+    public EurekaProcess ensureRunning() {
         if (process.isRunning()) {
             clear();
         } else {
@@ -198,7 +197,7 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        running();
+        ensureRunning();
     }
 
     @Override

@@ -30,9 +30,9 @@ final class IsolatedServer {
         for (int port : PORTS) {
             UnixDomainSocketAddress address = address(Path.of(args[0]), port);
             Files.deleteIfExists(address.getPath());
-            ServerSocketChannel entrance = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-            entrance.bind(address);
-            Tunnel.open(entrance, new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+            listener.bind(address);
+            Tunnel.open(listener, new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         }
         Class.forName(args[1]).getMethod("main", String[].class).invoke(null, (Object) new String[0]);
     }

@@ -49,7 +49,9 @@ public final class NacosCluster implements AutoCloseable {
                 "-Dnacos.member.list="
                         + String.join(
                                 ",",
-                                ADDRESSES.stream().map(one -> one + ":8848").toList()));
+                                ADDRESSES.stream()
+                                        .map(member -> member + ":8848")
+                                        .toList()));
         nodes.add(
                 new NacosProcess(NacosProcess.Version.V2_3, false, List.of("ip", "netns", "exec", namespace), options));
     }

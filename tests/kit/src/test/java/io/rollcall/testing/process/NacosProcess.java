@@ -39,16 +39,16 @@ public final class NacosProcess implements RegistryServer {
         V3_1("3.1", "Nacos31", "/v3/admin/core/state/readiness", "/v3/admin/ns/instance");
 
         private final String folder;
-        private final String main;
-        private final String state;
-        private final String edited;
+        private final String mainClass;
+        private final String readinessPath;
+        private final String editPath;
 
-        /** @param edited the API path at which operators edit an instance */
-        Version(String folder, String main, String state, String edited) {
+        /** @param editPath the API path at which operators edit an instance */
+        Version(String folder, String mainClass, String readinessPath, String editPath) {
             this.folder = folder;
-            this.main = main;
-            this.state = state;
-            this.edited = edited;
+            this.mainClass = mainClass;
+            this.readinessPath = readinessPath;
+            this.editPath = editPath;
         }
     }
 
@@ -73,12 +73,12 @@ public final class NacosProcess implements RegistryServer {
                 version.folder, "ROLLCALL_NACOS_DIR", "nacos", "registries/nacos/install-nacos.sh " + version.folder);
         Path folder = process.folder();
         configure(folder);
-        String own = NacosProcess.class
+        String kitClasses = NacosProcess.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .getPath();
-        String classPath = String.join(":", own, home + "/first/*", home + "/classes", home + "/lib/*");
+        String classPath = String.join(":", kitClasses, home + "/first/*", home + "/classes", home + "/lib/*");
         // Change the directory, because the embedded database writes its log to the working directory.
         String script = "ip link set lo up && cd \"$1\" && shift && exec \"$@\"";
         process.with(isolation.toArray(String[]::new))
@@ -89,7 +89,7 @@ public final class NacosProcess implements RegistryServer {
                 .with("-Dnacos.home=" + folder, "-Duser.home=" + folder)
                 .with("-Dnacos.deployment.type=server")
                 .with("-Dspring.config.additional-location=file:" + folder + "/conf/")
-                .with("-cp", classPath, IsolatedServer.class.getName(), folder.toString(), version.main);
+                .with("-cp", classPath, IsolatedServer.class.getName(), folder.toString(), version.mainClass);
     }
 
     private void configure(Path folder) {
@@ -121,7 +121,7 @@ public final class NacosProcess implements RegistryServer {
     public static int freePorts() {
         while (true) {
             int port = ServerProcess.freePort();
-            try (ServerSocketChannel second = listen(port + GRPC_OFFSET)) {
+            try (ServerSocketChannel grpcChannel = listen(port + GRPC_OFFSET)) {
                 return port;
             } catch (IOException | IllegalArgumentException e) {
                 // Try another port.
@@ -159,15 +159,15 @@ public final class NacosProcess implements RegistryServer {
     }
 
     void awaitReady() {
-        process.awaitReady(() -> get(version.state).isSuccessful());
+        process.awaitReady(() -> get(version.readinessPath).isSuccessful());
     }
 
     private void openTunnels() {
-        int outside = port;
+        int hostPort = port;
         try {
-            for (int inside : IsolatedServer.PORTS) {
-                tunnels.add(Tunnel.open(listen(outside), IsolatedServer.address(process.folder(), inside)));
-                outside += GRPC_OFFSET;
+            for (int namespacePort : IsolatedServer.PORTS) {
+                tunnels.add(Tunnel.open(listen(hostPort), IsolatedServer.address(process.folder(), namespacePort)));
+                hostPort += GRPC_OFFSET;
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -245,14 +245,14 @@ public final class NacosProcess implements RegistryServer {
 
     /** Edits an instance as the console does. */
     public void edit(String query) {
-        send("PUT", version.edited + "?" + query);
+        send("PUT", version.editPath + "?" + query);
     }
 
     /** Sets the protection threshold of an existing service, from 0 to 1. */
     public void setProtectionThreshold(String query, double threshold) {
         send(
                 "PUT",
-                version.edited.replace("instance", "service") + "?ephemeral=true&protectThreshold=" + threshold + "&"
+                version.editPath.replace("instance", "service") + "?ephemeral=true&protectThreshold=" + threshold + "&"
                         + query);
     }
 
@@ -265,11 +265,11 @@ public final class NacosProcess implements RegistryServer {
         RequestBody body = method.equals("GET") ? null : RequestBody.EMPTY;
         try (Response response =
                 HTTP.newCall(request(path).method(method, body).build()).execute()) {
-            String answer = response.body().string();
+            String responseBody = response.body().string();
             if (!response.isSuccessful()) {
-                throw new IllegalStateException(response.code() + " " + answer);
+                throw new IllegalStateException(response.code() + " " + responseBody);
             }
-            return answer;
+            return responseBody;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

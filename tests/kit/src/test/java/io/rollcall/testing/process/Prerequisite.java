@@ -20,7 +20,7 @@ import org.opentest4j.TestAbortedException;
  */
 public final class Prerequisite {
     /** The last output line of each install script that has run. Each script runs at most once per JVM. */
-    private static final Map<String, String> ENDS = new ConcurrentHashMap<>();
+    private static final Map<String, String> INSTALL_RESULTS = new ConcurrentHashMap<>();
 
     private Prerequisite() {}
 
@@ -40,9 +40,9 @@ public final class Prerequisite {
      * @param script the install script, relative to the repository root, and its arguments
      */
     public static Path program(String name, String variable, String folder, String script) {
-        String where = Objects.requireNonNullElse(
+        String directory = Objects.requireNonNullElse(
                 System.getenv(variable), System.getProperty("user.home") + "/.cache/rollcall/" + folder);
-        return program(Path.of(where, name), script, Map.of(variable, where));
+        return program(Path.of(directory, name), script, Map.of(variable, directory));
     }
 
     /** Returns {@code program}, which {@code script} installs system-wide. */
@@ -51,27 +51,29 @@ public final class Prerequisite {
     }
 
     static Path program(Path program, String script, Map<String, String> environment) {
-        String end = Files.exists(program) ? "" : ENDS.computeIfAbsent(script, s -> install(program, s, environment));
-        return present(program, end, script);
+        String installResult = Files.exists(program)
+                ? ""
+                : INSTALL_RESULTS.computeIfAbsent(script, s -> install(program, s, environment));
+        return requireFile(program, installResult, script);
     }
 
     /**
      * Returns {@code file}, which the build creates.
      *
-     * @param next the command that builds the file
+     * @param nextStep the command that builds the file
      */
-    public static Path present(Path file, String next) {
-        return present(file, "not there", next);
+    public static Path requireFile(Path file, String nextStep) {
+        return requireFile(file, "not there", nextStep);
     }
 
-    private static Path present(Path file, String problem, String next) {
+    private static Path requireFile(Path file, String problem, String nextStep) {
         if (StackWalker.getInstance()
                 .walk(calls -> calls.anyMatch(call -> call.getMethodName().equals("<clinit>")))) {
             throw new IllegalStateException(file + ": asked for by a static field, which cannot skip its class. Next: "
                     + "ask in beforeAll, or later");
         }
         if (!Files.exists(file)) {
-            String message = file + ": " + problem + ". Next: " + next;
+            String message = file + ": " + problem + ". Next: " + nextStep;
             if ("true".equals(System.getenv("CI"))) {
                 fail(message);
             }

@@ -60,6 +60,6 @@ class PrerequisiteTest {
     }
 
     private static final class InStaticField {
-        static final Path PROGRAM = Prerequisite.present(Path.of("pom.xml"), "git checkout pom.xml");
+        static final Path PROGRAM = Prerequisite.requireFile(Path.of("pom.xml"), "git checkout pom.xml");
     }
 }

@@ -34,7 +34,7 @@ public final class ServerProcess implements AutoCloseable {
     private final Supplier<Path> program;
     private final List<String> options = new ArrayList<>();
     private final Path folder;
-    private final Thread onExit = new Thread(this::kill);
+    private final Thread shutdownHook = new Thread(this::kill);
     private @Nullable Process process;
 
     /** Creates the server without starting it. */
@@ -53,7 +53,7 @@ public final class ServerProcess implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Runtime.getRuntime().addShutdownHook(onExit);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
     /**
@@ -103,16 +103,16 @@ public final class ServerProcess implements AutoCloseable {
     public void awaitReady(Callable<Boolean> isReady) {
         await("a server, see " + folder + "/log")
                 .atMost(STARTUP_TIMEOUT)
-                .pollInterval((polls, before) -> Duration.ofMillis(Math.min(20 * polls, 200)))
+                .pollInterval((polls, previousInterval) -> Duration.ofMillis(Math.min(20 * polls, 200)))
                 .ignoreExceptions()
-                .until(() -> hasEnded() || isReady.call());
-        if (hasEnded()) {
-            fail("a server has ended: " + lastWords());
+                .until(() -> hasExited() || isReady.call());
+        if (hasExited()) {
+            fail("a server has ended: " + readLogTail());
         }
     }
 
     /** Returns the end of the log for error messages, because the log is deleted with the folder. */
-    private String lastWords() {
+    private String readLogTail() {
         try {
             String log = Files.readString(folder.resolve("log"));
             return log.substring(Math.max(0, log.length() - 1_000));
@@ -121,28 +121,28 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    private boolean hasEnded() {
+    private boolean hasExited() {
         return process != null && !process.isAlive();
     }
 
     /** Returns whether the process is running. */
     public boolean isRunning() {
-        Process running = process;
-        return running != null && running.isAlive();
+        Process currentProcess = process;
+        return currentProcess != null && currentProcess.isAlive();
     }
 
     /** Kills the process, like {@code kill -9}. */
     public void kill() {
-        Process running = process;
-        if (running != null) {
-            running.destroyForcibly().onExit().join();
+        Process currentProcess = process;
+        if (currentProcess != null) {
+            currentProcess.destroyForcibly().onExit().join();
         }
     }
 
     @Override
     public void close() {
         kill();
-        Runtime.getRuntime().removeShutdownHook(onExit);
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(file);

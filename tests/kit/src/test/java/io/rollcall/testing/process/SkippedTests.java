@@ -26,14 +26,14 @@ public final class SkippedTests implements TestExecutionListener {
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
         TestSource source = test.getSource().orElse(null);
         if (source instanceof MethodSource method) {
-            remember(method.getClassName(), result);
+            recordSkipReason(method.getClassName(), result);
         } else if (source instanceof ClassSource type) {
-            remember(type.getClassName(), result);
+            recordSkipReason(type.getClassName(), result);
             report(type.getClassName());
         }
     }
 
-    private void remember(String type, TestExecutionResult result) {
+    private void recordSkipReason(String type, TestExecutionResult result) {
         result.getThrowable()
                 .filter(Prerequisite.Missing.class::isInstance)
                 .ifPresent(missing -> reasons.put(type, String.valueOf(missing.getMessage())));

@@ -12,19 +12,19 @@ import java.nio.channels.SocketChannel;
  * network namespaces.
  */
 final class Tunnel implements AutoCloseable {
-    private static final int BUFFER = 64 << 10;
+    private static final int BUFFER_BYTES = 64 << 10;
 
-    private final ServerSocketChannel entrance;
-    private final SocketAddress exit;
+    private final ServerSocketChannel listener;
+    private final SocketAddress target;
 
-    private Tunnel(ServerSocketChannel entrance, SocketAddress exit) {
-        this.entrance = entrance;
-        this.exit = exit;
+    private Tunnel(ServerSocketChannel listener, SocketAddress target) {
+        this.listener = listener;
+        this.target = target;
     }
 
-    /** @param entrance a bound channel, which the tunnel closes when it is closed */
-    static Tunnel open(ServerSocketChannel entrance, SocketAddress exit) {
-        Tunnel tunnel = new Tunnel(entrance, exit);
+    /** @param listener a bound channel, which the tunnel closes when it is closed */
+    static Tunnel open(ServerSocketChannel listener, SocketAddress target) {
+        Tunnel tunnel = new Tunnel(listener, target);
         start(tunnel::accept);
         return tunnel;
     }
@@ -36,28 +36,28 @@ final class Tunnel implements AutoCloseable {
     }
 
     private void accept() {
-        while (entrance.isOpen()) {
+        while (listener.isOpen()) {
             try {
-                connect(entrance.accept());
+                connect(listener.accept());
             } catch (IOException e) {
                 // The tunnel was closed, or nothing listens at the target address.
             }
         }
     }
 
-    private void connect(SocketChannel near) throws IOException {
+    private void connect(SocketChannel client) throws IOException {
         try {
-            SocketChannel far = SocketChannel.open(exit);
-            start(() -> copy(near, far));
-            start(() -> copy(far, near));
+            SocketChannel server = SocketChannel.open(target);
+            start(() -> copy(client, server));
+            start(() -> copy(server, client));
         } catch (IOException e) {
-            near.close();
+            client.close();
         }
     }
 
     /** Closes both channels when either direction ends, which is sufficient for HTTP and gRPC. */
     private static void copy(SocketChannel from, SocketChannel to) {
-        ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
+        ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
         try (from;
                 to) {
             while (from.read(buffer) >= 0) {
@@ -75,7 +75,7 @@ final class Tunnel implements AutoCloseable {
     @Override
     public void close() {
         try {
-            entrance.close();
+            listener.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -34,9 +34,9 @@ final class Browser implements AutoCloseable {
     }
 
     static Browser start() throws IOException {
-        Path chromium = installed("/usr/bin/chromium");
+        Path chromium = requireProgram("/usr/bin/chromium");
         ChromeDriverService service = new ChromeDriverService.Builder()
-                .usingDriverExecutable(installed("/usr/bin/chromedriver").toFile())
+                .usingDriverExecutable(requireProgram("/usr/bin/chromedriver").toFile())
                 .usingAnyFreePort()
                 .build();
         service.start();
@@ -48,7 +48,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    private static Path installed(String path) {
+    private static Path requireProgram(String path) {
         return Prerequisite.program(Path.of(path), ".ci/install-chromium");
     }
 
@@ -86,10 +86,10 @@ final class Browser implements AutoCloseable {
      * changing.
      */
     List<String> texts(String selector) {
-        Object found = driver.executeScript(
+        Object result = driver.executeScript(
                 "return [...document.querySelectorAll(arguments[0])].filter(e => e.checkVisibility()).map(e => e.innerText)",
                 selector);
-        return ((List<?>) Objects.requireNonNull(found))
+        return ((List<?>) Objects.requireNonNull(result))
                 .stream().map(String::valueOf).toList();
     }
 
@@ -129,10 +129,10 @@ final class Browser implements AutoCloseable {
     /** Returns the accessibility violations that axe-core finds, with their rules and elements. */
     List<String> accessibilityFaults() {
         driver.executeScript(resource("/axe.min.js"));
-        Object found =
+        Object result =
                 driver.executeAsyncScript("const done = arguments[0]; axe.run().then(result => done(JSON.stringify("
                         + "result.violations.map(fault => fault.id + ': ' + fault.nodes.map(node => node.target)))))");
-        return JSON.readTree(String.valueOf(found))
+        return JSON.readTree(String.valueOf(result))
                 .valueStream()
                 .map(JsonNode::asString)
                 .toList();

@@ -1,5 +1,6 @@
 package io.rollcall.mock.dialects;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,18 +10,16 @@ import io.rollcall.mock.request.RequestPattern;
 import io.rollcall.testing.process.ChildProcess;
 import io.rollcall.testing.process.Prerequisite;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the registry clients that JavaScript applications use. */
 class JavaScriptClientsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @ParameterizedTest
     @ValueSource(strings = {"nacos", "consul", "eureka"})
     void registersDiscoversRenewsAndDeregisters(String client) {
-        Path installed = Prerequisite.program(
+        Path nodeModules = Prerequisite.program(
                 "node_modules",
                 "ROLLCALL_JAVASCRIPT_DIR",
                 "javascript-1",
@@ -32,12 +31,12 @@ class JavaScriptClientsTest {
                         Path.of("/usr/bin/env"),
                         "node",
                         script.toString(),
-                        installed.toString(),
+                        nodeModules.toString(),
                         client,
                         Integer.toString(registry.port()))) {
             application.awaitLine("found 7001");
             await("heartbeats that were answered")
-                    .atMost(PATIENCE)
+                    .atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(registry.requests(RequestPattern.heartbeat(service)))
                             .isNotEmpty()
                             .extracting(RecordedRequest::status)

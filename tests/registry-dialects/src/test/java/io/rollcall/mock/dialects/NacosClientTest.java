@@ -1,5 +1,6 @@
 package io.rollcall.mock.dialects;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests nacos-client 1.4, the last version that registers over HTTP. */
 class NacosClientTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** The TTL is long because instances that the test registers directly send no heartbeats. */
     private final MockRegistry registry =
@@ -56,10 +56,12 @@ class NacosClientTest {
         registry.register(RegistrationRequest.of("users", "10.0.0.7", 9000).build());
         client.registerInstance("orders", orders());
 
-        RegisteredInstance registered = registry.instances("orders").get(0);
-        assertThat(registered.id()).isEqualTo("orders-127.0.0.1-8080");
-        assertThat(registered.metadata()).containsEntry("version", "1.4.0").containsEntry("weight", "250");
-        await().atMost(PATIENCE)
+        RegisteredInstance registeredInstance = registry.instances("orders").get(0);
+        assertThat(registeredInstance.id()).isEqualTo("orders-127.0.0.1-8080");
+        assertThat(registeredInstance.metadata())
+                .containsEntry("version", "1.4.0")
+                .containsEntry("weight", "250");
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         !registry.requests(RequestPattern.heartbeat("orders")).isEmpty());
 
@@ -68,14 +70,16 @@ class NacosClientTest {
         assertThat(client.selectInstances("users", true))
                 .singleElement()
                 .satisfies(users -> assertThat(users.toInetAddr()).isEqualTo("10.0.0.7:9000"));
-        Instance itself = client.getAllInstances("orders").get(0);
-        assertThat(itself.getWeight()).isEqualTo(2.5);
-        assertThat(itself.getMetadata()).containsEntry("version", "1.4.0").doesNotContainKey("weight");
+        Instance discoveredInstance = client.getAllInstances("orders").get(0);
+        assertThat(discoveredInstance.getWeight()).isEqualTo(2.5);
+        assertThat(discoveredInstance.getMetadata())
+                .containsEntry("version", "1.4.0")
+                .doesNotContainKey("weight");
 
         NamingMaintainService maintenance = NamingMaintainFactory.createMaintainService(properties);
-        Instance disabled = orders();
-        disabled.setEnabled(false);
-        maintenance.updateInstance("orders", disabled);
+        Instance disabledInstance = orders();
+        disabledInstance.setEnabled(false);
+        maintenance.updateInstance("orders", disabledInstance);
         assertThat(registry.instances("orders").get(0).status()).isEqualTo(RegisteredStatus.DRAINING);
         maintenance.shutDown();
 
@@ -85,16 +89,17 @@ class NacosClientTest {
 
     @Test
     void seesChangesAndRegistersAgainAfterLeaseLoss() throws NacosException {
-        AtomicInteger known = new AtomicInteger(-1);
+        AtomicInteger instanceCount = new AtomicInteger(-1);
         client.subscribe(
-                "users", event -> known.set(((NamingEvent) event).getInstances().size()));
+                "users",
+                event -> instanceCount.set(((NamingEvent) event).getInstances().size()));
         registry.register(RegistrationRequest.of("users", "10.0.0.7", 9000).build());
-        await().atMost(PATIENCE).until(() -> known.get() == 1);
+        await().atMost(AWAIT_TIMEOUT).until(() -> instanceCount.get() == 1);
 
         client.registerInstance("orders", orders());
         registry.faults().on(Operation.HEARTBEAT).loseLease().once();
         // A Nacos heartbeat contains the whole instance, so the next heartbeat restores the registration.
-        await().atMost(PATIENCE)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         registry.requests(RequestPattern.heartbeat("orders")).size() >= 2);
 

@@ -1,5 +1,6 @@
 package io.rollcall.mock.dialects;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that Netflix's eureka-client registers, renews, discovers, changes its status and deregisters. */
 class NetflixEurekaClientTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** The TTL is long because instances that the test registers directly send no heartbeats. */
     private final MockRegistry registry =
@@ -48,13 +48,13 @@ class NetflixEurekaClientTest {
                 .build());
         DiscoveryClient client = EurekaClients.start(registry, path, "orders", 8080);
         try {
-            RegisteredInstance instance = registered("orders", RegisteredStatus.UP);
+            RegisteredInstance instance = awaitRegistered("orders", RegisteredStatus.UP);
             assertThat(instance.ip()).isEqualTo("localhost");
             assertThat(instance.port()).isEqualTo(8080);
             assertThat(instance.metadata()).containsEntry("version", "1.4.0").containsEntry("zone", "eu-1a");
 
             // The Eureka client sees instances that were registered through the registry's native API.
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() ->
                             !client.getInstancesByVipAddress("users", false).isEmpty());
             InstanceInfo users = client.getApplication("USERS").getInstances().get(0);
@@ -62,20 +62,21 @@ class NetflixEurekaClientTest {
             assertThat(users.getPort()).isEqualTo(9000);
             assertThat(users.getMetadata()).isEqualTo(Map.of("version", "2.0.0"));
             // The client receives its own instance in a delta, with the values that it registered.
-            await().atMost(PATIENCE).until(() -> client.getApplication("ORDERS") != null);
-            InstanceInfo itself = client.getApplication("ORDERS").getInstances().get(0);
-            assertThat(itself.getInstanceId()).isEqualTo("localhost:orders:8080");
-            assertThat(itself.getHomePageUrl()).isEqualTo("http://localhost:8080/");
-            assertThat(itself.getLeaseInfo().getDurationInSecs()).isEqualTo(60);
+            await().atMost(AWAIT_TIMEOUT).until(() -> client.getApplication("ORDERS") != null);
+            InstanceInfo discoveredInstance =
+                    client.getApplication("ORDERS").getInstances().get(0);
+            assertThat(discoveredInstance.getInstanceId()).isEqualTo("localhost:orders:8080");
+            assertThat(discoveredInstance.getHomePageUrl()).isEqualTo("http://localhost:8080/");
+            assertThat(discoveredInstance.getLeaseInfo().getDurationInSecs()).isEqualTo(60);
 
             registry.deregister("users", users.getInstanceId());
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> client.getApplication("USERS") == null
                             || client.getApplication("USERS").getInstances().isEmpty());
 
             client.getApplicationInfoManager().setInstanceStatus(InstanceInfo.InstanceStatus.DOWN);
-            registered("orders", RegisteredStatus.DOWN);
-            await().atMost(PATIENCE)
+            awaitRegistered("orders", RegisteredStatus.DOWN);
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> !registry.requests(RequestPattern.heartbeat("orders"))
                             .isEmpty());
         } finally {
@@ -95,7 +96,7 @@ class NetflixEurekaClientTest {
         HttpClient.newHttpClient().send(request, BodyHandlers.discarding());
         DiscoveryClient client = EurekaClients.start(registry, "/eureka/", "orders", 8080);
         try {
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() ->
                             !client.getInstancesByVipAddress("users", false).isEmpty());
         } finally {
@@ -107,14 +108,14 @@ class NetflixEurekaClientTest {
     void registersAgainWhenItsLeaseIsLost() {
         DiscoveryClient client = EurekaClients.start(registry, "/eureka/", "orders", 8080);
         try {
-            registered("orders", RegisteredStatus.UP);
+            awaitRegistered("orders", RegisteredStatus.UP);
             registry.faults().on(Operation.HEARTBEAT).loseLease().once();
 
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> registry.requests(RequestPattern.heartbeat("orders")).stream()
                             .anyMatch(request -> request.status() == 404));
 
-            registered("orders", RegisteredStatus.UP);
+            awaitRegistered("orders", RegisteredStatus.UP);
         } finally {
             client.shutdown();
         }
@@ -145,16 +146,16 @@ class NetflixEurekaClientTest {
         String xml = http.send(list, BodyHandlers.ofString()).body();
 
         Applications applications = new CodecWrappers.XStreamXml().decode(xml, Applications.class);
-        InstanceInfo read =
+        InstanceInfo decodedInstance =
                 applications.getRegisteredApplications("ORDERS").getInstances().get(0);
-        assertThat(read.getInstanceId()).isEqualTo("localhost:orders:8080");
-        assertThat(read.getPort()).isEqualTo(8080);
-        assertThat(read.getMetadata()).isEqualTo(Map.of("note", "a < b & c"));
+        assertThat(decodedInstance.getInstanceId()).isEqualTo("localhost:orders:8080");
+        assertThat(decodedInstance.getPort()).isEqualTo(8080);
+        assertThat(decodedInstance.getMetadata()).isEqualTo(Map.of("note", "a < b & c"));
         assertThat(applications.getReconcileHashCode()).isEqualTo(applications.getAppsHashCode());
     }
 
-    private RegisteredInstance registered(String service, RegisteredStatus status) {
-        await().atMost(PATIENCE).until(() -> {
+    private RegisteredInstance awaitRegistered(String service, RegisteredStatus status) {
+        await().atMost(AWAIT_TIMEOUT).until(() -> {
             List<RegisteredInstance> instances = registry.instances(service);
             return instances.size() == 1 && instances.get(0).status() == status;
         });

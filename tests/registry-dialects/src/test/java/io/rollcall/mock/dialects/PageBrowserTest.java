@@ -38,14 +38,14 @@ class PageBrowserTest {
     }
 
     @AfterAll
-    static void endBrowser() {
+    static void closeBrowser() {
         if (browser != null) {
             browser.close();
         }
     }
 
     @BeforeEach
-    void forgetTheOneBefore() {
+    void resetBrowser() {
         browser.open("about:blank");
         browser.console();
         browser.requests();
@@ -99,8 +99,8 @@ class PageBrowserTest {
     void rejectsCrossSiteRegistration() throws IOException {
         String nacos = registry.uri() + "/nacos/v1/ns/instance";
         String form = "serviceName=orders&ip=127.0.0.66&port=80&ephemeral=false";
-        try (ForeignPage elsewhere = ForeignPage.start("<a href='" + registry.uri() + "'>the registry</a>")) {
-            browser.open(elsewhere.url());
+        try (ForeignPage foreignPage = ForeignPage.start("<a href='" + registry.uri() + "'>the registry</a>")) {
+            browser.open(foreignPage.url());
             browser.run("const post = body => fetch('" + nacos + "', {method: 'POST', mode: 'no-cors', body});"
                     + "return post(new URLSearchParams('" + form + "')).then(() => post('" + form + "'))");
             assertThat(browser.requests()).filteredOn(nacos::equals).hasSize(2);
@@ -112,7 +112,7 @@ class PageBrowserTest {
     }
 
     @Test
-    void aChangeOfStatusIsShownInItsRow() {
+    void showsStatusChangeInRow() {
         register("orders", "o-1");
         open(registry);
         eventually(() -> assertThat(browser.texts("td.status")).containsExactly("UP"));
@@ -140,13 +140,13 @@ class PageBrowserTest {
 
     @Test
     void removesExpiredInstanceAndShowsReason() {
-        try (MockRegistry hasty = MockRegistry.builder()
+        try (MockRegistry shortTtlRegistry = MockRegistry.builder()
                 .ttl(SHORT_TTL)
                 .heartbeat(Duration.ofMillis(500))
                 .sweepInterval(Duration.ofMillis(100))
                 .start()) {
-            open(hasty);
-            hasty.register(instance("orders", "o-1").build());
+            open(shortTtlRegistry);
+            shortTtlRegistry.register(instance("orders", "o-1").build());
             eventually(() -> assertThat(browser.texts("tr.late td.lease small"))
                     .singleElement()
                     .asString()
@@ -160,15 +160,15 @@ class PageBrowserTest {
     @Test
     @Tag("F36")
     void suspectsAreMarked() {
-        try (MockRegistry hasty = MockRegistry.builder()
+        try (MockRegistry shortTtlRegistry = MockRegistry.builder()
                 .ttl(SHORT_TTL)
                 .heartbeat(Duration.ofMillis(500))
                 .sweepInterval(Duration.ofMillis(100))
                 .selfPreservation(Duration.ofMinutes(5))
                 .start()) {
-            open(hasty);
+            open(shortTtlRegistry);
             for (int i = 1; i <= 4; i++) {
-                hasty.register(instance("orders", "o-" + i).build());
+                shortTtlRegistry.register(instance("orders", "o-" + i).build());
             }
 
             eventually(() ->
@@ -181,7 +181,7 @@ class PageBrowserTest {
             eventually(() ->
                     assertThat(browser.texts("summary")).first().asString().contains("4 of 4 instances"));
 
-            hasty.register(instance("orders", "o-1").build());
+            shortTtlRegistry.register(instance("orders", "o-1").build());
             eventually(() -> assertThat(browser.texts("#log li"))
                     .anyMatch(line -> line.endsWith("orders: o-1 resumed its heartbeats")));
             assertThat(browser.accessibilityFaults()).isEmpty();
@@ -394,9 +394,10 @@ class PageBrowserTest {
 
     @Test
     void promptsForTokenIfRequired() {
-        try (MockRegistry locked = MockRegistry.builder().token("s3cret").start()) {
-            locked.register(instance("orders", "o-1").build());
-            browser.open(locked.uri() + "/");
+        try (MockRegistry securedRegistry =
+                MockRegistry.builder().token("s3cret").start()) {
+            securedRegistry.register(instance("orders", "o-1").build());
+            browser.open(securedRegistry.uri() + "/");
             eventually(() -> assertThat(browser.find("#login").isDisplayed()).isTrue());
             assertThat(browser.accessibilityFaults()).isEmpty();
 
@@ -411,9 +412,10 @@ class PageBrowserTest {
 
     @Test
     void isReadOnlyWithoutControls() {
-        try (MockRegistry quiet = MockRegistry.builder().webUiControls(false).start()) {
-            quiet.register(instance("orders", "o-1").build());
-            open(quiet);
+        try (MockRegistry readOnlyRegistry =
+                MockRegistry.builder().webUiControls(false).start()) {
+            readOnlyRegistry.register(instance("orders", "o-1").build());
+            open(readOnlyRegistry);
             eventually(() -> assertThat(browser.texts("tbody tr")).hasSize(1));
 
             assertThat(browser.texts("#order, #tabs, .act button")).isEmpty();
@@ -451,8 +453,8 @@ class PageBrowserTest {
         }
     }
 
-    private static void open(MockRegistry which) {
-        browser.open(which.uri() + "/");
+    private static void open(MockRegistry target) {
+        browser.open(target.uri() + "/");
         eventually(() -> assertThat(browser.texts("#state")).containsExactly("live"));
     }
 

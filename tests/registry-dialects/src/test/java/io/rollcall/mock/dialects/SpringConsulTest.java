@@ -1,5 +1,6 @@
 package io.rollcall.mock.dialects;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,7 +19,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests a typical Spring Cloud Consul application. */
 class SpringConsulTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** The TTL is long because instances that the test registers directly send no heartbeats. */
     private final MockRegistry registry =
@@ -43,9 +43,9 @@ class SpringConsulTest {
                 "eureka.client.enabled=false")) {
             // The instance's check is critical until the first heartbeat.
             awaitStatus(RegisteredStatus.UP);
-            RegisteredInstance registered = registry.instances("orders").get(0);
-            assertThat(registered.metadata()).containsEntry("version", "1.4.0");
-            assertThat(registered.port()).isEqualTo(SpringApp.port(app));
+            RegisteredInstance registeredInstance = registry.instances("orders").get(0);
+            assertThat(registeredInstance.metadata()).containsEntry("version", "1.4.0");
+            assertThat(registeredInstance.port()).isEqualTo(SpringApp.port(app));
             assertThat(registry.requests(RequestPattern.heartbeat("orders"))).isNotEmpty();
 
             DiscoveryClient client = app.getBean(DiscoveryClient.class);
@@ -65,7 +65,7 @@ class SpringConsulTest {
     }
 
     private void awaitStatus(RegisteredStatus status) {
-        await().atMost(PATIENCE)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> registry.instances("orders").stream().anyMatch(instance -> instance.status() == status));
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.mock.dialects;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,7 +19,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests a typical Spring Cloud Netflix application. */
 class SpringEurekaTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** The TTL is long because instances that the test registers directly send no heartbeats. */
     private final MockRegistry registry =
@@ -40,13 +40,15 @@ class SpringEurekaTest {
                 "eureka.instance.hostname=localhost",
                 "eureka.instance.metadata-map.version=1.4.0",
                 "spring.cloud.consul.enabled=false")) {
-            await().atMost(PATIENCE).until(() -> registry.instances("orders").size() == 1);
-            RegisteredInstance registered = registry.instances("orders").get(0);
-            assertThat(registered.metadata()).containsEntry("version", "1.4.0");
-            assertThat(registered.port()).isEqualTo(SpringApp.port(app));
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> registry.instances("orders").size() == 1);
+            RegisteredInstance registeredInstance = registry.instances("orders").get(0);
+            assertThat(registeredInstance.metadata()).containsEntry("version", "1.4.0");
+            assertThat(registeredInstance.port()).isEqualTo(SpringApp.port(app));
 
             DiscoveryClient client = app.getBean(DiscoveryClient.class);
-            await().atMost(PATIENCE).until(() -> client.getInstances("users").size() == 1);
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> client.getInstances("users").size() == 1);
             ServiceInstance users = client.getInstances("users").get(0);
             assertThat(users.getUri()).hasToString("http://127.0.0.1:9000");
             assertThat(client.getServices()).contains("users");
@@ -54,10 +56,10 @@ class SpringEurekaTest {
             ServiceRegistry<Registration> eureka = app.getBean(ServiceRegistry.class);
             Registration registration = app.getBean(Registration.class);
             eureka.setStatus(registration, "OUT_OF_SERVICE");
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> registry.instances("orders").get(0).status() == RegisteredStatus.DRAINING);
             eureka.setStatus(registration, "CANCEL_OVERRIDE");
-            await().atMost(PATIENCE)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> registry.instances("orders").get(0).status() == RegisteredStatus.UP);
         }
         assertThat(registry.instances("orders")).isEmpty();

@@ -7,7 +7,7 @@ import java.util.HexFormat;
 /** Encodes a request body as bytes, sometimes incorrectly. */
 final class Bodies {
     /** Invalid UTF-8: overlong forms, lone surrogates, values beyond Unicode, truncated sequences and stray bytes. */
-    private static final String[] NO_UTF8 = {
+    private static final String[] INVALID_UTF8 = {
         "c0af",
         "e080af",
         "f08080af",
@@ -31,28 +31,28 @@ final class Bodies {
 
     private Bodies() {}
 
-    static byte[] any(Chance chance) {
-        String text = JsonTexts.any(chance);
-        if (!chance.oneIn(4)) {
+    static byte[] generate(SeededRandom random) {
+        String text = JsonTexts.generate(random);
+        if (!random.oneIn(4)) {
             return text.getBytes(StandardCharsets.UTF_8);
         }
-        return switch (chance.below(4)) {
-            case 0 -> text.getBytes(charset(chance));
-            case 1 -> chance.bytes(2_000);
+        return switch (random.nextInt(4)) {
+            case 0 -> text.getBytes(charset(random));
+            case 1 -> random.bytes(2_000);
             case 2 ->
                 "x"
-                        .repeat(chance.of(65_535, 65_536, 65_537, 200_000, 1_100_000))
+                        .repeat(random.pick(65_535, 65_536, 65_537, 200_000, 1_100_000))
                         .getBytes(StandardCharsets.US_ASCII);
             default ->
-                with(
-                        chance,
+                insertAtRandom(
+                        random,
                         text.getBytes(StandardCharsets.UTF_8),
-                        HexFormat.of().parseHex(chance.of(NO_UTF8)));
+                        HexFormat.of().parseHex(random.pick(INVALID_UTF8)));
         };
     }
 
-    private static Charset charset(Chance chance) {
-        return chance.of(
+    private static Charset charset(SeededRandom random) {
+        return random.pick(
                 StandardCharsets.UTF_16,
                 StandardCharsets.UTF_16LE,
                 StandardCharsets.UTF_16BE,
@@ -60,12 +60,12 @@ final class Bodies {
                 StandardCharsets.ISO_8859_1);
     }
 
-    private static byte[] with(Chance chance, byte[] text, byte[] inserted) {
-        int at = chance.below(text.length + 1);
+    private static byte[] insertAtRandom(SeededRandom random, byte[] text, byte[] insertion) {
+        int offset = random.nextInt(text.length + 1);
         Output bytes = new Output();
-        return bytes.add(text, 0, at)
-                .add(inserted)
-                .add(text, at, text.length - at)
+        return bytes.add(text, 0, offset)
+                .add(insertion)
+                .add(text, offset, text.length - offset)
                 .bytes();
     }
 }

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * request, optionally surrounded by valid requests, and may be sent in pieces. Immutable.
  */
 final class Conversation {
-    private static final int SHOWN = 1_500;
-    private static final String GOOD = "GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    private static final int MAX_DISPLAY_LENGTH = 1_500;
+    private static final String VALID_REQUEST = "GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n";
 
     private final List<byte[]> pieces;
-    private final int before;
+    private final int leadingRequests;
     private final End end;
     private final boolean mayBeHead;
 
@@ -43,42 +43,47 @@ final class Conversation {
         CLOSE
     }
 
-    private Conversation(List<byte[]> pieces, int before, End end, boolean mayBeHead) {
+    private Conversation(List<byte[]> pieces, int leadingRequests, End end, boolean mayBeHead) {
         this.pieces = pieces;
-        this.before = before;
+        this.leadingRequests = leadingRequests;
         this.end = end;
         this.mayBeHead = mayBeHead;
     }
 
     static Conversation of(long seed) {
-        Chance chance = new Chance(seed);
-        int before = chance.oneIn(4) ? chance.of(1, 2, 10, 40) : 0;
-        byte[] hostile = HostileRequest.of(chance).bytes();
-        String after = chance.oneIn(4) ? GOOD.repeat(chance.of(1, 3, 20)) : "";
-        byte[] all =
-                new Output().add(GOOD.repeat(before)).add(hostile).add(after).bytes();
-        boolean mayBeHead = new String(all, StandardCharsets.ISO_8859_1).contains("HEAD");
-        End end = hostile.length == 0 || mayBeHead
+        SeededRandom random = new SeededRandom(seed);
+        int leadingRequests = random.oneIn(4) ? random.pick(1, 2, 10, 40) : 0;
+        byte[] hostileRequest = HostileRequest.of(random).bytes();
+        String trailingRequests = random.oneIn(4) ? VALID_REQUEST.repeat(random.pick(1, 3, 20)) : "";
+        byte[] data = new Output()
+                .add(VALID_REQUEST.repeat(leadingRequests))
+                .add(hostileRequest)
+                .add(trailingRequests)
+                .bytes();
+        boolean mayBeHead = new String(data, StandardCharsets.ISO_8859_1).contains("HEAD");
+        End end = hostileRequest.length == 0 || mayBeHead
                 ? End.HALF_CLOSE
-                : chance.of(End.HALF_CLOSE, End.HALF_CLOSE, End.HALF_CLOSE, End.WAIT, End.WAIT, End.RESET, End.CLOSE);
-        return new Conversation(cut(chance, all), before, end, mayBeHead);
+                : random.pick(End.HALF_CLOSE, End.HALF_CLOSE, End.HALF_CLOSE, End.WAIT, End.WAIT, End.RESET, End.CLOSE);
+        return new Conversation(split(random, data), leadingRequests, end, mayBeHead);
     }
 
-    private static List<byte[]> cut(Chance chance, byte[] all) {
+    private static List<byte[]> split(SeededRandom random, byte[] data) {
         List<byte[]> pieces = new ArrayList<>();
-        int longest = chance.oneIn(4) ? chance.of(1, 7, 100, 5_000) : all.length;
-        int at = 0;
-        while (at < all.length) {
+        int maxLength = random.oneIn(4) ? random.pick(1, 7, 100, 5_000) : data.length;
+        int offset = 0;
+        while (offset < data.length) {
             // The first pieces are short. All remaining bytes are sent as one piece.
-            int length = pieces.size() > 50 ? all.length - at : Math.min(all.length - at, 1 + chance.below(longest));
-            pieces.add(new Output().add(all, at, length).bytes());
-            at += length;
+            int length = pieces.size() > 50
+                    ? data.length - offset
+                    : Math.min(data.length - offset, 1 + random.nextInt(maxLength));
+            pieces.add(new Output().add(data, offset, length).bytes());
+            offset += length;
         }
         return pieces;
     }
 
     /** Returns whether the client reads the responses. */
-    boolean expectsAnswer() {
+    boolean expectsResponse() {
         return end == End.HALF_CLOSE || end == End.WAIT;
     }
 
@@ -91,26 +96,26 @@ final class Conversation {
     record Outcome(List<Integer> statuses, @Nullable String fault) {}
 
     /** Runs the conversation against the registry at {@code port}. */
-    Outcome with(int port, Duration deadline, ScheduledExecutorService watchdog) {
+    Outcome run(int port, Duration deadline, ScheduledExecutorService watchdog) {
         List<Integer> statuses = new ArrayList<>();
-        AtomicBoolean late = new AtomicBoolean();
+        AtomicBoolean timedOut = new AtomicBoolean();
         try (Socket socket = new Socket()) {
             socket.setTcpNoDelay(true);
             socket.connect(new InetSocketAddress("127.0.0.1", port), (int) deadline.toMillis());
             ScheduledFuture<?> timer = watchdog.schedule(
                     () -> {
-                        late.set(true);
+                        timedOut.set(true);
                         close(socket);
                     },
                     deadline.toMillis(),
                     TimeUnit.MILLISECONDS);
             try {
-                return new Outcome(statuses, talk(socket, statuses));
+                return new Outcome(statuses, exchange(socket, statuses));
             } finally {
                 timer.cancel(false);
             }
         } catch (IOException e) {
-            return new Outcome(statuses, late.get() ? "neither answered nor closed in " + deadline : faultOf(e));
+            return new Outcome(statuses, timedOut.get() ? "neither answered nor closed in " + deadline : faultOf(e));
         }
     }
 
@@ -120,7 +125,7 @@ final class Conversation {
         return reset ? null : e.toString();
     }
 
-    private @Nullable String talk(Socket socket, List<Integer> statuses) throws IOException {
+    private @Nullable String exchange(Socket socket, List<Integer> statuses) throws IOException {
         boolean reset = !send(socket);
         if (end == End.RESET || end == End.CLOSE) {
             socket.setSoLinger(end == End.RESET, 0);
@@ -130,22 +135,22 @@ final class Conversation {
             socket.shutdownOutput();
         }
         ResponseReader reader = new ResponseReader(socket.getInputStream(), mayBeHead);
-        int answers = 0;
+        int responses = 0;
         try {
             for (Response response = reader.next(); response != null; response = reader.next()) {
                 statuses.add(response.status());
-                String fault = Verdict.on(response, mayBeHead);
+                String fault = Verdict.findFault(response, mayBeHead);
                 if (fault != null) {
                     return fault;
                 }
-                answers += response.isFinal() ? 1 : 0;
-                if (response.isStream() || end == End.WAIT && answers > before) {
+                responses += response.isFinal() ? 1 : 0;
+                if (response.isStream() || end == End.WAIT && responses > leadingRequests) {
                     return null;
                 }
             }
             return null;
-        } catch (EOFException cutOff) {
-            return reset ? null : "response cut off: " + cutOff.getMessage();
+        } catch (EOFException e) {
+            return reset ? null : "response cut off: " + e.getMessage();
         }
     }
 
@@ -159,9 +164,9 @@ final class Conversation {
             return true;
         } catch (SocketTimeoutException e) {
             throw e;
-        } catch (SocketException closed) {
+        } catch (SocketException e) {
             if (socket.isClosed()) {
-                throw closed;
+                throw e;
             }
             return false;
         }
@@ -178,13 +183,16 @@ final class Conversation {
     /** Returns an abbreviated form of the data to send. */
     @Override
     public String toString() {
-        Output all = new Output();
-        pieces.forEach(all::add);
-        String text = new String(all.bytes(), StandardCharsets.ISO_8859_1);
-        String squeezed = text.replace(GOOD, "<good>\n").replaceAll("(.{1,4}?)\\1{20,}", "$1$1…");
-        String shown = squeezed.length() > SHOWN ? squeezed.substring(0, SHOWN) + "…" : squeezed;
-        return end + " after " + before + " good ones, " + text.length() + " bytes in " + pieces.size() + " pieces:\n"
-                + shown.replace("\r", "\\r")
+        Output data = new Output();
+        pieces.forEach(data::add);
+        String text = new String(data.bytes(), StandardCharsets.ISO_8859_1);
+        String compactText = text.replace(VALID_REQUEST, "<good>\n").replaceAll("(.{1,4}?)\\1{20,}", "$1$1…");
+        String excerpt = compactText.length() > MAX_DISPLAY_LENGTH
+                ? compactText.substring(0, MAX_DISPLAY_LENGTH) + "…"
+                : compactText;
+        return end + " after " + leadingRequests + " good ones, " + text.length() + " bytes in " + pieces.size()
+                + " pieces:\n"
+                + excerpt.replace("\r", "\\r")
                         .replace("\n", "\\n\n")
                         .replaceAll("[\\x00-\\x09\\x0b-\\x1f\\x7f-\\xff]", "?");
     }

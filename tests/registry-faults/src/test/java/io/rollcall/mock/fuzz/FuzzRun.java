@@ -23,7 +23,7 @@ final class FuzzRun implements AutoCloseable {
     private final ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();
     private final Map<Integer, Integer> statuses = new TreeMap<>();
     private final ConcurrentLinkedQueue<String> faults = new ConcurrentLinkedQueue<>();
-    private int unanswered;
+    private int closedWithoutResponse;
     private long slowestMillis;
 
     /** Returns the seed for one conversation of a run. */
@@ -32,34 +32,34 @@ final class FuzzRun implements AutoCloseable {
     }
 
     /** Runs the given range of conversations while a well-behaved client keeps calling the registry. */
-    void converse(int port, long seed, int from, int to, HonestClient honest) throws Exception {
+    void converse(int port, long seed, int from, int to, HonestClient honestClient) throws Exception {
         AtomicBoolean done = new AtomicBoolean();
-        Future<?> served = clients.submit(() -> {
+        Future<?> honestTask = clients.submit(() -> {
             while (!done.get()) {
-                honest.renew();
-                honest.findsItself();
+                honestClient.renew();
+                honestClient.assertListed();
             }
         });
         try {
             converse(port, seed, from, to);
         } finally {
             done.set(true);
-            served.get();
+            honestTask.get();
         }
     }
 
     private void converse(int port, long seed, int from, int to) throws Exception {
         AtomicInteger next = new AtomicInteger(from);
-        List<Future<?>> done = new ArrayList<>();
+        List<Future<?>> tasks = new ArrayList<>();
         for (int client = 0; client < CLIENTS; client++) {
-            done.add(clients.submit(() -> {
+            tasks.add(clients.submit(() -> {
                 for (int number = next.getAndIncrement(); number < to; number = next.getAndIncrement()) {
                     converse(port, seed, number);
                 }
             }));
         }
-        for (Future<?> each : done) {
-            each.get();
+        for (Future<?> task : tasks) {
+            task.get();
         }
     }
 
@@ -69,18 +69,18 @@ final class FuzzRun implements AutoCloseable {
         }
         Conversation conversation = Conversation.of(seedOf(seed, number));
         long start = System.nanoTime();
-        Conversation.Outcome outcome = conversation.with(port, DEADLINE, watchdog);
-        count(outcome.statuses(), conversation.expectsAnswer(), (System.nanoTime() - start) / 1_000_000);
+        Conversation.Outcome outcome = conversation.run(port, DEADLINE, watchdog);
+        recordOutcome(outcome.statuses(), conversation.expectsResponse(), (System.nanoTime() - start) / 1_000_000);
         if (outcome.fault() != null) {
             faults.add("-Drollcall.fuzz.seed=" + seed + " -Drollcall.fuzz.only=" + number + ": " + outcome.fault()
                     + "\n" + conversation);
         }
     }
 
-    private synchronized void count(List<Integer> received, boolean expected, long millis) {
-        received.forEach(status -> statuses.merge(status, 1, Integer::sum));
+    private synchronized void recordOutcome(List<Integer> receivedStatuses, boolean expectsResponse, long millis) {
+        receivedStatuses.forEach(status -> statuses.merge(status, 1, Integer::sum));
         slowestMillis = Math.max(slowestMillis, millis);
-        unanswered += expected && received.isEmpty() ? 1 : 0;
+        closedWithoutResponse += expectsResponse && receivedStatuses.isEmpty() ? 1 : 0;
     }
 
     /** Returns the registry's faults that the run has found. */
@@ -91,8 +91,8 @@ final class FuzzRun implements AutoCloseable {
     /** Returns the response counts by status, and the number of connections closed without a response. */
     @Override
     public synchronized String toString() {
-        return "responses by status " + statuses + ", closed without any " + unanswered + ", the slowest took "
-                + slowestMillis + " ms";
+        return "responses by status " + statuses + ", closed without any " + closedWithoutResponse
+                + ", the slowest took " + slowestMillis + " ms";
     }
 
     @Override

@@ -1,12 +1,13 @@
 package io.rollcall.mock.fuzz;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.MockRegistryBuilder;
 import io.rollcall.mock.SmallMemory;
-import io.rollcall.mock.internal.http.Noise;
+import io.rollcall.mock.internal.http.LogCapture;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,12 +23,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("counts threads")
 class FuzzTest {
     private static final long SEED = Long.getLong("rollcall.fuzz.seed", 1);
-    private static final int ONLY = Integer.getInteger("rollcall.fuzz.only", -1);
-    private static final int ROUND = 2_500;
+    private static final int SELECTED_CONVERSATION = Integer.getInteger("rollcall.fuzz.only", -1);
+    private static final int ROUND_SIZE = 2_500;
     /** The warm-up loads classes and starts threads. */
-    private static final int WARM_UP = 200;
-
-    private static final Duration SETTLED = Duration.ofSeconds(60);
+    private static final int WARM_UP_SIZE = 200;
 
     @Test
     void survivesThousandsOfMalformedRequests() throws Exception {
@@ -42,13 +41,13 @@ class FuzzTest {
 
     private static void send(int requests) throws Exception {
         try (FuzzRun run = new FuzzRun()) {
-            for (int from = 0; from < requests; from += ROUND) {
-                boolean isTight = from / ROUND % 2 == 1;
-                int to = Math.min(requests, from + ROUND);
-                if (ONLY < 0) {
-                    round(run, isTight, from, to);
-                } else if (ONLY >= from && ONLY < to) {
-                    round(run, isTight, ONLY, ONLY + 1);
+            for (int from = 0; from < requests; from += ROUND_SIZE) {
+                boolean hasLowLimits = from / ROUND_SIZE % 2 == 1;
+                int to = Math.min(requests, from + ROUND_SIZE);
+                if (SELECTED_CONVERSATION < 0) {
+                    runRound(run, hasLowLimits, from, to);
+                } else if (SELECTED_CONVERSATION >= from && SELECTED_CONVERSATION < to) {
+                    runRound(run, hasLowLimits, SELECTED_CONVERSATION, SELECTED_CONVERSATION + 1);
                 }
             }
             System.out.printf("fuzz: seed %d, %,d requests: %s%n", SEED, requests, run);
@@ -56,40 +55,40 @@ class FuzzTest {
     }
 
     /** Runs a range of conversations against a new registry, then checks that they left nothing behind. */
-    private static void round(FuzzRun run, boolean isTight, int from, int to) throws Exception {
-        try (MockRegistry registry = (isTight ? tight() : wide()).start();
-                Noise noise = Noise.listen()) {
-            HonestClient honest = new HonestClient(registry);
-            honest.register();
-            int warm = Math.min(to, from + WARM_UP);
-            run.converse(registry.port(), SEED, from, warm, honest);
-            settle(noise, run);
-            ProcessCounts before = ProcessCounts.now();
+    private static void runRound(FuzzRun run, boolean hasLowLimits, int from, int to) throws Exception {
+        try (MockRegistry registry = (hasLowLimits ? withLowLimits() : withDefaultLimits()).start();
+                LogCapture logs = LogCapture.start()) {
+            HonestClient honestClient = new HonestClient(registry);
+            honestClient.register();
+            int warmUpEnd = Math.min(to, from + WARM_UP_SIZE);
+            run.converse(registry.port(), SEED, from, warmUpEnd, honestClient);
+            assertNoFaults(logs, run);
+            ProcessCounts baseline = ProcessCounts.now();
 
-            run.converse(registry.port(), SEED, warm, to, honest);
+            run.converse(registry.port(), SEED, warmUpEnd, to, honestClient);
 
-            settle(noise, run);
-            await().atMost(SETTLED)
-                    .untilAsserted(() ->
-                            assertThat(ProcessCounts.now()).matches(now -> now.isAtMost(before), "at most " + before));
-            honest.renew();
-            honest.findsItself();
-            honest.readsEveryList();
-            assertThat(noise.heard()).isEmpty();
+            assertNoFaults(logs, run);
+            await().atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() -> assertThat(ProcessCounts.now())
+                            .matches(counts -> counts.isAtMost(baseline), "at most " + baseline));
+            honestClient.renew();
+            honestClient.assertListed();
+            honestClient.assertListsReadable();
+            assertThat(logs.messages()).isEmpty();
         }
     }
 
-    private static void settle(Noise noise, FuzzRun run) {
+    private static void assertNoFaults(LogCapture logs, FuzzRun run) {
         assertThat(run.faults()).isEmpty();
-        assertThat(noise.heard()).isEmpty();
+        assertThat(logs.messages()).isEmpty();
     }
 
-    private static MockRegistryBuilder wide() {
+    private static MockRegistryBuilder withDefaultLimits() {
         return MockRegistry.builder().requestTimeout(Duration.ofMillis(200)).ttl(Duration.ofHours(1));
     }
 
     /** Returns a builder with limits low enough for the run to reach. */
-    private static MockRegistryBuilder tight() {
-        return SmallMemory.of(wide().maxInstances(8).maxSubscribers(1), 50_000, 100_000);
+    private static MockRegistryBuilder withLowLimits() {
+        return SmallMemory.of(withDefaultLimits().maxInstances(8).maxSubscribers(1), 50_000, 100_000);
     }
 }

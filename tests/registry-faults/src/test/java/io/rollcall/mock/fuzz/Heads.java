@@ -6,17 +6,18 @@ import java.util.List;
 final class Heads {
     private Heads() {}
 
-    static String method(Chance chance) {
-        return switch (chance.below(6)) {
+    static String method(SeededRandom random) {
+        return switch (random.nextInt(6)) {
             case 0, 1 ->
-                chance.of(
+                random.pick(
                         "GET", "HEAD", "POST", "PUT", "DELETE", "OPTIONS", "TRACE", "CONNECT", "PATCH", "PRI", "QUERY");
             case 2 ->
-                chance.of("get", "Get", "GET\t", " GET", "G E T", "", "G\u0000ET", "GET:", "\"GET\"", "PÖST", "\u00ff");
-            case 3 -> "X".repeat(chance.of(20, 1_000, 300_000));
-            case 4 -> chance.latin(12);
+                random.pick(
+                        "get", "Get", "GET\t", " GET", "G E T", "", "G\u0000ET", "GET:", "\"GET\"", "PÖST", "\u00ff");
+            case 3 -> "X".repeat(random.pick(20, 1_000, 300_000));
+            case 4 -> random.latin(12);
             default ->
-                chance.of(
+                random.pick(
                         "\r\n\r\nGET",
                         "\nGET",
                         "\r\n".repeat(1_000) + "GET",
@@ -25,8 +26,8 @@ final class Heads {
         };
     }
 
-    static String version(Chance chance) {
-        return chance.of(
+    static String version(SeededRandom random) {
+        return random.pick(
                 "HTTP/1.0",
                 "HTTP/0.9",
                 "HTTP/2.0",
@@ -46,16 +47,16 @@ final class Heads {
                 "",
                 "ICAP/1.0",
                 "HTTP/999999999.1",
-                "H".repeat(chance.of(100, 100_000)));
+                "H".repeat(random.pick(100, 100_000)));
     }
 
-    static String endOfLine(Chance chance) {
-        return chance.of("\n", "\r", "\r\r\n", "\n\r", " \r\n", "\u0000\r\n", "\u0085", "");
+    static String endOfLine(SeededRandom random) {
+        return random.pick("\n", "\r", "\r\r\n", "\n\r", " \r\n", "\u0000\r\n", "\u0085", "");
     }
 
     /** Returns zero or more {@code Host} headers. */
-    static List<String> hosts(Chance chance) {
-        String host = chance.of(
+    static List<String> hosts(SeededRandom random) {
+        String host = random.pick(
                 "",
                 " ",
                 "evil.example",
@@ -85,8 +86,8 @@ final class Heads {
                 "*",
                 "localhost\u0000.evil.example",
                 "evil.example\tlocalhost",
-                chance.latin(20));
-        return switch (chance.below(4)) {
+                random.latin(20));
+        return switch (random.nextInt(4)) {
             case 0 -> List.of();
             case 1 -> List.of("Host: localhost", "Host: " + host);
             case 2 -> List.of("Host: " + host, "Host: localhost");
@@ -95,16 +96,16 @@ final class Heads {
     }
 
     /** Returns wrong or duplicate headers for the body length. */
-    static List<String> framing(Chance chance, int length) {
-        String right = "Content-Length: " + length;
-        String wrong = "Content-Length: " + contentLength(chance, length);
-        String encoding = chance.of(
+    static List<String> framing(SeededRandom random, int length) {
+        String correctLength = "Content-Length: " + length;
+        String wrongLength = "Content-Length: " + contentLength(random, length);
+        String encoding = random.pick(
                         "Transfer-Encoding: ",
                         "transfer-encoding:",
                         "Transfer-Encoding : ",
                         "Transfer-Encoding:\t",
                         "Transfer-Encoding:\r\n ")
-                + chance.of(
+                + random.pick(
                         "chunked",
                         "Chunked",
                         "identity",
@@ -121,20 +122,20 @@ final class Heads {
                         ",chunked",
                         "chunked,",
                         "c hunked");
-        return switch (chance.below(8)) {
-            case 0 -> List.of(right, encoding);
-            case 1 -> List.of(encoding, right);
-            case 2 -> List.of(right, right);
-            case 3 -> List.of(right, wrong);
-            case 4 -> List.of(wrong, right);
+        return switch (random.nextInt(8)) {
+            case 0 -> List.of(correctLength, encoding);
+            case 1 -> List.of(encoding, correctLength);
+            case 2 -> List.of(correctLength, correctLength);
+            case 3 -> List.of(correctLength, wrongLength);
+            case 4 -> List.of(wrongLength, correctLength);
             case 5 -> List.of(encoding, "Transfer-Encoding: chunked");
             case 6 -> List.of(encoding);
-            default -> List.of(wrong);
+            default -> List.of(wrongLength);
         };
     }
 
-    private static String contentLength(Chance chance, int length) {
-        return chance.of(
+    private static String contentLength(SeededRandom random, int length) {
+        return random.pick(
                 "+" + length,
                 "-" + length,
                 "0x" + Integer.toHexString(length),
@@ -160,11 +161,11 @@ final class Heads {
     }
 
     /** Returns additional random header lines. */
-    static List<String> extra(Chance chance) {
-        return switch (chance.below(16)) {
+    static List<String> extra(SeededRandom random) {
+        return switch (random.nextInt(16)) {
             case 0 -> List.of("X-Folded: a", " b", "\tc");
             case 1 ->
-                List.of(chance.of(
+                List.of(random.pick(
                         " X-Leading: a",
                         "X-Space : a",
                         ": empty name",
@@ -174,63 +175,63 @@ final class Heads {
                         "X\u0000Y: a",
                         "Ä: ö",
                         "X: a\rY: b"));
-            case 2 -> List.of("X-Long: " + "y".repeat(chance.of(1_000, 16_000, 100_000, 260_000, 400_000)));
+            case 2 -> List.of("X-Long: " + "y".repeat(random.pick(1_000, 16_000, 100_000, 260_000, 400_000)));
             case 3 ->
                 List.of("X-Many: y\r\n"
-                        .repeat(chance.of(100, 198, 200, 201, 5_000))
+                        .repeat(random.pick(100, 198, 200, 201, 5_000))
                         .stripTrailing());
             case 4 ->
                 List.of("Connection: "
-                        + chance.of(
+                        + random.pick(
                                 "close", "keep-alive", "Upgrade", "close, keep-alive", "x".repeat(3_000), "", "Host"));
             case 5 ->
                 List.of(
                         "Connection: Upgrade, HTTP2-Settings",
-                        "Upgrade: " + chance.of("h2c", "websocket", "TLS/1.0", ""),
+                        "Upgrade: " + random.pick("h2c", "websocket", "TLS/1.0", ""),
                         "HTTP2-Settings: AAMAAABkAAQCAAAAAAIAAAAA");
             case 6 ->
-                List.of("Expect: " + chance.of("100-continue", "100-Continue", "100-continue, x", "nonsense", ""));
+                List.of("Expect: " + random.pick("100-continue", "100-Continue", "100-continue, x", "nonsense", ""));
             case 7 ->
                 List.of("If-None-Match: "
-                        + chance.of(
+                        + random.pick(
                                 "*",
                                 "\"\"",
                                 "\"",
                                 "W/\"1\"",
                                 "1",
                                 "\"1\", \"2\"",
-                                chance.printable(50),
+                                random.printable(50),
                                 "\"x\",".repeat(5_000)));
             case 8 ->
                 List.of("Last-Event-ID: "
-                        + chance.of("0", "-1", "9223372036854775807", "x", "", "1 2", "1e3", chance.latin(20)));
-            case 9 -> List.of("X-Rollcall-Incarnation: " + chance.latin(60));
+                        + random.pick("0", "-1", "9223372036854775807", "x", "", "1 2", "1e3", random.latin(20)));
+            case 9 -> List.of("X-Rollcall-Incarnation: " + random.latin(60));
             case 10 ->
                 List.of(
-                        "Cookie: " + chance.of("a=b", "a=b; c", ";;;", "=", "$Version=1", "a=\"", chance.latin(60)),
-                        "Cookie: " + "a=b; ".repeat(chance.of(1, 500)));
-            case 11 -> List.of("Content-Encoding: " + chance.of("gzip", "identity", "br", "x", ""));
+                        "Cookie: " + random.pick("a=b", "a=b; c", ";;;", "=", "$Version=1", "a=\"", random.latin(60)),
+                        "Cookie: " + "a=b; ".repeat(random.pick(1, 500)));
+            case 11 -> List.of("Content-Encoding: " + random.pick("gzip", "identity", "br", "x", ""));
             case 12 ->
                 List.of("Content-Type: "
-                        + chance.of(
+                        + random.pick(
                                 "text/plain",
                                 "application/json; charset=utf-16",
                                 "",
                                 ";",
                                 "application/json;;",
                                 "APPLICATION/JSON",
-                                chance.latin(30)));
+                                random.latin(30)));
             case 13 ->
                 List.of(
-                        "Accept: " + chance.of("*/*", "", "text/event-stream", chance.latin(30)),
-                        "Range: bytes=" + chance.of("0-0", "-1", "9-1", "0-,0-,0-"));
+                        "Accept: " + random.pick("*/*", "", "text/event-stream", random.latin(30)),
+                        "Range: bytes=" + random.pick("0-0", "-1", "9-1", "0-,0-,0-"));
             case 14 ->
                 List.of(
                         "Trailer: Content-Length",
                         "TE: trailers, deflate;q=0.5",
                         "Max-Forwards: 0",
                         "X-HTTP-Method-Override: DELETE");
-            default -> List.of(chance.latin(80).replace("\r\n\r\n", ""));
+            default -> List.of(random.latin(80).replace("\r\n\r\n", ""));
         };
     }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 final class HonestClient {
     private static final String SERVICE = "honest";
     private static final String ID = "honest-1";
-    private static final int MAX_LATE = 20;
+    private static final int MAX_ATTEMPTS = 20;
 
     private final MockRegistry registry;
     private final Api api;
@@ -23,15 +23,15 @@ final class HonestClient {
     }
 
     void register() {
-        Api.Answer answer = api.register("{'serviceName':'" + SERVICE + "','instanceId':'" + ID
+        Api.Response response = api.register("{'serviceName':'" + SERVICE + "','instanceId':'" + ID
                 + "','ip':'10.1.1.1','port':8080,'generation':7,'metadata':{'version':'1.10'}}");
-        assertThat(answer.status()).isEqualTo(201);
+        assertThat(response.status()).isEqualTo(201);
     }
 
     void renew() {
         int status = heartbeat();
         // A busy machine may stall for longer than this registry's timeout for request bodies.
-        for (int late = 1; status == 408 && late < MAX_LATE; late++) {
+        for (int attempt = 1; status == 408 && attempt < MAX_ATTEMPTS; attempt++) {
             status = heartbeat();
         }
         assertThat(status).isEqualTo(204);
@@ -41,7 +41,7 @@ final class HonestClient {
         try {
             return sendHeartbeat();
         } catch (UncheckedIOException failure) {
-            if (!isOfTheClient(failure)) {
+            if (!isClientSideFailure(failure)) {
                 throw failure;
             }
             return sendHeartbeat();
@@ -57,20 +57,20 @@ final class HonestClient {
      * data on an idle connection and close the connection (JDK-8338569, JDK-8357639). The client retries a GET, but not
      * a PUT. If the registry closes a connection, the error message is different.
      */
-    private static boolean isOfTheClient(Throwable failure) {
+    private static boolean isClientSideFailure(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .anyMatch(cause -> "connection closed locally".equals(cause.getMessage()));
     }
 
-    void findsItself() {
-        Api.Answer answer = api.get("/services/" + SERVICE + "/instances");
-        assertThat(answer.json().path("instances").size()).isEqualTo(1);
-        assertThat(answer.body())
+    void assertListed() {
+        Api.Response response = api.get("/services/" + SERVICE + "/instances");
+        assertThat(response.json().path("instances").size()).isEqualTo(1);
+        assertThat(response.body())
                 .contains("\"instanceId\":\"" + ID + "\"", "\"version\":\"1.10\"", "\"status\":\"UP\"");
     }
 
     /** Asserts that every instance list is readable, regardless of what was registered. */
-    void readsEveryList() {
+    void assertListsReadable() {
         assertThat(api.get("/services").status()).isEqualTo(200);
         registry.services()
                 .forEach(service -> assertThat(api.get("/services/" + service.name() + "/instances")

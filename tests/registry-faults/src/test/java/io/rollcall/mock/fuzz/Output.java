@@ -12,13 +12,13 @@ final class Output {
         return add(text.getBytes(latin ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8));
     }
 
-    Output add(byte[] more) {
-        bytes.writeBytes(more);
+    Output add(byte[] data) {
+        bytes.writeBytes(data);
         return this;
     }
 
-    Output add(byte[] more, int offset, int length) {
-        bytes.write(more, offset, length);
+    Output add(byte[] data, int offset, int length) {
+        bytes.write(data, offset, length);
         return this;
     }
 

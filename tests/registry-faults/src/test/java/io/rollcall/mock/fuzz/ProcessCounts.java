@@ -24,8 +24,8 @@ record ProcessCounts(long descriptors, List<String> threads) {
         if (!Files.isDirectory(DESCRIPTORS)) {
             return new ProcessCounts(0, threads);
         }
-        try (Stream<Path> open = Files.list(DESCRIPTORS)) {
-            return new ProcessCounts(open.count(), threads);
+        try (Stream<Path> files = Files.list(DESCRIPTORS)) {
+            return new ProcessCounts(files.count(), threads);
         }
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class ResponseReader {
     private static final Pattern STATUS = Pattern.compile("HTTP/[01]\\.[019] ([1-5][0-9][0-9]) [ -~]*");
     private static final Pattern HEADER = Pattern.compile("([!#$%&'*+.^_`|~0-9A-Za-z-]+): ?([\\t -~\\x80-\\xff]*)");
-    private static final byte[] NEXT = "HTTP/".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] RESPONSE_PREFIX = "HTTP/".getBytes(StandardCharsets.US_ASCII);
     private static final int MAX_LINE = 64 * 1024;
 
     private final BufferedInputStream in;
@@ -47,8 +47,8 @@ final class ResponseReader {
     static final class NoResponseException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        NoResponseException(String what) {
-            super(what);
+        NoResponseException(String message) {
+            super(message);
         }
     }
 
@@ -60,13 +60,13 @@ final class ResponseReader {
      */
     @Nullable
     Response next() throws IOException {
-        String line = line();
+        String line = readLine();
         if (line == null) {
             return null;
         }
         Matcher status = STATUS.matcher(line);
         if (!status.matches()) {
-            throw new NoResponseException("status line: " + shown(line));
+            throw new NoResponseException("status line: " + truncate(line));
         }
         int code = Integer.parseInt(status.group(1));
         Map<String, String> headers = headers();
@@ -79,13 +79,13 @@ final class ResponseReader {
 
     private Map<String, String> headers() throws IOException {
         Map<String, String> headers = new LinkedHashMap<>();
-        for (String line = required(); !line.isEmpty(); line = required()) {
+        for (String line = readRequiredLine(); !line.isEmpty(); line = readRequiredLine()) {
             Matcher header = HEADER.matcher(line);
             if (!header.matches()) {
-                throw new NoResponseException("header: " + shown(line));
+                throw new NoResponseException("header: " + truncate(line));
             }
             if (headers.put(header.group(1).toLowerCase(Locale.ROOT), header.group(2)) != null) {
-                throw new NoResponseException("header twice: " + shown(line));
+                throw new NoResponseException("header twice: " + truncate(line));
             }
         }
         return headers;
@@ -96,34 +96,36 @@ final class ResponseReader {
             return "";
         }
         if (headers.containsKey("transfer-encoding")) {
-            return chunks();
+            return readChunks();
         }
         String length = headers.get("content-length");
-        return length == null ? text(in.readAllBytes()) : exactly(Integer.parseInt(length));
+        return length == null ? text(in.readAllBytes()) : readExactly(Integer.parseInt(length));
     }
 
     private boolean nextIsResponseOrEnd() throws IOException {
-        in.mark(NEXT.length);
-        byte[] start = in.readNBytes(NEXT.length);
+        in.mark(RESPONSE_PREFIX.length);
+        byte[] start = in.readNBytes(RESPONSE_PREFIX.length);
         in.reset();
-        return start.length == 0 || java.util.Arrays.equals(start, NEXT);
+        return start.length == 0 || java.util.Arrays.equals(start, RESPONSE_PREFIX);
     }
 
-    private String chunks() throws IOException {
+    private String readChunks() throws IOException {
         StringBuilder body = new StringBuilder();
-        for (int size = Integer.parseInt(required(), 16); size > 0; size = Integer.parseInt(required(), 16)) {
-            body.append(exactly(size));
-            if (!required().isEmpty()) {
+        for (int size = Integer.parseInt(readRequiredLine(), 16);
+                size > 0;
+                size = Integer.parseInt(readRequiredLine(), 16)) {
+            body.append(readExactly(size));
+            if (!readRequiredLine().isEmpty()) {
                 throw new NoResponseException("chunk: longer than announced");
             }
         }
-        if (!required().isEmpty()) {
+        if (!readRequiredLine().isEmpty()) {
             throw new NoResponseException("chunk: something after the last one");
         }
         return body.toString();
     }
 
-    private String exactly(int length) throws IOException {
+    private String readExactly(int length) throws IOException {
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {
             throw new EOFException("body: " + bytes.length + " of " + length + " bytes");
@@ -131,27 +133,27 @@ final class ResponseReader {
         return text(bytes);
     }
 
-    private String required() throws IOException {
-        String line = line();
+    private String readRequiredLine() throws IOException {
+        String line = readLine();
         if (line == null) {
             throw new EOFException("head: cut off");
         }
         return line;
     }
 
-    private @Nullable String line() throws IOException {
+    private @Nullable String readLine() throws IOException {
         StringBuilder line = new StringBuilder();
         while (true) {
             int next = in.read();
             if (next < 0) {
                 if (line.length() > 0) {
-                    throw new EOFException("line: " + shown(line.toString()));
+                    throw new EOFException("line: " + truncate(line.toString()));
                 }
                 return null;
             }
             if (next == '\n') {
                 if (line.length() == 0 || line.charAt(line.length() - 1) != '\r') {
-                    throw new NoResponseException("line without CR: " + shown(line.toString()));
+                    throw new NoResponseException("line without CR: " + truncate(line.toString()));
                 }
                 return line.substring(0, line.length() - 1);
             }
@@ -166,7 +168,7 @@ final class ResponseReader {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    private static String shown(String line) {
+    private static String truncate(String line) {
         return line.length() > 120 ? line.substring(0, 120) + "…" : line;
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -42,55 +43,54 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that timeouts and cancellation through OkHttp's API apply to the whole call, across all attempts. */
 class CallBoundsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Duration BOUND = Duration.ofSeconds(1);
-    private static final int MANY = 8;
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final int ATTEMPTS = 8;
 
     private TestedService users = TestedService.onRealTime();
 
     @AfterEach
-    void end() {
+    void close() {
         users.close();
     }
 
     enum Bound {
         CALL_TIMEOUT {
             @Override
-            Call on(OkHttpClient client) {
+            Call newCall(OkHttpClient client) {
                 return client.newBuilder()
-                        .callTimeout(BOUND)
+                        .callTimeout(TIMEOUT)
                         .build()
                         .newCall(TestedService.request().build());
             }
         },
         TIMEOUT_OF_THE_CALL {
             @Override
-            Call on(OkHttpClient client) {
+            Call newCall(OkHttpClient client) {
                 Call call = client.newCall(TestedService.request().build());
-                call.timeout().timeout(BOUND.toMillis(), TimeUnit.MILLISECONDS);
+                call.timeout().timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 return call;
             }
         },
         DEADLINE_OF_THE_CALL {
             @Override
-            Call on(OkHttpClient client) {
+            Call newCall(OkHttpClient client) {
                 Call call = client.newCall(TestedService.request().build());
-                call.timeout().deadline(BOUND.toMillis(), TimeUnit.MILLISECONDS);
+                call.timeout().deadline(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 return call;
             }
         };
 
-        abstract Call on(OkHttpClient client);
+        abstract Call newCall(OkHttpClient client);
     }
 
     @ParameterizedTest
     @EnumSource(Bound.class)
     @Tag("F54")
     void callTimeoutSpansAllAttempts(Bound bound) {
-        on(policy -> policy.retry(retry -> retry.attempts(MANY)).attemptTimeout(Duration.ofMillis(400)));
+        usePolicy(policy -> policy.retry(retry -> retry.attempts(ATTEMPTS)).attemptTimeout(Duration.ofMillis(400)));
         startHanging();
 
-        assertThat(failureOf(bound.on(users.client())))
+        assertThat(failureOf(bound.newCall(users.client())))
                 .isInstanceOf(InterruptedIOException.class)
                 .hasMessage("timeout");
 
@@ -102,12 +102,12 @@ class CallBoundsTest {
     @Tag("F54")
     void callTimeoutCoversResponseBody(Bound bound) {
         users.start(503);
-        users.start(this::begin);
+        users.start(this::sendHalfAndHang);
 
-        Throwable failure = failureOf(bound.on(users.client()));
+        Throwable failure = failureOf(bound.newCall(users.client()));
 
         assertThat(failure).isInstanceOf(InterruptedIOException.class);
-        assertThat(users.kinds()).containsExactly("u-1 FIRST GATEWAY_ERROR", "u-2 RETRY SUCCESS");
+        assertThat(users.attemptSummaries()).containsExactly("u-1 FIRST GATEWAY_ERROR", "u-2 RETRY SUCCESS");
     }
 
     @Test
@@ -117,16 +117,16 @@ class CallBoundsTest {
             if (exchange.getRequestURI().getPath().equals("/")) {
                 await().pollDelay(Duration.ofMillis(600)).until(() -> true);
                 exchange.getResponseHeaders().set("Location", "/on");
-                HttpInstance.answer(exchange, 302, "");
+                HttpInstance.sendResponse(exchange, 302, "");
             } else {
-                begin(exchange);
+                sendHalfAndHang(exchange);
             }
         });
         long start = TimeSource.system().nanoTime();
 
-        assertThat(failureOf(Bound.CALL_TIMEOUT.on(users.client()))).isInstanceOf(InterruptedIOException.class);
+        assertThat(failureOf(Bound.CALL_TIMEOUT.newCall(users.client()))).isInstanceOf(InterruptedIOException.class);
 
-        assertThat(Duration.ofNanos(TimeSource.system().nanoTime() - start)).isLessThan(BOUND.plusMillis(500));
+        assertThat(Duration.ofNanos(TimeSource.system().nanoTime() - start)).isLessThan(TIMEOUT.plusMillis(500));
     }
 
     @Test
@@ -135,48 +135,52 @@ class CallBoundsTest {
         users.startHanging();
         users.startHanging();
         users.start();
-        OkHttpClient derived =
+        OkHttpClient derivedClient =
                 users.client().newBuilder().readTimeout(Duration.ofMillis(300)).build();
 
         try (Response response =
-                derived.newCall(TestedService.request().build()).execute()) {
+                derivedClient.newCall(TestedService.request().build()).execute()) {
             assertThat(response.body().string()).isEqualTo("u-3");
         }
-        assertThat(users.kinds()).containsExactly("u-1 FIRST TIMEOUT", "u-2 RETRY TIMEOUT", "u-3 RETRY SUCCESS");
+        assertThat(users.attemptSummaries())
+                .containsExactly("u-1 FIRST TIMEOUT", "u-2 RETRY TIMEOUT", "u-3 RETRY SUCCESS");
     }
 
     @Test
     @Tag("F54")
     void jdkRequestTimeoutSpansAllAttempts() {
-        on(policy -> policy.retry(retry -> retry.attempts(MANY)).attemptTimeout(Duration.ofMillis(400)));
+        usePolicy(policy -> policy.retry(retry -> retry.attempts(ATTEMPTS)).attemptTimeout(Duration.ofMillis(400)));
         startHanging();
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://users/"))
-                .timeout(BOUND)
+                .timeout(TIMEOUT)
                 .build();
 
         CompletableFuture<?> response =
-                BalancedHttpClient.over(users.client()).sendAsync(request, BodyHandlers.ofString());
+                BalancedHttpClient.wrap(users.client()).sendAsync(request, BodyHandlers.ofString());
 
-        assertThat(response).failsWithin(SOON).withThrowableThat().withCauseInstanceOf(HttpTimeoutException.class);
-        await().atMost(SOON).until(() -> users.inFlight() == 0);
+        assertThat(response)
+                .failsWithin(AWAIT_TIMEOUT)
+                .withThrowableThat()
+                .withCauseInstanceOf(HttpTimeoutException.class);
+        await().atMost(AWAIT_TIMEOUT).until(() -> users.inFlight() == 0);
         assertThat(users.attempts.size()).as("attempts of 0.4 s in 1 s").isBetween(1, 3);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("F54")
-    void cancelledCallMakesNoFurtherAttempt(boolean callsOfTheirOwn) {
-        separately(callsOfTheirOwn);
-        HttpInstance hanging = users.startHanging();
+    void cancelledCallMakesNoFurtherAttempt(boolean hasAttemptTimeout) {
+        configureAttemptTimeout(hasAttemptTimeout);
+        HttpInstance hangingInstance = users.startHanging();
         HttpInstance other = users.start();
         Call call = users.client().newCall(TestedService.request().build());
         CompletableFuture<Throwable> failure =
-                CompletableFuture.supplyAsync(() -> failureOf(call), TestedService.OWN_THREAD);
-        await().atMost(SOON).until(() -> hanging.requests().size() == 1);
+                CompletableFuture.supplyAsync(() -> failureOf(call), TestedService.NEW_THREAD);
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
 
         call.cancel();
 
-        assertThat(failure).succeedsWithin(SOON).isInstanceOf(IOException.class);
+        assertThat(failure).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(IOException.class);
         assertThat(users.outcomes).containsExactly(Outcome.CANCELLED);
         assertThat(other.requests()).isEmpty();
     }
@@ -184,17 +188,17 @@ class CallBoundsTest {
     @Test
     @Tag("F54")
     void interruptAbortsWaitForResponse() throws InterruptedException {
-        HttpInstance hanging = users.startHanging();
+        HttpInstance hangingInstance = users.startHanging();
         HttpInstance other = users.start();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
         Thread caller = new Thread(() -> failure.complete(
                 failureOf(users.client().newCall(TestedService.request().build()))));
         caller.start();
-        await().atMost(SOON).until(() -> hanging.requests().size() == 1);
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
 
         caller.interrupt();
 
-        assertThat(failure).succeedsWithin(SOON).isInstanceOf(InterruptedIOException.class);
+        assertThat(failure).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(InterruptedIOException.class);
         assertThat(users.outcomes).containsExactly(Outcome.CANCELLED);
         assertThat(other.requests()).isEmpty();
     }
@@ -204,10 +208,10 @@ class CallBoundsTest {
     @Tag("F54")
     void interruptWhileConnectingThrowsIoException() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-                SocketChannel one = SocketChannel.open(server.getLocalSocketAddress());
-                SocketChannel two = SocketChannel.open(server.getLocalSocketAddress())) {
-            assertThat(List.of(one, two)).allMatch(SocketChannel::isConnected);
-            users.offer(ServiceInstance.named("users")
+                SocketChannel first = SocketChannel.open(server.getLocalSocketAddress());
+                SocketChannel second = SocketChannel.open(server.getLocalSocketAddress())) {
+            assertThat(List.of(first, second)).allMatch(SocketChannel::isConnected);
+            users.addInstance(ServiceInstance.named("users")
                     .host("127.0.0.1")
                     .port(server.getLocalPort())
                     .build());
@@ -220,11 +224,11 @@ class CallBoundsTest {
                 failure.complete(thrown);
             });
             caller.start();
-            await().atMost(SOON).until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+            await().atMost(AWAIT_TIMEOUT).until(() -> caller.getState() == Thread.State.TIMED_WAITING);
 
             caller.interrupt();
 
-            assertThat(failure).succeedsWithin(SOON).isInstanceOf(InterruptedIOException.class);
+            assertThat(failure).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(InterruptedIOException.class);
             assertThat(interrupted).isTrue();
             assertThat(users.outcomes).containsExactly(Outcome.CANCELLED);
         }
@@ -233,54 +237,55 @@ class CallBoundsTest {
     @Test
     @Tag("F54")
     void interruptDuringBackoffAbortsCall() throws InterruptedException {
-        on(policy -> policy.retry(retry -> retry.backoff(Duration.ofHours(1), Duration.ofHours(1))));
+        usePolicy(policy -> policy.retry(retry -> retry.backoff(Duration.ofHours(1), Duration.ofHours(1))));
         HttpInstance first = users.start(503);
         users.start();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
         Thread caller = new Thread(() -> failure.complete(
                 failureOf(users.client().newCall(TestedService.request().build()))));
         caller.start();
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> caller.getState() == Thread.State.WAITING
                         && first.requests().size() == 1);
 
         caller.interrupt();
 
-        assertThat(failure).succeedsWithin(SOON).isInstanceOf(InterruptedIOException.class);
+        assertThat(failure).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(InterruptedIOException.class);
         assertThat(users.inFlight()).isZero();
-        assertThat(users.kinds()).containsExactly("u-1 FIRST GATEWAY_ERROR");
+        assertThat(users.attemptSummaries()).containsExactly("u-1 FIRST GATEWAY_ERROR");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @EnabledForJreRange(min = JRE.JAVA_21)
     @Tag("F54")
-    void interruptAbortsCallOnVirtualThread(boolean callsOfTheirOwn) throws Exception {
-        separately(callsOfTheirOwn);
-        HttpInstance hanging = users.startHanging();
+    void interruptAbortsCallOnVirtualThread(boolean hasAttemptTimeout) throws Exception {
+        configureAttemptTimeout(hasAttemptTimeout);
+        HttpInstance hangingInstance = users.startHanging();
         HttpInstance other = users.start();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
         Thread caller = (Thread) Thread.class
                 .getMethod("startVirtualThread", Runnable.class)
                 .invoke(null, (Runnable) () -> failure.complete(
                         failureOf(users.client().newCall(TestedService.request().build()))));
-        await().atMost(SOON).until(() -> hanging.requests().size() == 1);
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
 
         caller.interrupt();
 
-        assertThat(failure).succeedsWithin(SOON).isInstanceOf(IOException.class);
-        await().atMost(SOON).untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.CANCELLED));
+        assertThat(failure).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(IOException.class);
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.CANCELLED));
         assertThat(other.requests()).isEmpty();
     }
 
     private void startHanging() {
-        for (int i = 0; i < MANY; i++) {
+        for (int i = 0; i < ATTEMPTS; i++) {
             users.startHanging();
         }
     }
 
     /** Sends the first half of a response, then hangs. */
-    private void begin(HttpExchange exchange) throws IOException {
+    private void sendHalfAndHang(HttpExchange exchange) throws IOException {
         exchange.sendResponseHeaders(200, 2);
         exchange.getResponseBody().write('1');
         exchange.getResponseBody().flush();
@@ -295,11 +300,11 @@ class CallBoundsTest {
         }
     }
 
-    private void separately(boolean callsOfTheirOwn) {
-        on(policy -> policy.attemptTimeout(callsOfTheirOwn ? Duration.ofHours(1) : null));
+    private void configureAttemptTimeout(boolean hasAttemptTimeout) {
+        usePolicy(policy -> policy.attemptTimeout(hasAttemptTimeout ? Duration.ofHours(1) : null));
     }
 
-    private void on(UnaryOperator<ServicePolicy.Builder> policy) {
+    private void usePolicy(UnaryOperator<ServicePolicy.Builder> policy) {
         users.close();
         users = TestedService.on(CallRuntime.real(), policy);
     }

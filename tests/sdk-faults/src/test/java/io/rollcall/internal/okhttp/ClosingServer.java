@@ -26,20 +26,21 @@ import javax.net.ServerSocketFactory;
 final class ClosingServer implements AutoCloseable {
     private final ServerSocket server;
     private final boolean secure;
-    private final boolean closesAtOnce;
-    private final String parting;
-    private final List<Socket> open = new CopyOnWriteArrayList<>();
+    private final boolean closesAfterResponse;
+    private final String finalResponse;
+    private final List<Socket> openSockets = new CopyOnWriteArrayList<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final AtomicInteger connections = new AtomicInteger();
-    private final AtomicInteger closed = new AtomicInteger();
-    private volatile CountDownLatch crowd = new CountDownLatch(0);
+    private final AtomicInteger closedConnections = new AtomicInteger();
+    private volatile CountDownLatch arrivals = new CountDownLatch(0);
 
-    private ClosingServer(ServerSocketFactory sockets, boolean secure, boolean closesAtOnce, String parting)
+    private ClosingServer(
+            ServerSocketFactory sockets, boolean secure, boolean closesAfterResponse, String finalResponse)
             throws IOException {
         this.server = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
         this.secure = secure;
-        this.closesAtOnce = closesAtOnce;
-        this.parting = parting;
+        this.closesAfterResponse = closesAfterResponse;
+        this.finalResponse = finalResponse;
         start(this::accept);
     }
 
@@ -91,18 +92,18 @@ final class ClosingServer implements AutoCloseable {
     }
 
     /** Returns the number of closed connections. */
-    public int closed() {
-        return closed.get();
+    public int closedConnections() {
+        return closedConnections.get();
     }
 
     /** Delays the responses to the next {@code requests} requests until all those requests have arrived. */
-    public void gather(int requests) {
-        crowd = new CountDownLatch(requests);
+    public void holdResponsesUntil(int requests) {
+        arrivals = new CountDownLatch(requests);
     }
 
     /** Closes all connections; none may have a request in progress. */
     public void closeIdle() throws IOException {
-        for (Socket socket : open) {
+        for (Socket socket : openSockets) {
             socket.close();
         }
     }
@@ -112,7 +113,7 @@ final class ClosingServer implements AutoCloseable {
             while (true) {
                 Socket socket = server.accept();
                 connections.incrementAndGet();
-                open.add(socket);
+                openSockets.add(socket);
                 start(() -> serve(socket));
             }
         } catch (IOException e) {
@@ -123,33 +124,32 @@ final class ClosingServer implements AutoCloseable {
     private void serve(Socket socket) {
         try (socket) {
             BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
-            boolean goesOn = true;
-            while (goesOn) {
+            boolean keepOpen = true;
+            while (keepOpen) {
                 String request = in.readLine();
                 if (request == null) {
                     break;
                 }
-                skip(in);
+                skipHeadersAndBody(in);
                 requests.add(request.replace(" HTTP/1.1", ""));
-                crowd.countDown();
-                crowd.await();
+                arrivals.countDown();
+                arrivals.await();
                 String body = Integer.toString(server.getLocalPort());
                 socket.getOutputStream()
                         .write(("HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n\r\n" + body + "")
                                 .getBytes(UTF_8));
-                goesOn = !closesAtOnce;
+                keepOpen = !closesAfterResponse;
             }
-            socket.getOutputStream().write(parting.getBytes(UTF_8));
+            socket.getOutputStream().write(finalResponse.getBytes(UTF_8));
         } catch (IOException | InterruptedException e) {
             // Closed by either side.
         } finally {
-            open.remove(socket);
-            closed.incrementAndGet();
+            openSockets.remove(socket);
+            closedConnections.incrementAndGet();
         }
     }
 
-    /** Skips the request headers and the body. */
-    private static void skip(BufferedReader in) throws IOException {
+    private static void skipHeadersAndBody(BufferedReader in) throws IOException {
         long length = 0;
         for (String line = in.readLine(); line != null && !line.isEmpty(); line = in.readLine()) {
             if (line.toLowerCase(Locale.ROOT).startsWith("content-length:")) {

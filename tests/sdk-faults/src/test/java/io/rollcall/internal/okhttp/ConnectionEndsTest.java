@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,7 +33,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * combination of protocol, way of closing, kind of request and client.
  */
 class ConnectionEndsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private static Certificate certificate;
 
@@ -45,12 +45,12 @@ class ConnectionEndsTest {
         final Protocol protocol;
         final boolean secure;
         /** The timeout on an unresponsive connection. A retry over TLS must open a new connection within this time. */
-        final Duration patience;
+        final Duration timeout;
 
         Wire(Protocol protocol, boolean secure) {
             this.protocol = protocol;
             this.secure = secure;
-            this.patience = Duration.ofMillis(secure ? 2_000 : 400);
+            this.timeout = Duration.ofMillis(secure ? 2_000 : 400);
         }
 
         boolean isHttp2() {
@@ -58,7 +58,7 @@ class ConnectionEndsTest {
         }
     }
 
-    enum Sent {
+    enum RequestKind {
         GET,
         POST,
         ONE_SHOT_POST
@@ -69,8 +69,8 @@ class ConnectionEndsTest {
         JDK
     }
 
-    /** @param after the time between closing the connection and sending the request */
-    record Cell(Wire wire, End end, Duration after, Sent sent, Client client) {
+    /** @param delay the time between closing the connection and sending the request */
+    record TestCase(Wire wire, End end, Duration delay, RequestKind kind, Client client) {
         /** Returns whether the client can detect the closed connection before it writes the request's first byte. */
         boolean hasEnded() {
             return end == End.CLOSED || end == End.ANNOUNCED;
@@ -78,98 +78,101 @@ class ConnectionEndsTest {
 
         @Override
         public String toString() {
-            String when = end == End.CLOSED ? " " + after.toMillis() + " ms before" : "";
-            return client + " " + sent + ", " + wire + " " + end + when;
+            String timing = end == End.CLOSED ? " " + delay.toMillis() + " ms before" : "";
+            return client + " " + kind + ", " + wire + " " + end + timing;
         }
     }
 
     @BeforeAll
-    static void certify() throws Exception {
+    static void createCertificate() throws Exception {
         certificate = Certificate.of("users");
     }
 
-    static Stream<Cell> cells() {
-        List<Cell> cells = new ArrayList<>();
+    static Stream<TestCase> cases() {
+        List<TestCase> cases = new ArrayList<>();
         for (Wire wire : Wire.values()) {
-            for (Sent sent : Sent.values()) {
+            for (RequestKind kind : RequestKind.values()) {
                 for (Client client : Client.values()) {
                     for (End end : End.values()) {
-                        cells.add(new Cell(wire, end, Duration.ZERO, sent, client));
+                        cases.add(new TestCase(wire, end, Duration.ZERO, kind, client));
                     }
                     for (int millis : new int[] {50, 200}) {
-                        cells.add(new Cell(wire, End.CLOSED, Duration.ofMillis(millis), sent, client));
+                        cases.add(new TestCase(wire, End.CLOSED, Duration.ofMillis(millis), kind, client));
                     }
                 }
             }
         }
-        return cells.stream();
+        return cases.stream();
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("cells")
+    @MethodSource("cases")
     @Tag("F60")
-    void handlesClosedConnectionWithoutDuplicatePost(Cell cell) throws Exception {
-        try (EndingServer first = server(cell, cell.end());
-                EndingServer second = server(cell, End.NONE);
+    void handlesClosedConnectionWithoutDuplicatePost(TestCase testCase) throws Exception {
+        try (EndingServer first = server(testCase, testCase.end());
+                EndingServer second = server(testCase, End.NONE);
                 TestedService users = TestedService.onRealTime()) {
-            users.offer(first.instance("users").id("first").build());
-            users.offer(second.instance("users").id("second").build());
-            OkHttpClient client = client(users, cell.wire());
-            assertThat(send(client, Client.OWN, Sent.GET)).isEqualTo("200");
-            if (first.ending() == 2) {
+            users.addInstance(first.instance("users").id("first").build());
+            users.addInstance(second.instance("users").id("second").build());
+            OkHttpClient client = client(users, testCase.wire());
+            assertThat(send(client, Client.OWN, RequestKind.GET)).isEqualTo("200");
+            if (first.endingConnection() == 2) {
                 users.pool().evictAll();
-                assertThat(send(client, Client.OWN, Sent.GET)).isEqualTo("200");
+                assertThat(send(client, Client.OWN, RequestKind.GET)).isEqualTo("200");
             }
-            if (cell.end() == End.CLOSED) {
-                assertThat(first.closed().await(SOON.toSeconds(), TimeUnit.SECONDS))
+            if (testCase.end() == End.CLOSED) {
+                assertThat(first.closed().await(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
-                await().pollDelay(cell.after()).until(() -> true);
+                await().pollDelay(testCase.delay()).until(() -> true);
             }
 
-            ServicePolicy patient = users.balancer.policy();
-            if (cell.end() == End.SILENT) {
-                users.balancer.setPolicy(
-                        patient.toBuilder().attemptTimeout(cell.wire().patience).build());
+            ServicePolicy originalPolicy = users.balancer.policy();
+            if (testCase.end() == End.SILENT) {
+                users.balancer.setPolicy(originalPolicy.toBuilder()
+                        .attemptTimeout(testCase.wire().timeout)
+                        .build());
             }
 
             // Both servers may have read the preceding GET, because a reset can overtake its response.
-            int before = first.read() + second.read();
+            int previousReads = first.requestCount() + second.requestCount();
 
-            String result = send(client, cell.client(), cell.sent());
+            String result = send(client, testCase.client(), testCase.kind());
 
-            users.balancer.setPolicy(patient);
-            int read = first.read() + second.read() - before;
-            check(cell, result, read);
-            assertThat(send(client, cell.client(), cell.sent())).isEqualTo("200");
+            users.balancer.setPolicy(originalPolicy);
+            int reads = first.requestCount() + second.requestCount() - previousReads;
+            assertOutcome(testCase, result, reads);
+            assertThat(send(client, testCase.client(), testCase.kind())).isEqualTo("200");
         }
     }
 
-    private static void check(Cell cell, String result, int read) {
-        boolean refused = cell.end() == End.CLOSED_UNREAD && cell.wire().isHttp2();
-        if (cell.sent() == Sent.GET) {
-            assertThat(result).isIn("200", cell.end() == End.REQUEST_TIMEOUT ? "408" : "200");
-        } else if (cell.end() == End.NONE || cell.hasEnded() || (refused && cell.sent() == Sent.POST)) {
-            assertThat(result + ", read " + read).isEqualTo("200, read 1");
-        } else if (cell.end() == End.REQUEST_TIMEOUT) {
-            assertThat(result + ", read " + read).isEqualTo("408, read 1");
-        } else if (refused && cell.client() == Client.JDK && result.equals("200")) {
-            assertThat(read).isOne(); // javaHttpClient() can replay a small body of unknown length.
+    private static void assertOutcome(TestCase testCase, String result, int reads) {
+        boolean refused = testCase.end() == End.CLOSED_UNREAD && testCase.wire().isHttp2();
+        if (testCase.kind() == RequestKind.GET) {
+            assertThat(result).isIn("200", testCase.end() == End.REQUEST_TIMEOUT ? "408" : "200");
+        } else if (testCase.end() == End.NONE
+                || testCase.hasEnded()
+                || (refused && testCase.kind() == RequestKind.POST)) {
+            assertThat(result + ", read " + reads).isEqualTo("200, read 1");
+        } else if (testCase.end() == End.REQUEST_TIMEOUT) {
+            assertThat(result + ", read " + reads).isEqualTo("408, read 1");
+        } else if (refused && testCase.client() == Client.JDK && result.equals("200")) {
+            assertThat(reads).isOne(); // javaHttpClient() can replay a small body of unknown length.
         } else {
-            assertThat(read).isEqualTo(cell.end() == End.RESET_AFTER_READING ? 1 : 0);
+            assertThat(reads).isEqualTo(testCase.end() == End.RESET_AFTER_READING ? 1 : 0);
             // A body that cannot be replayed may hit the closed connection before the client reads the rejection.
-            String uncertain = "may have been processed";
-            assertThat(result).containsAnyOf(uncertain, refused ? "REFUSED_STREAM" : uncertain);
+            String uncertainMessage = "may have been processed";
+            assertThat(result).containsAnyOf(uncertainMessage, refused ? "REFUSED_STREAM" : uncertainMessage);
         }
     }
 
-    private static EndingServer server(Cell cell, End end) throws IOException {
+    private static EndingServer server(TestCase testCase, End end) throws IOException {
         // The first TLS connection to an instance is opened before Rollcall knows that the instance speaks HTTP/1.1.
         // That connection is not reused for a second POST, so the test uses the next connection.
         return EndingServer.start(
-                cell.wire().isHttp2(),
-                cell.wire().secure ? certificate : null,
+                testCase.wire().isHttp2(),
+                testCase.wire().secure ? certificate : null,
                 end,
-                cell.wire() == Wire.HTTP_1_TLS ? 2 : 1);
+                testCase.wire() == Wire.HTTP_1_TLS ? 2 : 1);
     }
 
     private static OkHttpClient client(TestedService users, Wire wire) {
@@ -183,22 +186,23 @@ class ConnectionEndsTest {
     }
 
     /** Returns the response status or the exception, as a string. */
-    private static String send(OkHttpClient client, Client through, Sent sent) throws InterruptedException {
+    private static String send(OkHttpClient client, Client clientType, RequestKind kind) throws InterruptedException {
         try {
-            return Integer.toString(through == Client.OWN ? sendWithOkHttp(client, sent) : jdk(client, sent));
+            return Integer.toString(
+                    clientType == Client.OWN ? sendWithOkHttp(client, kind) : sendWithJdk(client, kind));
         } catch (IOException e) {
             return e.toString();
         }
     }
 
-    private static int sendWithOkHttp(OkHttpClient client, Sent sent) throws IOException {
+    private static int sendWithOkHttp(OkHttpClient client, RequestKind kind) throws IOException {
         try (Response response = client.newCall(
-                        switch (sent) {
+                        switch (kind) {
                             case GET -> TestedService.request().build();
                             case POST -> TestedService.post("order");
                             case ONE_SHOT_POST ->
                                 TestedService.request()
-                                        .post(new TestedService.OneShot())
+                                        .post(new TestedService.OneShotBody())
                                         .build();
                         })
                 .execute()) {
@@ -206,15 +210,15 @@ class ConnectionEndsTest {
         }
     }
 
-    private static int jdk(OkHttpClient client, Sent sent) throws IOException, InterruptedException {
+    private static int sendWithJdk(OkHttpClient client, RequestKind kind) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://users/"));
-        switch (sent) {
+        switch (kind) {
             case GET -> request.GET();
             case POST -> request.POST(BodyPublishers.ofString("order"));
             case ONE_SHOT_POST ->
                 request.POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(new byte[] {1})));
         }
-        return BalancedHttpClient.over(client)
+        return BalancedHttpClient.wrap(client)
                 .send(request.build(), BodyHandlers.discarding())
                 .statusCode();
     }

@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -31,9 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that idle connections that the server has closed neither fail a call nor count as attempts. */
 class StaleConnectionTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     /** A short pause, so that the client sees time advance. */
-    private static final Duration PAUSE = Duration.ofNanos(50_000);
+    private static final Duration IDLE_TIME = Duration.ofNanos(50_000);
 
     private static final int CALLS = 6;
 
@@ -46,7 +46,7 @@ class StaleConnectionTest {
     private final List<ClosingServer> servers = new ArrayList<>();
 
     @AfterEach
-    void end() throws IOException {
+    void close() throws IOException {
         users.close();
         for (ClosingServer server : servers) {
             server.close();
@@ -60,17 +60,17 @@ class StaleConnectionTest {
         Certificate certificate = Certificate.of("users");
         ClosingServer server =
                 offer(secure ? ClosingServer.afterEachResponse(certificate) : ClosingServer.afterEachResponse());
-        OkHttpClient client = trusting(certificate);
+        OkHttpClient client = clientTrusting(certificate);
 
         for (int i = 0; i < CALLS; i++) {
-            int before = i;
-            await().atMost(SOON).until(() -> server.closed() == before);
-            time.advance(PAUSE);
+            int completedCalls = i;
+            await().atMost(AWAIT_TIMEOUT).until(() -> server.closedConnections() == completedCalls);
+            time.advance(IDLE_TIME);
             assertThat(status(client, request(method))).isEqualTo(200);
         }
 
         assertThat(server.requests()).hasSize(CALLS).containsOnly(method + " /");
-        assertThat(users.kinds()).containsExactlyElementsOf(Collections.nCopies(CALLS, "i-0 FIRST SUCCESS"));
+        assertThat(users.attemptSummaries()).containsExactlyElementsOf(Collections.nCopies(CALLS, "i-0 FIRST SUCCESS"));
     }
 
     @Test
@@ -80,8 +80,8 @@ class StaleConnectionTest {
         ClosingServer second = offer(ClosingServer.afterEachResponse());
 
         for (int i = 0; i < CALLS; i++) {
-            int before = i;
-            await().atMost(SOON).until(() -> first.closed() == before);
+            int completedCalls = i;
+            await().atMost(AWAIT_TIMEOUT).until(() -> first.closedConnections() == completedCalls);
             assertThat(status(users.client(), request("GET"))).isEqualTo(200);
         }
 
@@ -93,16 +93,18 @@ class StaleConnectionTest {
     @Tag("F44")
     void succeedsIfAllIdleConnectionsWereClosed() throws IOException {
         ClosingServer server = offer(ClosingServer.onDemand());
-        server.gather(3);
-        Stream.generate(users::getMeanwhile)
+        server.holdResponsesUntil(3);
+        Stream.generate(users::getAsync)
                 .limit(3)
                 .toList()
-                .forEach(
-                        call -> assertThat(call).succeedsWithin(SOON).asString().startsWith("200"));
+                .forEach(call -> assertThat(call)
+                        .succeedsWithin(AWAIT_TIMEOUT)
+                        .asString()
+                        .startsWith("200"));
         assertThat(server.connections()).isEqualTo(3);
 
         server.closeIdle();
-        await().atMost(SOON).until(() -> server.closed() == 3);
+        await().atMost(AWAIT_TIMEOUT).until(() -> server.closedConnections() == 3);
 
         assertThat(status(users.client(), request("GET"))).isEqualTo(200);
         assertThat(users.outcomes).hasSize(4).containsOnly(Outcome.SUCCESS);
@@ -114,12 +116,14 @@ class StaleConnectionTest {
     void oneShotBodyIsSent(String method) throws IOException {
         ClosingServer server = offer(ClosingServer.afterEachResponse());
         status(users.client(), request("GET"));
-        await().atMost(SOON).until(() -> server.closed() == 1);
-        time.advance(PAUSE);
+        await().atMost(AWAIT_TIMEOUT).until(() -> server.closedConnections() == 1);
+        time.advance(IDLE_TIME);
 
-        Request once = TestedService.request().method(method, new SaysNothing()).build();
+        Request oneShotRequest = TestedService.request()
+                .method(method, new UndeclaredOneShotBody())
+                .build();
 
-        assertThat(status(users.client(), once)).isEqualTo(200);
+        assertThat(status(users.client(), oneShotRequest)).isEqualTo(200);
         assertThat(server.requests()).containsExactly("GET /", method + " /");
     }
 
@@ -129,17 +133,19 @@ class StaleConnectionTest {
     void postSkipsClosedConnections(boolean secure) throws Exception {
         Certificate certificate = Certificate.of("users");
         ClosingServer server = offer(secure ? ClosingServer.onDemand(certificate) : ClosingServer.onDemand());
-        OkHttpClient client = trusting(certificate);
-        server.gather(3);
-        Stream.generate(() -> users.getMeanwhile(client))
+        OkHttpClient client = clientTrusting(certificate);
+        server.holdResponsesUntil(3);
+        Stream.generate(() -> users.getAsync(client))
                 .limit(3)
                 .toList()
-                .forEach(
-                        call -> assertThat(call).succeedsWithin(SOON).asString().startsWith("200"));
+                .forEach(call -> assertThat(call)
+                        .succeedsWithin(AWAIT_TIMEOUT)
+                        .asString()
+                        .startsWith("200"));
 
         server.closeIdle();
-        await().atMost(SOON).until(() -> server.closed() == 3);
-        time.advance(PAUSE);
+        await().atMost(AWAIT_TIMEOUT).until(() -> server.closedConnections() == 3);
+        time.advance(IDLE_TIME);
 
         assertThat(status(client, request("POST"))).isEqualTo(200);
         assertThat(server.requests()).containsExactly("GET /", "GET /", "GET /", "POST /");
@@ -152,15 +158,15 @@ class StaleConnectionTest {
     void postFailsIfConnectionClosesConcurrently() throws IOException {
         HttpInstance server = users.start(exchange -> {
             if (exchange.getRequestMethod().equals("POST")) {
-                HttpInstance.breakOff(exchange);
+                HttpInstance.dropConnection(exchange);
             } else {
-                HttpInstance.answer(exchange, 200, "");
+                HttpInstance.sendResponse(exchange, 200, "");
             }
         });
         users.start();
-        users.text(request("GET"));
+        users.fetchBody(request("GET"));
 
-        assertThatThrownBy(() -> users.text(request("POST")))
+        assertThatThrownBy(() -> users.fetchBody(request("POST")))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("The request may have been processed");
         assertThat(server.requests()).hasSize(2);
@@ -170,8 +176,8 @@ class StaleConnectionTest {
     @Tag("F59")
     void returns408ResponseToPost() throws IOException {
         HttpInstance server = users.start(exchange ->
-                HttpInstance.answer(exchange, exchange.getRequestMethod().equals("POST") ? 408 : 200, ""));
-        users.text(request("GET"));
+                HttpInstance.sendResponse(exchange, exchange.getRequestMethod().equals("POST") ? 408 : 200, ""));
+        users.fetchBody(request("GET"));
 
         assertThat(status(users.client(), request("POST"))).isEqualTo(408);
         assertThat(server.requests()).hasSize(2);
@@ -184,9 +190,9 @@ class StaleConnectionTest {
         ClosingServer server = offer(ClosingServer.with408());
 
         for (int i = 0; i < 3; i++) {
-            int before = i;
-            await().atMost(SOON).until(() -> server.closed() == before);
-            time.advance(PAUSE);
+            int completedCalls = i;
+            await().atMost(AWAIT_TIMEOUT).until(() -> server.closedConnections() == completedCalls);
+            time.advance(IDLE_TIME);
             assertThat(status(users.client(), request(method))).isEqualTo(200);
         }
         assertThat(server.requests()).hasSize(3);
@@ -196,30 +202,31 @@ class StaleConnectionTest {
     @ValueSource(booleans = {false, true})
     @Tag("F44")
     void handlesStaleConnectionWithHedgingOrAttemptTimeout(boolean hedged) throws IOException {
-        try (TestedService bounded = TestedService.on(
+        try (TestedService service = TestedService.on(
                 CallRuntime.real(),
                 p -> hedged
                         ? p.hedging(io.rollcall.loadbalancer.policy.Hedging.after(Duration.ofHours(1)))
                         : p.attemptTimeout(Duration.ofMinutes(1)))) {
-            ClosingServer server = remember(ClosingServer.afterEachResponse());
-            bounded.offer(server.instance("users").id("i-0").build());
+            ClosingServer server = closeLater(ClosingServer.afterEachResponse());
+            service.addInstance(server.instance("users").id("i-0").build());
 
             for (int i = 0; i < 3; i++) {
-                int before = i;
-                await().atMost(SOON).until(() -> server.closed() == before);
-                assertThat(status(bounded.client(), request("GET"))).isEqualTo(200);
+                int completedCalls = i;
+                await().atMost(AWAIT_TIMEOUT).until(() -> server.closedConnections() == completedCalls);
+                assertThat(status(service.client(), request("GET"))).isEqualTo(200);
             }
-            assertThat(bounded.kinds()).containsExactly("i-0 FIRST SUCCESS", "i-0 FIRST SUCCESS", "i-0 FIRST SUCCESS");
-            assertThat(bounded.inFlight()).isZero();
+            assertThat(service.attemptSummaries())
+                    .containsExactly("i-0 FIRST SUCCESS", "i-0 FIRST SUCCESS", "i-0 FIRST SUCCESS");
+            assertThat(service.inFlight()).isZero();
         }
     }
 
     @Test
     @Tag("F44")
     void reportsBrokenNewConnectionAsAttempt() throws IOException {
-        users.start(HttpInstance::breakOff);
+        users.start(HttpInstance::dropConnection);
 
-        assertThatThrownBy(() -> users.text(request("GET")))
+        assertThatThrownBy(() -> users.fetchBody(request("GET")))
                 .isInstanceOf(ServiceCallException.class)
                 .hasMessageContaining("unexpected end of stream")
                 .hasMessageNotContaining("not found: limit=0");
@@ -230,43 +237,44 @@ class StaleConnectionTest {
     @Test
     @Tag("F44")
     void countsFailureIfServerStoppedListening() throws IOException {
-        HttpInstance gone = users.start();
-        users.text(request("GET"));
+        HttpInstance server = users.start();
+        users.fetchBody(request("GET"));
 
-        gone.close();
+        server.close();
 
-        assertThatThrownBy(() -> users.text(request("GET")))
+        assertThatThrownBy(() -> users.fetchBody(request("GET")))
                 .isInstanceOf(ServiceCallException.class)
                 .hasMessageContaining("Connection refused");
-        assertThat(users.kinds()).containsExactly("u-1 FIRST SUCCESS", "u-1 FIRST CONNECTION_REFUSED");
+        assertThat(users.attemptSummaries()).containsExactly("u-1 FIRST SUCCESS", "u-1 FIRST CONNECTION_REFUSED");
     }
 
     @Test
     @Tag("F44")
     void builtInClientClosesIdleConnections() throws IOException {
-        try (TestedService brief = TestedService.on(
+        try (TestedService service = TestedService.on(
                 CallRuntime.real(), CallRuntime.config().withKeepAlive(Duration.ofMillis(50)), policy -> policy)) {
-            brief.start();
-            brief.text(request("GET"));
+            service.start();
+            service.fetchBody(request("GET"));
 
-            await().atMost(SOON)
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(
-                            () -> assertThat(brief.pool().connectionCount()).isZero());
+                            () -> assertThat(service.pool().connectionCount()).isZero());
         }
     }
 
     private ClosingServer offer(ClosingServer server) {
-        remember(server);
-        users.offer(server.instance("users").id("i-" + (servers.size() - 1)).build());
+        closeLater(server);
+        users.addInstance(
+                server.instance("users").id("i-" + (servers.size() - 1)).build());
         return server;
     }
 
-    private ClosingServer remember(ClosingServer server) {
+    private ClosingServer closeLater(ClosingServer server) {
         servers.add(server);
         return server;
     }
 
-    private OkHttpClient trusting(Certificate certificate) {
+    private OkHttpClient clientTrusting(Certificate certificate) {
         return users.client()
                 .newBuilder()
                 .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust())
@@ -286,7 +294,7 @@ class StaleConnectionTest {
     }
 
     /** A one-shot body that does not declare itself as one-shot. */
-    private static final class SaysNothing extends RequestBody {
+    private static final class UndeclaredOneShotBody extends RequestBody {
         private boolean written;
 
         @Override

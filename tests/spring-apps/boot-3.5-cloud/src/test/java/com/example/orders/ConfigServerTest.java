@@ -30,14 +30,14 @@ class ConfigServerTest {
     @BeforeEach
     void startServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", ConfigServerTest::answerWithAGreeting);
+        server.createContext("/", ConfigServerTest::respondWithGreeting);
         server.start();
         registry.register(RegistrationRequest.of(
                         "configserver", "127.0.0.1", server.getAddress().getPort())
                 .build());
     }
 
-    private static void answerWithAGreeting(HttpExchange exchange) throws IOException {
+    private static void respondWithGreeting(HttpExchange exchange) throws IOException {
         byte[] body = """
                 {"name": "app", "propertySources": [{"name": "git", "source": {"greeting": "from the config server"}}]}
                 """.getBytes(StandardCharsets.UTF_8);
@@ -55,17 +55,17 @@ class ConfigServerTest {
 
     @ParameterizedTest(name = "with the import in the {0}")
     @CsvSource({"file, spring.config.import, x", "command line, x, spring.config.import"})
-    void discoversConfigServerInRegistry(String place, String inFile, String onCommandLine, @TempDir Path folder)
+    void discoversConfigServerInRegistry(String importLocation, String fileKey, String commandLineKey, @TempDir Path folder)
             throws IOException {
         Files.writeString(
                 folder.resolve("application.properties"),
-                "rollcall.registry=" + registry.uri() + "\n" + inFile + "=configserver:");
+                "rollcall.registry=" + registry.uri() + "\n" + fileKey + "=configserver:");
 
         try (ConfigurableApplicationContext app = new SpringApplicationBuilder(Object.class)
                 .web(WebApplicationType.NONE)
                 .run(
                         "--spring.config.location=" + folder.toUri(),
-                        "--" + onCommandLine + "=configserver:",
+                        "--" + commandLineKey + "=configserver:",
                         "--spring.cloud.config.discovery.enabled=true",
                         "--spring.cloud.config.fail-fast=true")) {
             assertThat(app.getEnvironment().getProperty("greeting")).isEqualTo("from the config server");

@@ -32,10 +32,10 @@ class MockedClientsTest {
     @Nested
     @RestClientTest
     @Import(Client.class)
-    class OfAClientAlone {
+    class WithRestClientSlice {
         @Test
-        void seeTheServicesName(@Autowired Client client, @Autowired MockRestServiceServer server) {
-            assertSeesTheServicesName(client, server);
+        void mockServerSeesServiceName(@Autowired Client client, @Autowired MockRestServiceServer server) {
+            assertMockServerSeesServiceName(client, server);
         }
     }
 
@@ -49,10 +49,10 @@ class MockedClientsTest {
             })
     @EnableAutoConfiguration
     @AutoConfigureMockRestServiceServer
-    class OfTheApplication {
+    class WithFullApplication {
         @Test
-        void seeTheServicesName(@Autowired Client client, @Autowired MockRestServiceServer server) {
-            assertSeesTheServicesName(client, server);
+        void mockServerSeesServiceName(@Autowired Client client, @Autowired MockRestServiceServer server) {
+            assertMockServerSeesServiceName(client, server);
         }
     }
 
@@ -66,17 +66,17 @@ class MockedClientsTest {
             })
     @EnableAutoConfiguration
     @AutoConfigureMockRestServiceServer
-    class BesideAMockedRollcall {
+    class WithMockedRollcall {
         @MockitoBean
         Rollcall rollcall;
 
         @Test
-        void seeTheServicesName(@Autowired Client client, @Autowired MockRestServiceServer server) {
-            assertSeesTheServicesName(client, server);
+        void mockServerSeesServiceName(@Autowired Client client, @Autowired MockRestServiceServer server) {
+            assertMockServerSeesServiceName(client, server);
         }
     }
 
-    private static void assertSeesTheServicesName(Client client, MockRestServiceServer server) {
+    private static void assertMockServerSeesServiceName(Client client, MockRestServiceServer server) {
         server.expect(requestTo("http://user-service/users/42")).andRespond(withSuccess("Ada", MediaType.TEXT_PLAIN));
 
         assertThat(client.http.get().uri("/users/42").retrieve().body(String.class))

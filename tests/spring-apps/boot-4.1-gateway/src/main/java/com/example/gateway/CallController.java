@@ -37,7 +37,7 @@ class CallController {
                 "Feign", feign::user);
     }
 
-    /** Makes so many calls, one after the other, and returns how many nanoseconds each took. */
+    /** Makes {@code count} sequential calls, and returns their latencies in nanoseconds. */
     @GetMapping("/calls/{client}")
     Mono<List<Long>> calls(@PathVariable String client, @RequestParam int count) {
         return Mono.fromCallable(() -> calls(clients.get(client), count)).subscribeOn(Schedulers.boundedElastic());

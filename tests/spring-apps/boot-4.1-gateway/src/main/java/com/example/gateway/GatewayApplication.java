@@ -9,7 +9,7 @@ import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** The builders are only for those who ask for them: Eureka's client takes any other for its own calls. */
+/** The builders are not default candidates, because Eureka's client would use them for its own calls. */
 @SpringBootApplication
 @EnableFeignClients
 public class GatewayApplication {

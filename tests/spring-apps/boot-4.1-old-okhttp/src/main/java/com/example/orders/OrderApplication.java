@@ -32,7 +32,7 @@ public class OrderApplication {
                     + users.get().uri("/users/{user}", user).retrieve().body(String.class);
         }
 
-        /** What Rollcall's own client says to this OkHttp. */
+        /** Returns the error that the built-in client reports for this OkHttp version. */
         @GetMapping("/own-client")
         String ownClient() {
             try {

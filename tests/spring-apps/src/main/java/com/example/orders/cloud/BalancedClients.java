@@ -8,7 +8,7 @@ import org.springframework.web.client.RestClient;
 @Configuration(proxyBeanMethods = false)
 class BalancedClients {
 
-    /** Only for those who ask for it: Eureka's client takes any other builder for its own calls. */
+    /** The builder is not a default candidate, because Eureka's client would use it for its own calls. */
     @Bean(defaultCandidate = false)
     @LoadBalanced
     RestClient.Builder balancedClient() {

@@ -1,5 +1,6 @@
 package io.rollcall.spring.actuate;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,7 +27,6 @@ import tools.jackson.databind.ObjectMapper;
 
 /** {@code /actuator/rollcall} and health of a whole application, over real sockets. */
 class RollcallEndpointTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private static final OkHttpClient HTTP = new OkHttpClient();
 
@@ -39,8 +39,8 @@ class RollcallEndpointTest {
                 .refreshCallers(false)
                 .ttl(Duration.ofHours(1))
                 .start();
-        user("u-1", "1.4.0");
-        user("u-2", "2.0.0");
+        registerUser("u-1", "1.4.0");
+        registerUser("u-2", "2.0.0");
         app = TestApplication.start(
                 "order-service",
                 registry.uri(),
@@ -55,7 +55,7 @@ class RollcallEndpointTest {
                 "management.endpoint.health.probes.enabled=true",
                 "management.endpoint.health.group.readiness.include=readinessState,rollcall",
                 "management.endpoint.health.group.readiness.show-details=always");
-        app.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(SOON);
+        app.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(AWAIT_TIMEOUT);
     }
 
     @AfterAll
@@ -72,15 +72,15 @@ class RollcallEndpointTest {
 
     @Test
     void infoShowsRegistrationAndRegistry() throws IOException {
-        JsonNode info = json("/actuator/info").path("rollcall");
+        JsonNode info = getJson("/actuator/info").path("rollcall");
         assertThat(info.path("discoveryRegistries").path(0).asString())
                 .isEqualTo("http://127.0.0.1:" + registry.port());
 
-        JsonNode own = info.path("registrations").path(0);
+        JsonNode registration = info.path("registrations").path(0);
 
-        assertThat(own.path("service").asString()).isEqualTo("order-service");
-        assertThat(own.path("state").asString()).isEqualTo("REGISTERED");
-        assertThat(own.has("host")).isFalse();
+        assertThat(registration.path("service").asString()).isEqualTo("order-service");
+        assertThat(registration.path("state").asString()).isEqualTo("REGISTERED");
+        assertThat(registration.has("host")).isFalse();
     }
 
     @Test
@@ -94,15 +94,15 @@ class RollcallEndpointTest {
 
     @Test
     void showsRegistrationsServicesAndRules() throws IOException {
-        app.getBean(Rollcall.class).service("user-service").awaitInstances(2, SOON);
+        app.getBean(Rollcall.class).service("user-service").awaitInstances(2, AWAIT_TIMEOUT);
 
-        JsonNode state = json("/actuator/rollcall");
+        JsonNode state = getJson("/actuator/rollcall");
 
-        JsonNode own = state.path("registrations").path(0);
-        assertThat(own.path("service").asString()).isEqualTo("order-service");
-        assertThat(own.path("port").asInt()).isEqualTo(TestApplication.port(app));
-        assertThat(own.path("state").asString()).isEqualTo("REGISTERED");
-        assertThat(own.path("up").asBoolean()).isTrue();
+        JsonNode registration = state.path("registrations").path(0);
+        assertThat(registration.path("service").asString()).isEqualTo("order-service");
+        assertThat(registration.path("port").asInt()).isEqualTo(TestApplication.port(app));
+        assertThat(registration.path("state").asString()).isEqualTo("REGISTERED");
+        assertThat(registration.path("up").asBoolean()).isTrue();
         JsonNode users = state.path("services").path(0);
         assertThat(users.path("name").asString()).isEqualTo("user-service");
         assertThat(users.path("instances").size()).isEqualTo(2);
@@ -119,9 +119,9 @@ class RollcallEndpointTest {
 
     @Test
     void showsTimeoutsBulkheadAndBalancingSettingsOfPolicy() throws IOException {
-        app.getBean(Rollcall.class).service("user-service").awaitInstances(2, SOON);
+        app.getBean(Rollcall.class).service("user-service").awaitInstances(2, AWAIT_TIMEOUT);
 
-        JsonNode policy = json("/actuator/rollcall").path("services").path(0).path("policy");
+        JsonNode policy = getJson("/actuator/rollcall").path("services").path(0).path("policy");
 
         assertThat(policy.path("timeout").asString()).isEqualTo("PT2S");
         assertThat(policy.path("attemptTimeout").asString()).isEqualTo("none");
@@ -135,11 +135,16 @@ class RollcallEndpointTest {
         app.getBean(Rollcall.class).service("another-service");
         registry.stop();
         // An update is sent immediately, whereas the next heartbeat may take 10 s.
-        app.getBean(RollcallRegistration.class).current().orElseThrow().update(own -> own.metadata("rack", "r7"));
+        app.getBean(RollcallRegistration.class)
+                .current()
+                .orElseThrow()
+                .update(instance -> instance.metadata("rack", "r7"));
         await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
-                .until(() ->
-                        json("/actuator/rollcall").path("registrations").path(0).has("lastError"));
+                .until(() -> getJson("/actuator/rollcall")
+                        .path("registrations")
+                        .path(0)
+                        .has("lastError"));
 
         assertThat(get("/actuator/rollcall")).doesNotContain("very-secret");
         assertThat(get("/actuator/health/readiness")).doesNotContain("very-secret");
@@ -148,12 +153,12 @@ class RollcallEndpointTest {
 
     @Test
     void explainsInstanceSelectionForRequest() throws IOException {
-        JsonNode plain = json("/actuator/rollcall/explain/user-service");
-        assertThat(plain.path("service").asString()).isEqualTo("user-service");
-        assertThat(plain.path("candidates").size()).isEqualTo(2);
-        assertThat(plain.path("strategy").asString()).isEqualTo("round-robin");
+        JsonNode explanation = getJson("/actuator/rollcall/explain/user-service");
+        assertThat(explanation.path("service").asString()).isEqualTo("user-service");
+        assertThat(explanation.path("candidates").size()).isEqualTo(2);
+        assertThat(explanation.path("strategy").asString()).isEqualTo("round-robin");
 
-        JsonNode canary = json("/actuator/rollcall/explain/user-service?attribute=x-canary%3Dtrue&key=k");
+        JsonNode canary = getJson("/actuator/rollcall/explain/user-service?attribute=x-canary%3Dtrue&key=k");
         assertThat(canary.path("choice").asString()).isEqualTo("u-2");
         assertThat(canary.path("candidates").size()).isEqualTo(1);
     }
@@ -162,18 +167,18 @@ class RollcallEndpointTest {
     void returns404ForUnknownServiceWithoutWatchingIt() throws IOException {
         restart(); // Other tests watch a service.
 
-        assertThat(status("/actuator/rollcall/explain/wrong-name")).isEqualTo(404);
-        assertThat(status("/actuator/rollcall/explain/a%20b")).isEqualTo(404);
-        assertThat(status("/actuator/rollcall/other/user-service")).isEqualTo(404);
-        assertThat(status("/actuator/rollcall/explain/user-service?attribute=nonsense"))
+        assertThat(getStatus("/actuator/rollcall/explain/wrong-name")).isEqualTo(404);
+        assertThat(getStatus("/actuator/rollcall/explain/a%20b")).isEqualTo(404);
+        assertThat(getStatus("/actuator/rollcall/other/user-service")).isEqualTo(404);
+        assertThat(getStatus("/actuator/rollcall/explain/user-service?attribute=nonsense"))
                 .isEqualTo(400);
         assertThat(app.getBean(Rollcall.class).watchedServices()).isEmpty();
     }
 
     @Test
-    void theReadinessGroupFollowsTheRegistration() throws IOException {
-        assertThat(status("/actuator/health/readiness")).isEqualTo(200);
-        assertThat(json("/actuator/health/readiness")
+    void failsReadinessWhileDraining() throws IOException {
+        assertThat(getStatus("/actuator/health/readiness")).isEqualTo(200);
+        assertThat(getJson("/actuator/health/readiness")
                         .path("components")
                         .path("rollcall")
                         .path("status")
@@ -182,8 +187,8 @@ class RollcallEndpointTest {
 
         app.getBean(RollcallRegistration.class).current().orElseThrow().drain();
 
-        assertThat(status("/actuator/health/readiness")).isEqualTo(503);
-        assertThat(status("/actuator/health/liveness")).isEqualTo(200);
+        assertThat(getStatus("/actuator/health/readiness")).isEqualTo(503);
+        assertThat(getStatus("/actuator/health/liveness")).isEqualTo(200);
         restart();
     }
 
@@ -200,7 +205,7 @@ class RollcallEndpointTest {
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean("rollcallEndpoint"));
     }
 
-    private static void user(String id, String version) {
+    private static void registerUser(String id, String version) {
         int port = id.charAt(id.length() - 1); // Callers merge instances that have the same address.
         registry.register(RegistrationRequest.of("user-service", "127.0.0.1", port)
                 .id(id)
@@ -208,7 +213,7 @@ class RollcallEndpointTest {
                 .build());
     }
 
-    private JsonNode json(String path) throws IOException {
+    private JsonNode getJson(String path) throws IOException {
         return new ObjectMapper().readTree(get(path));
     }
 
@@ -218,7 +223,7 @@ class RollcallEndpointTest {
         }
     }
 
-    private int status(String path) throws IOException {
+    private int getStatus(String path) throws IOException {
         try (Response response = call(path)) {
             return response.code();
         }

@@ -52,7 +52,7 @@ import reactor.netty.resources.LoopResources;
 
 /** A gateway application with each asynchronous client. Pools that have a limit hold one connection per instance. */
 final class AsyncClients implements AutoCloseable {
-    private final Map<String, Exchange> forwarded = new ConcurrentHashMap<>();
+    private final Map<String, Exchange> gatewayExchanges = new ConcurrentHashMap<>();
     private final HttpClient jdk =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final org.eclipse.jetty.client.HttpClient jetty = new org.eclipse.jetty.client.HttpClient();
@@ -96,7 +96,7 @@ final class AsyncClients implements AutoCloseable {
         }
 
         private <T> Mono<T> ignoreBody() {
-            return Mono.<T>never().doOnSubscribe(started -> headers.complete(true));
+            return Mono.<T>never().doOnSubscribe(subscription -> headers.complete(true));
         }
     }
 
@@ -141,7 +141,7 @@ final class AsyncClients implements AutoCloseable {
             case WEB_CLIENT_OVER_JETTY -> subscribe(exchange, new JettyClientHttpConnector(jetty));
             case WEB_CLIENT_OVER_JDK -> subscribe(exchange, new JdkClientHttpConnector(jdk));
             case GATEWAY -> {
-                forwarded.put(exchange.service, exchange);
+                gatewayExchanges.put(exchange.service, exchange);
                 yield track(exchange, send(exchange, jdk, "127.0.0.1:" + TestApplication.port(app)));
             }
             case SEND_ASYNC -> track(exchange, send(exchange, rollcall().javaHttpClient(okHttp), exchange.service));
@@ -165,7 +165,7 @@ final class AsyncClients implements AutoCloseable {
                 .method(HttpMethod.valueOf(exchange.method()))
                 .uri("http://" + exchange.service + exchange.path);
         if (exchange.uploads) {
-            request.bodyValue(StallingInstance.LARGE);
+            request.bodyValue(StallingInstance.LARGE_BODY);
         }
         return request.exchangeToMono(response -> read(exchange, response))
                 .subscribe(exchange.status::complete, exchange.status::completeExceptionally)::dispose;
@@ -196,7 +196,7 @@ final class AsyncClients implements AutoCloseable {
     private static HttpRequest request(Exchange exchange, String host) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + host + exchange.path));
         if (exchange.uploads) {
-            request.POST(BodyPublishers.ofByteArray(StallingInstance.LARGE));
+            request.POST(BodyPublishers.ofByteArray(StallingInstance.LARGE_BODY));
         }
         return request.header("X-Service", exchange.service).build();
     }
@@ -213,29 +213,31 @@ final class AsyncClients implements AutoCloseable {
                 .httpClient(okHttp)
                 .newCall(new Request.Builder()
                         .url("http://" + exchange.service + exchange.path)
-                        .method(exchange.method(), exchange.uploads ? RequestBody.create(StallingInstance.LARGE) : null)
+                        .method(
+                                exchange.method(),
+                                exchange.uploads ? RequestBody.create(StallingInstance.LARGE_BODY) : null)
                         .build());
-        CompletableFuture<Response> unread = new CompletableFuture<>();
+        CompletableFuture<Response> unreadResponse = new CompletableFuture<>();
         call.enqueue(new Callback() {
             @Override
-            public void onFailure(Call failed, IOException e) {
+            public void onFailure(Call ignored, IOException e) {
                 exchange.status.completeExceptionally(e);
             }
 
             @Override
-            public void onResponse(Call same, Response response) throws IOException {
+            public void onResponse(Call ignored, Response response) throws IOException {
                 exchange.headers.complete(true);
                 if (exchange.readsBody) {
                     response.body().bytes();
                     exchange.status.complete(response.code());
                 } else {
-                    unread.complete(response);
+                    unreadResponse.complete(response);
                 }
             }
         });
         return () -> {
             call.cancel();
-            unread.thenAccept(Response::close); // OkHttp requires this even after a cancellation.
+            unreadResponse.thenAccept(Response::close); // OkHttp requires this even after a cancellation.
         };
     }
 
@@ -276,7 +278,8 @@ final class AsyncClients implements AutoCloseable {
 
         @Override
         public Mono<Void> filter(ServerWebExchange web, GatewayFilterChain chain) {
-            Exchange exchange = forwarded.get(web.getRequest().getHeaders().getFirst("X-Service"));
+            Exchange exchange =
+                    gatewayExchanges.get(web.getRequest().getHeaders().getFirst("X-Service"));
             web.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, URI.create("lb://" + exchange.service));
             return chain.filter(web).then(exchange.readsBody ? Mono.empty() : exchange.ignoreBody());
         }

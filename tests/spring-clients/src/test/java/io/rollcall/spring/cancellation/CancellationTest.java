@@ -1,5 +1,6 @@
 package io.rollcall.spring.cancellation;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -28,18 +29,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Cancels each asynchronous client at each stage. The next call must get the only permit and the only connection. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CancellationTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final ServicePolicy POLICY = ServicePolicy.builder()
             .bulkhead(bulkhead -> bulkhead.maxConcurrentCalls(1))
             .retry(retry -> retry.maxRetryAfter(Duration.ofMinutes(5)).onTimeout(false))
             .build();
 
     private final MockRegistry registry = Fleet.registry();
-    private final TcpProxy toRegistry = TcpProxy.to(registry.uri());
+    private final TcpProxy registryProxy = TcpProxy.to(registry.uri());
     private final Map<String, BulkheadCreatedEvent> bulkheads = new ConcurrentHashMap<>();
     private final Map<String, Integer> inFlight = new ConcurrentHashMap<>();
     private final Map<String, Integer> selections = new ConcurrentHashMap<>();
-    private final AsyncClients clients = new AsyncClients(toRegistry.uri(), new InstrumentationListener() {
+    private final AsyncClients clients = new AsyncClients(registryProxy.uri(), new InstrumentationListener() {
         @Override
         public void onBulkheadCreated(BulkheadCreatedEvent event) {
             bulkheads.put(event.service(), event);
@@ -60,7 +60,7 @@ class CancellationTest {
     @AfterAll
     void stop() {
         clients.close();
-        toRegistry.close();
+        registryProxy.close();
         registry.close();
     }
 
@@ -76,41 +76,41 @@ class CancellationTest {
         try (StallingInstance instance = new StallingInstance(stage)) {
             registry.add(service, instance.url());
             prepareStage(kind, stage, service);
-            Exchange cancelled = new Exchange(service, stage);
-            Runnable cancel = clients.start(kind, cancelled);
-            awaitThat("the call reaches its stage", () -> hasReached(stage, service, cancelled, instance));
+            Exchange cancelledExchange = new Exchange(service, stage);
+            Runnable cancel = clients.start(kind, cancelledExchange);
+            awaitThat("the call reaches its stage", () -> hasReached(stage, service, cancelledExchange, instance));
 
             cancel.run();
             // A gateway that is blocked in an upload notices the disconnect only when it reads again.
             if (kind != Kind.GATEWAY || stage != Stage.SENDING) {
-                int others = stage == Stage.QUEUED ? 1 : 0;
-                awaitThat("the call leaves the bulkhead", () -> callsInBulkhead(service) == others);
+                int otherCalls = stage == Stage.QUEUED ? 1 : 0;
+                awaitThat("the call leaves the bulkhead", () -> callsInBulkhead(service) == otherCalls);
             }
             if (stage == Stage.CONNECTING) {
                 // The permit is released first if another thread is still starting the attempt.
                 awaitThat("the attempt is cancelled", () -> inFlight.get(service) == 0);
             }
-            toRegistry.heal();
+            registryProxy.heal();
             instance.resume();
 
             awaitThat("nothing is in flight", () -> inFlight.getOrDefault(service, 0) == 0);
             // Spring's connector for the JDK's client keeps a cancelled response open, also without Rollcall.
             if (kind != Kind.WEB_CLIENT_OVER_JDK || (stage != Stage.HEADERS && stage != Stage.BODY)) {
-                awaitThat("the instance can finish", () -> instance.busy.get() == 0);
+                awaitThat("the instance can finish", () -> instance.activeRequests.get() == 0);
             }
             clients.rollcall().service(service).setPolicy(POLICY);
-            Exchange next = new Exchange(service, null);
-            clients.start(kind, next);
-            assertThat(next.status).succeedsWithin(SOON).isEqualTo(200);
+            Exchange nextExchange = new Exchange(service, null);
+            clients.start(kind, nextExchange);
+            assertThat(nextExchange.status).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(200);
             assertThat(instance.stalledRequests).hasValueLessThanOrEqualTo(stage.isBeforeSending() ? 0 : 1);
         } finally {
-            toRegistry.heal();
+            registryProxy.heal();
         }
     }
 
     private void prepareStage(Kind kind, Stage stage, String service) {
         if (stage == Stage.LOOKUP) {
-            toRegistry.stall();
+            registryProxy.stall();
         }
         Duration timeout = stage == Stage.ATTEMPT_TIMEOUT ? Duration.ofMillis(200) : null;
         clients.rollcall()
@@ -127,7 +127,7 @@ class CancellationTest {
             case QUEUED -> callsInBulkhead(service) == 2;
             case LOOKUP -> callsInBulkhead(service) == 1;
             case CONNECTING -> selections.containsKey(service);
-            case SENDING, WAITING -> instance.received.isDone();
+            case SENDING, WAITING -> instance.requestReceived.isDone();
             case HEADERS, BODY -> exchange.headers.isDone();
             case RETRY_DELAY -> selections.getOrDefault(service, 0) == 2;
             case ATTEMPT_TIMEOUT -> exchange.status.isDone();
@@ -139,7 +139,10 @@ class CancellationTest {
         return bulkhead.runningCalls().getAsInt() + bulkhead.queuedCalls().getAsInt();
     }
 
-    private static void awaitThat(String what, Callable<Boolean> condition) {
-        await(what).pollInterval(Duration.ofMillis(10)).atMost(SOON).until(condition);
+    private static void awaitThat(String description, Callable<Boolean> condition) {
+        await(description)
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(AWAIT_TIMEOUT)
+                .until(condition);
     }
 }

@@ -22,11 +22,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  * buffers, so the instance stays busy until the client reads the response or closes the connection. Thread-safe.
  */
 final class StallingInstance implements AutoCloseable {
-    static final byte[] LARGE = new byte[8 << 20];
+    static final byte[] LARGE_BODY = new byte[8 << 20];
 
-    final CompletableFuture<Boolean> received = new CompletableFuture<>();
+    final CompletableFuture<Boolean> requestReceived = new CompletableFuture<>();
     final AtomicInteger stalledRequests = new AtomicInteger();
-    final AtomicInteger busy = new AtomicInteger();
+    final AtomicInteger activeRequests = new AtomicInteger();
     private final CountDownLatch resumed = new CountDownLatch(1);
     private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
@@ -66,11 +66,11 @@ final class StallingInstance implements AutoCloseable {
             BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
             for (String request = in.readLine(); request != null; request = in.readLine()) {
                 in.lines().takeWhile(header -> !header.isEmpty()).forEach(header -> {});
-                busy.incrementAndGet();
+                activeRequests.incrementAndGet();
                 try {
                     respond(request, in, socket.getOutputStream());
                 } finally {
-                    busy.decrementAndGet();
+                    activeRequests.decrementAndGet();
                 }
             }
         }
@@ -84,21 +84,21 @@ final class StallingInstance implements AutoCloseable {
             return;
         }
         stalledRequests.incrementAndGet();
-        received.complete(true);
+        requestReceived.complete(true);
         stallAt(Stage.SENDING, Stage.WAITING, Stage.ATTEMPT_TIMEOUT);
-        in.skip(request.startsWith("POST") ? LARGE.length : 0);
+        in.skip(request.startsWith("POST") ? LARGE_BODY.length : 0);
         if (stage == Stage.RETRY_DELAY) {
-            writeHeaders(out, "503 Service Unavailable\r\nRetry-After: 200", LARGE.length);
+            writeHeaders(out, "503 Service Unavailable\r\nRetry-After: 200", LARGE_BODY.length);
         } else {
-            writeHeaders(out, "200 OK", LARGE.length);
+            writeHeaders(out, "200 OK", LARGE_BODY.length);
         }
-        out.write(LARGE, 0, 1000);
+        out.write(LARGE_BODY, 0, 1000);
         stallAt(Stage.BODY);
-        out.write(LARGE, 1000, LARGE.length - 1000);
+        out.write(LARGE_BODY, 1000, LARGE_BODY.length - 1000);
     }
 
-    private static void writeHeaders(OutputStream out, String start, int length) throws IOException {
-        out.write(("HTTP/1.1 " + start + "\r\nContent-Length: " + length + "\r\n\r\n").getBytes(US_ASCII));
+    private static void writeHeaders(OutputStream out, String status, int length) throws IOException {
+        out.write(("HTTP/1.1 " + status + "\r\nContent-Length: " + length + "\r\n\r\n").getBytes(US_ASCII));
     }
 
     private void stallAt(Stage... stages) throws InterruptedException {

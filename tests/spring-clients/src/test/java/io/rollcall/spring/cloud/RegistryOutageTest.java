@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,7 +26,6 @@ import tools.jackson.databind.ObjectMapper;
 
 /** Checks that a Spring Cloud application keeps serving while its registry is unreachable. */
 class RegistryOutageTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     /** The timeout is long because an application loads many classes for its first response. */
     private final OkHttpClient http =
@@ -34,26 +34,30 @@ class RegistryOutageTest {
     /** Spring Cloud's health indicators either list the services or probe the registry. */
     @ParameterizedTest
     @CsvSource({"SERVLET, true", "REACTIVE, false"})
-    void keepsHealthStatusDuringOutage(WebApplicationType type, boolean asksForServices) throws IOException {
+    void keepsHealthStatusDuringOutage(WebApplicationType type, boolean listsServices) throws IOException {
         try (MockRegistry registry = MockRegistry.start();
-                ConfigurableApplicationContext app = application(registry.uri(), type, asksForServices)) {
-            app.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(SOON);
-            Map<String, String> before = statuses("", json(app, "/actuator/health"), new TreeMap<>());
-            assertThat(before)
+                ConfigurableApplicationContext app = startApplication(registry.uri(), type, listsServices)) {
+            app.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(AWAIT_TIMEOUT);
+            Map<String, String> initialStatuses =
+                    collectStatuses("", getJson(app, "/actuator/health"), new TreeMap<>());
+            assertThat(initialStatuses)
                     .containsEntry("", "UP")
                     .containsKeys("/rollcall", "/discoveryComposite/discoveryClient", "/reactiveDiscoveryClients");
 
             registry.stop();
             // An update is sent immediately, whereas the next heartbeat may take 10 s.
-            app.getBean(RollcallRegistration.class).current().orElseThrow().update(own -> own.metadata("rack", "r7"));
-            await().atMost(SOON)
-                    .until(() -> !json(app, "/actuator/info")
+            app.getBean(RollcallRegistration.class)
+                    .current()
+                    .orElseThrow()
+                    .update(instance -> instance.metadata("rack", "r7"));
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> !getJson(app, "/actuator/info")
                             .at("/rollcall/registry")
                             .asString()
                             .equals("reachable"));
 
-            JsonNode health = json(app, "/actuator/health");
-            assertThat(statuses("", health, new TreeMap<>())).isEqualTo(before);
+            JsonNode health = getJson(app, "/actuator/health");
+            assertThat(collectStatuses("", health, new TreeMap<>())).isEqualTo(initialStatuses);
             assertThat(health.at("/components/rollcall/details/registry").asString())
                     .contains("127.0.0.1:" + registry.port());
             registry.restart();
@@ -65,35 +69,35 @@ class RegistryOutageTest {
         try (MockRegistry registry = MockRegistry.start();
                 ConfigurableApplicationContext app = TestApplication.start(
                         "order-service", registry.uri(), "rollcall.discovery.catalog-interval=0s")) {
-            app.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(SOON);
+            app.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(AWAIT_TIMEOUT);
 
-            json(app, "/actuator/health");
+            getJson(app, "/actuator/health");
 
             assertThat(registry.requests()).noneMatch(entry -> entry.request().operation() == Operation.SERVICES);
         }
     }
 
-    private static ConfigurableApplicationContext application(
-            URI registry, WebApplicationType type, boolean asksForServices) {
+    private static ConfigurableApplicationContext startApplication(
+            URI registry, WebApplicationType type, boolean listsServices) {
         return TestApplication.builder(
                         "order-service",
                         registry,
-                        "spring.cloud.discovery.client.health-indicator.use-services-query=" + asksForServices,
+                        "spring.cloud.discovery.client.health-indicator.use-services-query=" + listsServices,
                         "management.endpoint.health.show-details=always",
                         "management.endpoints.web.exposure.include=health,info")
                 .web(type)
                 .run();
     }
 
-    private static Map<String, String> statuses(String path, JsonNode health, Map<String, String> found) {
-        found.put(path, health.path("status").asString());
+    private static Map<String, String> collectStatuses(String path, JsonNode health, Map<String, String> statuses) {
+        statuses.put(path, health.path("status").asString());
         health.path("components")
                 .properties()
-                .forEach(component -> statuses(path + "/" + component.getKey(), component.getValue(), found));
-        return found;
+                .forEach(component -> collectStatuses(path + "/" + component.getKey(), component.getValue(), statuses));
+        return statuses;
     }
 
-    private JsonNode json(ConfigurableApplicationContext app, String path) throws IOException {
+    private JsonNode getJson(ConfigurableApplicationContext app, String path) throws IOException {
         Request request = new Request.Builder()
                 .url("http://127.0.0.1:" + TestApplication.port(app) + path)
                 .build();

@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,7 +8,6 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.spring.TestApplication;
 import java.io.IOException;
-import java.time.Duration;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -20,7 +20,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Spring Cloud's {@code /actuator/serviceregistry} in a whole application. */
 class ServiceRegistryEndpointTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final OkHttpClient http = new OkHttpClient();
 
@@ -35,10 +34,10 @@ class ServiceRegistryEndpointTest {
             String url = "http://127.0.0.1:" + TestApplication.port(app) + "/actuator/serviceregistry";
             assertThat(send(new Request.Builder().url(url).build())).isEqualTo("{\"status\":\"UP\"}");
 
-            RequestBody down = RequestBody.create("{\"status\": \"DOWN\"}", MediaType.get("application/json"));
-            send(new Request.Builder().url(url).post(down).build());
+            RequestBody body = RequestBody.create("{\"status\": \"DOWN\"}", MediaType.get("application/json"));
+            send(new Request.Builder().url(url).post(body).build());
 
-            await().atMost(SOON)
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> registry.instances("order-service").stream()
                             .allMatch(instance -> instance.status() == RegisteredStatus.DOWN));
             assertThat(send(new Request.Builder().url(url).build())).isEqualTo("{\"status\":\"DOWN\"}");
@@ -55,12 +54,12 @@ class ServiceRegistryEndpointTest {
                         port,
                         "management.endpoints.web.exposure.include=serviceregistry",
                         "management.endpoint.serviceregistry.access=unrestricted")) {
-            String actuator = app.getEnvironment()
+            String actuatorPort = app.getEnvironment()
                     .getProperty("local.management.port", String.valueOf(TestApplication.port(app)));
-            RequestBody wrong = RequestBody.create("{\"status\": \"SLEEPY\"}", MediaType.get("application/json"));
+            RequestBody invalidBody = RequestBody.create("{\"status\": \"SLEEPY\"}", MediaType.get("application/json"));
             Request request = new Request.Builder()
-                    .url("http://127.0.0.1:" + actuator + "/actuator/serviceregistry")
-                    .post(wrong)
+                    .url("http://127.0.0.1:" + actuatorPort + "/actuator/serviceregistry")
+                    .post(invalidBody)
                     .build();
 
             try (Response response = http.newCall(request).execute()) {

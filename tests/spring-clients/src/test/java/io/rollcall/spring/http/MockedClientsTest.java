@@ -52,7 +52,7 @@ class MockedClientsTest {
         Rollcall rollcall;
 
         @Test
-        void theApplicationStarts(@Autowired Users users, @Autowired MockRestServiceServer server) {
+        void startsAndCallsMockServer(@Autowired Users users, @Autowired MockRestServiceServer server) {
             server.expect(requestTo("http://user-service/users/42"))
                     .andRespond(withSuccess("Ada", MediaType.TEXT_PLAIN));
 
@@ -76,10 +76,10 @@ class MockedClientsTest {
 
     @Nested
     @WebClientTest(ReactiveUsers.class)
-    class OfAWebClient {
+    class WithAWebClientSlice {
         @Test
-        void seesTheServicesName(@Autowired ReactiveUsers users) {
-            String called = users.http
+        void exchangeFunctionSeesServiceName(@Autowired ReactiveUsers users) {
+            String calledUrl = users.http
                     .mutate()
                     .exchangeFunction(request -> Mono.just(ClientResponse.create(HttpStatus.OK)
                             .body(request.url().toString())
@@ -91,7 +91,7 @@ class MockedClientsTest {
                     .bodyToMono(String.class)
                     .block(Duration.ofMinutes(1));
 
-            assertThat(called).isEqualTo("http://user-service/users/42");
+            assertThat(calledUrl).isEqualTo("http://user-service/users/42");
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.rollcall.spring.http;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.OwnEventLoops;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,18 +32,14 @@ import org.springframework.web.service.registry.ImportHttpServices;
 
 /** Tests {@code lb://user-service} in every place that accepts a URL, without Spring Cloud LoadBalancer. */
 class ServiceUrlsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = Fleet.registry();
     private final Fleet users = Fleet.start(registry, "user-service", "1.0.0");
 
-    /**
-     * Hides a package. Hiding only the load balancer leaves Spring Cloud Commons, as with Spring Cloud's config client.
-     */
-    private ApplicationContextRunner without(String classes) {
+    private ApplicationContextRunner appWithoutPackage(String hiddenPackage) {
         return new ApplicationContextRunner()
                 .withInitializer(context -> new OwnEventLoops().initialize((GenericApplicationContext) context))
-                .withClassLoader(new FilteredClassLoader(classes))
+                .withClassLoader(new FilteredClassLoader(hiddenPackage))
                 .withConfiguration(AutoConfigurations.of(
                         RollcallAutoConfiguration.class,
                         RollcallHttpClientsAutoConfiguration.OwnClients.class,
@@ -70,8 +66,8 @@ class ServiceUrlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"org.springframework.cloud", "org.springframework.cloud.loadbalancer"})
-    void resolvesServiceUrlInBalancedBuilder(String missing) {
-        without(missing).withBean(Builders.class).run(context -> {
+    void resolvesServiceUrlInBalancedBuilder(String hiddenPackage) {
+        appWithoutPackage(hiddenPackage).withBean(Builders.class).run(context -> {
             Builders builders = context.getBean(Builders.class);
 
             assertThat(builders.rest
@@ -87,7 +83,7 @@ class ServiceUrlsTest {
                             .uri("lb://user-service/")
                             .retrieve()
                             .bodyToMono(String.class)
-                            .block(SOON))
+                            .block(AWAIT_TIMEOUT))
                     .isEqualTo("u-1");
         });
     }
@@ -98,11 +94,11 @@ class ServiceUrlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"org.springframework.cloud", "org.springframework.cloud.loadbalancer"})
-    void resolvesServiceUrlInDefaultGroupInterface(String missing) {
-        without(missing)
+    void resolvesServiceUrlInDefaultGroupInterface(String hiddenPackage) {
+        appWithoutPackage(hiddenPackage)
                 .withUserConfiguration(DefaultGroup.class)
                 .run(context -> assertThat(context.getBean(Users.class).find()).isEqualTo("u-1"));
-        without(missing)
+        appWithoutPackage(hiddenPackage)
                 .withUserConfiguration(ReactiveDefaultGroup.class)
                 .run(context -> assertThat(context.getBean(Users.class).find()).isEqualTo("u-1"));
     }
@@ -110,52 +106,54 @@ class ServiceUrlsTest {
     /** A call to an external host is not balanced and does not wait for the registry. */
     @ParameterizedTest
     @ValueSource(strings = {"org.springframework.cloud", "org.springframework.cloud.loadbalancer"})
-    void supportsServiceUrlsAlongsideExternalUrls(String missing) {
+    void supportsServiceUrlsAlongsideExternalUrls(String hiddenPackage) {
         registry.stop();
 
-        without(missing)
+        appWithoutPackage(hiddenPackage)
                 .withUserConfiguration(DefaultGroup.class)
                 .run(context ->
-                        assertThat(context.getBean(Outside.class).find()).isEqualTo("u-1"));
-        without(missing)
+                        assertThat(context.getBean(ExternalApi.class).find()).isEqualTo("u-1"));
+        appWithoutPackage(hiddenPackage)
                 .withUserConfiguration(ReactiveDefaultGroup.class)
                 .run(context ->
-                        assertThat(context.getBean(Outside.class).find()).isEqualTo("u-1"));
+                        assertThat(context.getBean(ExternalApi.class).find()).isEqualTo("u-1"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"org.springframework.cloud", "org.springframework.cloud.loadbalancer"})
-    void resolvesServiceUrlInCustomGroupConfigurer(String missing) {
-        without(missing)
+    void resolvesServiceUrlInCustomGroupConfigurer(String hiddenPackage) {
+        appWithoutPackage(hiddenPackage)
                 .withPropertyValues("spring.http.serviceclient.elsewhere.base-url=http://elsewhere.example")
-                .withUserConfiguration(Elsewhere.class)
+                .withUserConfiguration(NamedGroup.class)
                 .withBean(
                         RestClientHttpServiceGroupConfigurer.class,
                         () -> groups -> groups.filterByName("elsewhere")
                                 .forEachClient((group, client) -> client.baseUrl("lb://user-service")))
-                .run(context -> assertThat(context.getBean(Plain.class).find()).isEqualTo("u-1"));
-        without(missing)
-                .withUserConfiguration(ReactiveElsewhere.class)
+                .run(context ->
+                        assertThat(context.getBean(RelativeApi.class).find()).isEqualTo("u-1"));
+        appWithoutPackage(hiddenPackage)
+                .withUserConfiguration(ReactiveNamedGroup.class)
                 .withBean(
                         WebClientHttpServiceGroupConfigurer.class,
                         () -> groups -> groups.filterByName("elsewhere")
                                 .forEachClient((group, client) -> client.baseUrl("lb://user-service")))
-                .run(context -> assertThat(context.getBean(Plain.class).find()).isEqualTo("u-1"));
+                .run(context ->
+                        assertThat(context.getBean(RelativeApi.class).find()).isEqualTo("u-1"));
     }
 
-    @ImportHttpServices(types = {Users.class, Outside.class})
+    @ImportHttpServices(types = {Users.class, ExternalApi.class})
     static class DefaultGroup {}
 
     @ImportHttpServices(
-            types = {Users.class, Outside.class},
+            types = {Users.class, ExternalApi.class},
             clientType = ClientType.WEB_CLIENT)
     static class ReactiveDefaultGroup {}
 
-    @ImportHttpServices(group = "elsewhere", types = Plain.class)
-    static class Elsewhere {}
+    @ImportHttpServices(group = "elsewhere", types = RelativeApi.class)
+    static class NamedGroup {}
 
-    @ImportHttpServices(group = "elsewhere", types = Plain.class, clientType = ClientType.WEB_CLIENT)
-    static class ReactiveElsewhere {}
+    @ImportHttpServices(group = "elsewhere", types = RelativeApi.class, clientType = ClientType.WEB_CLIENT)
+    static class ReactiveNamedGroup {}
 
     @HttpExchange("lb://user-service")
     interface Users {
@@ -164,12 +162,12 @@ class ServiceUrlsTest {
     }
 
     @HttpExchange("${instance}")
-    interface Outside {
+    interface ExternalApi {
         @GetExchange("/")
         String find();
     }
 
-    interface Plain {
+    interface RelativeApi {
         @GetExchange("/")
         String find();
     }

@@ -48,7 +48,7 @@ import org.springframework.web.servlet.function.ServerResponse;
 /** Runs both gateways and an application with all other clients. */
 final class Applications implements AutoCloseable {
     /** The header that tells a gateway the service or the address to which it forwards a request. */
-    static final String TARGET = "X-Target";
+    static final String TARGET_HEADER = "X-Target";
 
     final Libraries libraries = new Libraries();
     private final ConfigurableApplicationContext caller;
@@ -92,9 +92,9 @@ final class Applications implements AutoCloseable {
     }
 
     private static SpringApplicationBuilder builder(Class<?> application, String registry, RollcallListener listener) {
-        RollcallBuilderCustomizer listening = rollcall -> rollcall.listener(listener);
+        RollcallBuilderCustomizer customizer = rollcall -> rollcall.listener(listener);
         return new SpringApplicationBuilder(application)
-                .initializers(context -> context.getBeanFactory().registerSingleton("listening", listening))
+                .initializers(context -> context.getBeanFactory().registerSingleton("listening", customizer))
                 .properties(
                         "spring.application.name=caller",
                         "rollcall.registry=" + registry,
@@ -105,8 +105,9 @@ final class Applications implements AutoCloseable {
     }
 
     private void addBuiltIn(Rollcall rollcall) {
-        OkHttpClient okHttp =
-                new OkHttpClient.Builder().addInterceptor(Sender.counting()).build();
+        OkHttpClient okHttp = new OkHttpClient.Builder()
+                .addInterceptor(Sender.countingInterceptor())
+                .build();
         HttpClient jdk = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NORMAL)
@@ -128,7 +129,7 @@ final class Applications implements AutoCloseable {
         add(
                 "@RollcallBalanced RestClient",
                 Family.BUILT_IN_REST_CLIENT,
-                plain(new JdkClientHttpRequestFactory(jdk)),
+                plainSender(new JdkClientHttpRequestFactory(jdk)),
                 Sender.restClient(restClient("rollcallRestClientBuilder").build()),
                 true);
     }
@@ -137,13 +138,13 @@ final class Applications implements AutoCloseable {
         RestClient balanced =
                 restClient("rollcallRestClientBuilder").requestFactory(factory).build();
         String name = "@RollcallBalanced RestClient over " + library;
-        add(name, Family.REST_CLIENT, plain(factory), Sender.restClient(balanced), interruptible);
+        add(name, Family.REST_CLIENT, plainSender(factory), Sender.restClient(balanced), interruptible);
     }
 
     private void addLoadBalanced(ClientHttpRequestFactory factory) {
         RestClient client =
                 restClient("restClientBuilder").requestFactory(factory).build();
-        add("@LoadBalanced RestClient", Family.LOAD_BALANCED, plain(factory), Sender.restClient(client), true);
+        add("@LoadBalanced RestClient", Family.LOAD_BALANCED, plainSender(factory), Sender.restClient(client), true);
         RestTemplate template = template(factory);
         caller.getBean(RestTemplateCustomizer.class).customize(template);
         Sender plain = Sender.restTemplate(template(factory));
@@ -174,7 +175,7 @@ final class Applications implements AutoCloseable {
         return caller.getBean(bean, RestClient.Builder.class).clone();
     }
 
-    private static Sender plain(ClientHttpRequestFactory factory) {
+    private static Sender plainSender(ClientHttpRequestFactory factory) {
         return Sender.restClient(RestClient.builder().requestFactory(factory).build());
     }
 
@@ -217,7 +218,7 @@ final class Applications implements AutoCloseable {
             return route("by-header")
                     .route(request -> !request.path().equals("/error"), http())
                     .filter((request, next) -> {
-                        String target = String.valueOf(request.headers().firstHeader(TARGET));
+                        String target = String.valueOf(request.headers().firstHeader(TARGET_HEADER));
                         if (!isAddress(target)) {
                             return lb(target).filter(request, next);
                         }
@@ -238,9 +239,9 @@ final class Applications implements AutoCloseable {
                                     (exchange, chain) -> {
                                         String target = String.valueOf(exchange.getRequest()
                                                 .getHeaders()
-                                                .getFirst(TARGET));
+                                                .getFirst(TARGET_HEADER));
                                         URI url = exchange.getRequiredAttribute(GATEWAY_REQUEST_URL_ATTR);
-                                        exchange.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, directed(url, target));
+                                        exchange.getAttributes().put(GATEWAY_REQUEST_URL_ATTR, retarget(url, target));
                                         return chain.filter(exchange);
                                     },
                                     RouteToRequestUrlFilter.ROUTE_TO_URL_FILTER_ORDER + 1))
@@ -248,9 +249,9 @@ final class Applications implements AutoCloseable {
                     .build();
         }
 
-        private static URI directed(URI url, String target) {
-            String start = isAddress(target) ? "http://" : "lb://";
-            return URI.create(url.toString().replace("lb://by-header", start + target));
+        private static URI retarget(URI url, String target) {
+            String scheme = isAddress(target) ? "http://" : "lb://";
+            return URI.create(url.toString().replace("lb://by-header", scheme + target));
         }
     }
 }

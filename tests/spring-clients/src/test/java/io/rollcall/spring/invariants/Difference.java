@@ -32,6 +32,6 @@ record Difference(Client client, Request request, String aspect, String plain, S
                         balanced,
                         plain,
                         new Exchange("", request),
-                        request.headers().get(RecordingServer.SCRIPT));
+                        request.headers().get(RecordingServer.SCRIPT_HEADER));
     }
 }

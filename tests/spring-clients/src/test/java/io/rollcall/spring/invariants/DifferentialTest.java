@@ -31,15 +31,15 @@ import org.junit.jupiter.api.Timeout;
  * received, what the application got, and how often the application's code ran.
  */
 class DifferentialTest {
-    private static final Duration NEVER = Duration.ofMinutes(10);
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(10);
 
     /** A service with the default policy, and a service whose timeouts and hedging make calls take other code paths. */
     private static final List<String> SERVICES = List.of("defaults", "timed");
 
-    private final Set<AllowedDifference> seen = EnumSet.noneOf(AllowedDifference.class);
+    private final Set<AllowedDifference> seenDifferences = EnumSet.noneOf(AllowedDifference.class);
 
     /** The first example of each unexpected difference, by client and aspect. */
-    private final Map<String, String> unexpected = new LinkedHashMap<>();
+    private final Map<String, String> unexpectedDifferences = new LinkedHashMap<>();
 
     @Test
     @Timeout(600)
@@ -65,7 +65,7 @@ class DifferentialTest {
 
         assertThat(rows.map(row -> row.split("\\|")[1].strip()))
                 .containsExactlyElementsOf(Stream.of(AllowedDifference.values())
-                        .map(allowed -> allowed.title)
+                        .map(rule -> rule.title)
                         .toList());
     }
 
@@ -77,9 +77,9 @@ class DifferentialTest {
                 client.rollcall()
                         .service("timed")
                         .setPolicy(ServicePolicy.builder()
-                                .timeout(NEVER)
-                                .attemptTimeout(NEVER)
-                                .hedging(Hedging.after(NEVER))
+                                .timeout(LONG_TIMEOUT)
+                                .attemptTimeout(LONG_TIMEOUT)
+                                .hedging(Hedging.after(LONG_TIMEOUT))
                                 .build());
                 for (int i = 0; i < requests.size(); i++) {
                     if (!breaksConnection(client, requests.get(i))) {
@@ -89,8 +89,10 @@ class DifferentialTest {
                 awaitNothingInFlight(client);
             }
         }
-        assertThat(String.join("\n", unexpected.values())).isEmpty();
-        assertThat(seen).as("the allowed differences that still exist").containsExactly(AllowedDifference.values());
+        assertThat(String.join("\n", unexpectedDifferences.values())).isEmpty();
+        assertThat(seenDifferences)
+                .as("the allowed differences that still exist")
+                .containsExactly(AllowedDifference.values());
     }
 
     /** The plain request would fail the next one. See findings/spring-webclient-ends-empty-body-twice.sh. */
@@ -104,12 +106,14 @@ class DifferentialTest {
     private void compare(Client client, Request request, String service, RecordingServer server) {
         Map<String, String> plain = observe(client.plain(), new Exchange(server.authority(), request), server);
         Map<String, String> balanced = observe(client.balanced(), new Exchange(service, request), server);
-        for (Difference found : differences(client, request, plain, balanced)) {
+        for (Difference difference : differences(client, request, plain, balanced)) {
             Stream.of(AllowedDifference.values())
-                    .filter(allowed -> allowed.covers.test(found))
+                    .filter(rule -> rule.matcher.test(difference))
                     .findFirst()
                     .ifPresentOrElse(
-                            seen::add, () -> unexpected.putIfAbsent(client + found.aspect(), found.toString()));
+                            seenDifferences::add,
+                            () -> unexpectedDifferences.putIfAbsent(
+                                    client + difference.aspect(), difference.toString()));
         }
     }
 
@@ -123,10 +127,10 @@ class DifferentialTest {
         }
         List<Difference> differences = new ArrayList<>();
         for (String aspect : aspects) {
-            String before = plain.getOrDefault(aspect, Difference.NONE);
-            String after = balanced.getOrDefault(aspect, Difference.NONE);
-            if (!before.equals(after)) {
-                differences.add(new Difference(client, request, aspect, before, after));
+            String plainValue = plain.getOrDefault(aspect, Difference.NONE);
+            String balancedValue = balanced.getOrDefault(aspect, Difference.NONE);
+            if (!plainValue.equals(balancedValue)) {
+                differences.add(new Difference(client, request, aspect, plainValue, balancedValue));
             }
         }
         return differences;
@@ -144,9 +148,9 @@ class DifferentialTest {
         } catch (Exception e) {
             aspects.put("outcome", e.getClass().getSimpleName());
         }
-        List<Map<String, String>> received = server.takeRequests();
-        aspects.put("the number of requests", Integer.toString(received.size()));
-        for (Map<String, String> request : received) {
+        List<Map<String, String>> receivedRequests = server.takeRequests();
+        aspects.put("the number of requests", Integer.toString(receivedRequests.size()));
+        for (Map<String, String> request : receivedRequests) {
             request.forEach((aspect, value) -> aspects.merge(aspect, value, (first, next) -> first + ", then " + next));
         }
         aspects.put(Difference.BODY_RUNS, Integer.toString(exchange.payload.runs()));

@@ -71,14 +71,14 @@ final class Exchange {
     }
 
     /** Records the start of the response. {@code headers} passes each header to its argument. */
-    void responded(int status, Consumer<BiConsumer<String, List<String>>> headers) {
-        Map<String, List<String>> all = new TreeMap<>();
-        headers.accept((name, values) -> all.put(name.toLowerCase(Locale.ROOT), List.copyOf(values)));
-        head = new Head(status, all);
+    void recordHead(int status, Consumer<BiConsumer<String, List<String>>> headers) {
+        Map<String, List<String>> headerMap = new TreeMap<>();
+        headers.accept((name, values) -> headerMap.put(name.toLowerCase(Locale.ROOT), List.copyOf(values)));
+        head = new Head(status, headerMap);
     }
 
     /** Reads as much of the body as the application wants. */
-    void read(InputStream in) throws IOException {
+    void readBody(InputStream in) throws IOException {
         body = switch (request.reading) {
             case ALL -> in.readAllBytes();
             case FIRST_BYTE -> in.readNBytes(1);

@@ -68,7 +68,8 @@ final class Libraries implements AutoCloseable {
                 apachePool.getTotalStats().getLeased(),
                 "Jetty",
                 jetty.getDestinations().stream()
-                        .mapToInt(to -> ((AbstractConnectionPool) to.getConnectionPool()).getActiveConnectionCount())
+                        .mapToInt(destination ->
+                                ((AbstractConnectionPool) destination.getConnectionPool()).getActiveConnectionCount())
                         .sum(),
                 "Reactor Netty",
                 countAcquired(nettyPools),

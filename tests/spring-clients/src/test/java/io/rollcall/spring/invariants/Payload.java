@@ -20,7 +20,7 @@ import reactor.core.publisher.Flux;
 
 /** The body of one request. Counts how often a client runs the application's code that produces it. Thread-safe. */
 final class Payload {
-    private static final int CHUNK = 4_096;
+    private static final int CHUNK_BYTES = 4_096;
     private static final byte[] LETTERS =
             "abcdefghijklmnopqrstuvw".repeat(50_000).getBytes(StandardCharsets.US_ASCII);
 
@@ -110,7 +110,9 @@ final class Payload {
     }
 
     Flux<ByteBuffer> publisher() {
-        return Flux.fromIterable(this::newChunks).map(ByteBuffer::wrap).doOnSubscribe(first -> runs.incrementAndGet());
+        return Flux.fromIterable(this::newChunks)
+                .map(ByteBuffer::wrap)
+                .doOnSubscribe(subscription -> runs.incrementAndGet());
     }
 
     Resource file() {
@@ -146,9 +148,10 @@ final class Payload {
 
     /** Returns the chunks of the content. The last chunk includes the remainder. */
     private Iterator<byte[]> newChunks() {
-        int count = bytes.length == 0 ? 0 : Math.max(1, bytes.length / CHUNK);
+        int count = bytes.length == 0 ? 0 : Math.max(1, bytes.length / CHUNK_BYTES);
         return IntStream.range(0, count)
-                .mapToObj(i -> Arrays.copyOfRange(bytes, i * CHUNK, i == count - 1 ? bytes.length : (i + 1) * CHUNK))
+                .mapToObj(i -> Arrays.copyOfRange(
+                        bytes, i * CHUNK_BYTES, i == count - 1 ? bytes.length : (i + 1) * CHUNK_BYTES))
                 .iterator();
     }
 

@@ -19,15 +19,15 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.GZIPOutputStream;
 
-/** Records each request, and responds as the request's {@link #SCRIPT} header says. Thread-safe. */
+/** Records each request, and responds as the request's {@link #SCRIPT_HEADER} header says. Thread-safe. */
 final class RecordingServer implements AutoCloseable {
     /** The header with the status, the body's size and the body's encoding, separated by spaces. */
-    static final String SCRIPT = "X-Respond";
+    static final String SCRIPT_HEADER = "X-Respond";
 
     private static final Pattern BOUNDARY = Pattern.compile("boundary=([^;]+)");
-    private static final String MOVED = "/moved";
+    private static final String REDIRECT_PATH = "/moved";
 
-    private final BlockingQueue<Map<String, String>> received = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Map<String, String>> receivedRequests = new LinkedBlockingQueue<>();
     private final HttpInstance instance = HttpInstance.start("any", "any", this::handle);
 
     String authority() {
@@ -37,7 +37,7 @@ final class RecordingServer implements AutoCloseable {
     /** Returns the aspects of each request that has arrived since the last call of this method. */
     List<Map<String, String>> takeRequests() {
         List<Map<String, String>> requests = new ArrayList<>();
-        received.drainTo(requests);
+        receivedRequests.drainTo(requests);
         return requests;
     }
 
@@ -48,17 +48,17 @@ final class RecordingServer implements AutoCloseable {
     }
 
     private void handle(HttpExchange exchange) throws IOException {
-        record(exchange, exchange.getRequestBody().readAllBytes());
+        recordRequest(exchange, exchange.getRequestBody().readAllBytes());
         // Some libraries drop the request's headers when a redirect turns a POST into a GET.
         String[] script = Objects.requireNonNullElse(
-                        exchange.getRequestHeaders().getFirst(SCRIPT), "200 10 plain")
+                        exchange.getRequestHeaders().getFirst(SCRIPT_HEADER), "200 10 plain")
                 .split(" ");
-        int status = exchange.getRequestURI().getPath().equals(MOVED) ? 200 : Integer.parseInt(script[0]);
+        int status = exchange.getRequestURI().getPath().equals(REDIRECT_PATH) ? 200 : Integer.parseInt(script[0]);
         byte[] body = Payload.content(Integer.parseInt(script[1]));
         exchange.getResponseHeaders().put("Set-Cookie", List.of("a=1", "b=2; Expires=Wed, 21 Oct 2099 07:28:00 GMT"));
         exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
         switch (status) {
-            case 302, 307 -> exchange.getResponseHeaders().set("Location", MOVED);
+            case 302, 307 -> exchange.getResponseHeaders().set("Location", REDIRECT_PATH);
             case 429 -> exchange.getResponseHeaders().set("Retry-After", "7");
             case 503 -> exchange.getResponseHeaders().set("X-Rollcall-Refused", "overloaded");
             default -> {}
@@ -81,31 +81,31 @@ final class RecordingServer implements AutoCloseable {
     }
 
     /** Leaves out what differs between any two requests: multipart boundaries and the client's port. */
-    private void record(HttpExchange exchange, byte[] body) {
+    private void recordRequest(HttpExchange exchange, byte[] body) {
         Matcher multipart =
                 BOUNDARY.matcher(String.valueOf(exchange.getRequestHeaders().getFirst("Content-Type")));
         String boundary = multipart.find() ? multipart.group(1) : null;
         Map<String, String> aspects = new TreeMap<>();
         aspects.put("method", exchange.getRequestMethod());
         aspects.put("target", exchange.getRequestURI().toString());
-        aspects.put("request body", checksum(boundary == null ? body : without(boundary, body)));
+        aspects.put("request body", checksum(boundary == null ? body : removeBoundary(boundary, body)));
         exchange.getRequestHeaders()
                 .forEach((name, values) -> aspects.put(
                         "request header " + name.toLowerCase(Locale.ROOT),
                         values.toString().replaceAll("boundary=[^;\\]]+|for=\"[^\"]+\"", "…")));
-        aspects.remove("request header " + Applications.TARGET.toLowerCase(Locale.ROOT));
+        aspects.remove("request header " + Applications.TARGET_HEADER.toLowerCase(Locale.ROOT));
         aspects.computeIfPresent(
                 "request header content-length",
                 (name, value) -> value.equals("[" + body.length + "]") ? "the body's length" : value);
-        if (exchange.getRequestURI().getPath().equals(MOVED)) {
+        if (exchange.getRequestURI().getPath().equals(REDIRECT_PATH)) {
             // Libraries differ in how they describe the body after a redirect. The body itself is compared.
             List.of("content-length", "content-type", "transfer-encoding")
                     .forEach(name -> aspects.remove("request header " + name));
         }
-        received.add(aspects);
+        receivedRequests.add(aspects);
     }
 
-    private static byte[] without(String boundary, byte[] body) {
+    private static byte[] removeBoundary(String boundary, byte[] body) {
         return new String(body, StandardCharsets.ISO_8859_1)
                 .replace(boundary, "")
                 .getBytes(StandardCharsets.ISO_8859_1);

@@ -21,7 +21,7 @@ final class Requests {
     private static final List<String> METHODS = List.of("GET", "HEAD", "OPTIONS", "DELETE", "POST", "PUT", "PATCH");
     private static final List<Integer> STATUSES = List.of(201, 204, 302, 304, 307, 401, 404, 429, 500, 503);
     private static final List<Integer> REDIRECTS = List.of(302, 307);
-    private static final List<Kind> REPRODUCIBLE = List.of(Kind.NONE, Kind.BYTES, Kind.FILE, Kind.MULTIPART);
+    private static final List<Kind> REPLAYABLE_KINDS = List.of(Kind.NONE, Kind.BYTES, Kind.FILE, Kind.MULTIPART);
     private static final List<String> ENCODINGS = List.of("plain", "chunked", "gzip");
 
     private static final List<String> TARGETS = List.of(
@@ -57,7 +57,7 @@ final class Requests {
         }
         requests.add(request("POST", "/", Map.of(), Kind.ITERATOR, MIB, "200 10 plain", false, Reading.ALL));
         for (int status : REDIRECTS) {
-            for (Kind kind : REPRODUCIBLE) {
+            for (Kind kind : REPLAYABLE_KINDS) {
                 int size = kind == Kind.NONE ? 0 : 100;
                 requests.add(request("PUT", "/", Map.of(), kind, size, status + " 10 plain", false, Reading.ALL));
             }
@@ -74,36 +74,36 @@ final class Requests {
         requests.add(request("GET", "/", Map.of(), Kind.BYTES, 100, "200 10 plain", false, Reading.ALL));
         Random random = new Random(seed);
         for (int i = 0; i < count; i++) {
-            requests.add(random(random));
+            requests.add(randomRequest(random));
         }
         return requests;
     }
 
-    private static Request random(Random random) {
+    private static Request randomRequest(Random random) {
         int method = random.nextInt(METHODS.size());
-        Kind kind = method < METHODS.indexOf("DELETE") ? Kind.NONE : any(List.of(Kind.values()), random);
-        int status = random.nextBoolean() ? 200 : any(STATUSES, random);
-        if (REDIRECTS.contains(status) && !REPRODUCIBLE.contains(kind)) {
+        Kind kind = method < METHODS.indexOf("DELETE") ? Kind.NONE : pickRandom(List.of(Kind.values()), random);
+        int status = random.nextBoolean() ? 200 : pickRandom(STATUSES, random);
+        if (REDIRECTS.contains(status) && !REPLAYABLE_KINDS.contains(kind)) {
             status = 200; // A plain client would follow the redirect with what is left of the body.
         }
         // The JDK's client of version 17 sometimes throws a NullPointerException for an empty stream.
-        int size = kind == Kind.NONE ? 0 : Math.max(kind == Kind.BYTES ? 0 : 1, size(random));
+        int size = kind == Kind.NONE ? 0 : Math.max(kind == Kind.BYTES ? 0 : 1, randomSize(random));
         return request(
                 METHODS.get(method),
-                any(TARGETS, random),
-                any(HEADERS, random),
+                pickRandom(TARGETS, random),
+                pickRandom(HEADERS, random),
                 kind,
                 size,
-                status + " " + size(random) + " " + any(ENCODINGS, random),
+                status + " " + randomSize(random) + " " + pickRandom(ENCODINGS, random),
                 random.nextInt(3) == 0,
-                any(List.of(Reading.ALL, Reading.ALL, Reading.FIRST_BYTE, Reading.NOTHING), random));
+                pickRandom(List.of(Reading.ALL, Reading.ALL, Reading.FIRST_BYTE, Reading.NOTHING), random));
     }
 
-    private static int size(Random random) {
-        return any(LIMITS, random) + random.nextInt(-1, 2);
+    private static int randomSize(Random random) {
+        return pickRandom(LIMITS, random) + random.nextInt(-1, 2);
     }
 
-    static <T> T any(List<T> values, Random random) {
+    static <T> T pickRandom(List<T> values, Random random) {
         return values.get(random.nextInt(values.size()));
     }
 
@@ -120,8 +120,8 @@ final class Requests {
             String response,
             boolean intercepted,
             Reading reading) {
-        Map<String, List<String>> all = new TreeMap<>(headers);
-        all.put(RecordingServer.SCRIPT, List.of(response));
-        return new Request(method, target, all, body, size, intercepted, reading, null);
+        Map<String, List<String>> allHeaders = new TreeMap<>(headers);
+        allHeaders.put(RecordingServer.SCRIPT_HEADER, List.of(response));
+        return new Request(method, target, allHeaders, body, size, intercepted, reading, null);
     }
 }

@@ -49,7 +49,7 @@ interface Sender {
     void send(Exchange exchange) throws Exception;
 
     /** Returns an OkHttp interceptor that counts how often it runs. */
-    static Interceptor counting() {
+    static Interceptor countingInterceptor() {
         return chain -> {
             chain.request().tag(Exchange.class).interceptions.incrementAndGet();
             return chain.proceed(chain.request());
@@ -68,9 +68,9 @@ interface Sender {
                 call.timeout().timeout(exchange.request.timeout().toNanos(), TimeUnit.NANOSECONDS);
             }
             exchange.cancelled.thenRun(call::cancel);
-            try (Response response = async ? result(enqueue(call, exchange)) : call.execute()) {
-                exchange.responded(response.code(), response.headers().toMultimap()::forEach);
-                exchange.read(response.body().byteStream());
+            try (Response response = async ? awaitResult(enqueue(call, exchange)) : call.execute()) {
+                exchange.recordHead(response.code(), response.headers().toMultimap()::forEach);
+                exchange.readBody(response.body().byteStream());
             }
         };
     }
@@ -79,13 +79,13 @@ interface Sender {
         CompletableFuture<Response> result = new CompletableFuture<>();
         call.enqueue(new Callback() {
             @Override
-            public void onResponse(Call same, Response response) {
+            public void onResponse(Call ignored, Response response) {
                 exchange.callbacks.incrementAndGet();
                 result.complete(response);
             }
 
             @Override
-            public void onFailure(Call same, IOException e) {
+            public void onFailure(Call ignored, IOException e) {
                 exchange.callbacks.incrementAndGet();
                 result.completeExceptionally(e);
             }
@@ -95,7 +95,7 @@ interface Sender {
 
     private static @Nullable RequestBody okHttpBody(Exchange exchange) {
         Payload payload = exchange.payload;
-        RequestBody custom = new RequestBody() {
+        RequestBody customBody = new RequestBody() {
             @Override
             public MediaType contentType() {
                 return MediaType.get("text/plain");
@@ -128,9 +128,9 @@ interface Sender {
             case MULTIPART ->
                 new MultipartBody.Builder()
                         .addFormDataPart("title", "Grüße")
-                        .addFormDataPart("file", "report.txt", custom)
+                        .addFormDataPart("file", "report.txt", customBody)
                         .build();
-            default -> custom;
+            default -> customBody;
         };
     }
 
@@ -144,7 +144,7 @@ interface Sender {
                 browser,
                 true,
                 exchange -> HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + exchange.request.target()))
-                        .header(Applications.TARGET, exchange.authority));
+                        .header(Applications.TARGET_HEADER, exchange.authority));
     }
 
     private static Sender jdk(HttpClient client, boolean async, Function<Exchange, HttpRequest.Builder> builder) {
@@ -156,16 +156,16 @@ interface Sender {
                 request.timeout(exchange.request.timeout());
             }
             BodyHandler<InputStream> handler = head -> {
-                exchange.responded(head.statusCode(), head.headers().map()::forEach);
+                exchange.recordHead(head.statusCode(), head.headers().map()::forEach);
                 return exchange.request.reading() == Reading.ALL
                         ? BodySubscribers.mapping(BodySubscribers.ofByteArray(), ByteArrayInputStream::new)
                         : BodySubscribers.ofInputStream();
             };
             try (InputStream body = (async
-                            ? result(cancellable(client.sendAsync(request.build(), handler), exchange))
+                            ? awaitResult(propagateCancellation(client.sendAsync(request.build(), handler), exchange))
                             : client.send(request.build(), handler))
                     .body()) {
-                exchange.read(body);
+                exchange.readBody(body);
             }
         };
     }
@@ -190,7 +190,7 @@ interface Sender {
 
     static Sender restClient(RestClient client) {
         return exchange -> {
-            RestClient used = !exchange.request.intercepted()
+            RestClient configuredClient = !exchange.request.intercepted()
                     ? client
                     : client.mutate()
                             .requestInterceptor((request, body, next) -> {
@@ -198,17 +198,18 @@ interface Sender {
                                 return next.execute(request, body);
                             })
                             .build();
-            RestClient.RequestBodySpec request = used.method(HttpMethod.valueOf(exchange.request.method()))
+            RestClient.RequestBodySpec request = configuredClient
+                    .method(HttpMethod.valueOf(exchange.request.method()))
                     .uri(exchange.url())
                     .headers(headers -> exchange.addHeadersTo(headers::add));
             if (exchange.payload.kind() == Kind.PUBLISHER) {
                 request.body(exchange.payload::writeTo);
             } else if (exchange.payload.kind() != Kind.NONE) {
-                request.body(value(exchange.payload));
+                request.body(toSpringBody(exchange.payload));
             }
-            request.exchange((sent, response) -> {
-                exchange.responded(response.getStatusCode().value(), response.getHeaders()::forEach);
-                exchange.read(response.getBody());
+            request.exchange((sentRequest, response) -> {
+                exchange.recordHead(response.getStatusCode().value(), response.getHeaders()::forEach);
+                exchange.readBody(response.getBody());
                 return true;
             });
         };
@@ -221,18 +222,19 @@ interface Sender {
                 request -> {
                     exchange.addHeadersTo(request.getHeaders()::add);
                     if (exchange.payload.kind() != Kind.NONE) {
-                        client.httpEntityCallback(value(exchange.payload)).doWithRequest(request);
+                        client.httpEntityCallback(toSpringBody(exchange.payload))
+                                .doWithRequest(request);
                     }
                 },
                 response -> {
-                    exchange.responded(response.getStatusCode().value(), response.getHeaders()::forEach);
-                    exchange.read(response.getBody());
+                    exchange.recordHead(response.getStatusCode().value(), response.getHeaders()::forEach);
+                    exchange.readBody(response.getBody());
                     return true;
                 });
     }
 
     /** Returns the object that Spring's converters write. */
-    private static Object value(Payload payload) {
+    private static Object toSpringBody(Payload payload) {
         return switch (payload.kind()) {
             case NONE, BYTES -> payload.bytes();
             case FILE -> payload.file();
@@ -244,7 +246,7 @@ interface Sender {
 
     static Sender webClient(WebClient client) {
         return exchange -> {
-            WebClient used = !exchange.request.intercepted()
+            WebClient configuredClient = !exchange.request.intercepted()
                     ? client
                     : client.mutate()
                             .filter((request, next) -> {
@@ -252,29 +254,30 @@ interface Sender {
                                 return next.exchange(request);
                             })
                             .build();
-            WebClient.RequestBodySpec request = used.method(HttpMethod.valueOf(exchange.request.method()))
+            WebClient.RequestBodySpec request = configuredClient
+                    .method(HttpMethod.valueOf(exchange.request.method()))
                     .uri(exchange.url())
                     .headers(headers -> exchange.addHeadersTo(headers::add));
             if (exchange.payload.kind() == Kind.PUBLISHER) {
                 request.body(exchange.payload.publisher(), ByteBuffer.class);
             } else if (exchange.payload.kind() != Kind.NONE) {
-                request.bodyValue(value(exchange.payload));
+                request.bodyValue(toSpringBody(exchange.payload));
             }
-            Future<ByteArrayOutputStream> body = cancellable(
+            Future<ByteArrayOutputStream> body = propagateCancellation(
                     request.exchangeToFlux(response -> {
-                                exchange.responded(
+                                exchange.recordHead(
                                         response.statusCode().value(),
                                         response.headers().asHttpHeaders()::forEach);
-                                return wanted(response.bodyToFlux(byte[].class), exchange.request.reading());
+                                return limitBody(response.bodyToFlux(byte[].class), exchange.request.reading());
                             })
                             .collect(ByteArrayOutputStream::new, ByteArrayOutputStream::writeBytes)
                             .toFuture(),
                     exchange);
-            exchange.read(new ByteArrayInputStream(result(body).toByteArray()));
+            exchange.readBody(new ByteArrayInputStream(awaitResult(body).toByteArray()));
         };
     }
 
-    private static Flux<byte[]> wanted(Flux<byte[]> body, Reading reading) {
+    private static Flux<byte[]> limitBody(Flux<byte[]> body, Reading reading) {
         return switch (reading) {
             case ALL -> body;
             case FIRST_BYTE -> body.filter(part -> part.length > 0).take(1);
@@ -298,10 +301,11 @@ interface Sender {
                     null,
                     null);
             try (feign.Response response = client.execute(request, new feign.Request.Options())) {
-                exchange.responded(
+                exchange.recordHead(
                         response.status(),
-                        all -> response.headers().forEach((name, values) -> all.accept(name, new ArrayList<>(values))));
-                exchange.read(
+                        consumer -> response.headers()
+                                .forEach((name, values) -> consumer.accept(name, new ArrayList<>(values))));
+                exchange.readBody(
                         response.body() == null
                                 ? InputStream.nullInputStream()
                                 : response.body().asInputStream());
@@ -309,12 +313,12 @@ interface Sender {
         };
     }
 
-    private static <T> Future<T> cancellable(CompletableFuture<T> call, Exchange exchange) {
+    private static <T> Future<T> propagateCancellation(CompletableFuture<T> call, Exchange exchange) {
         exchange.cancelled.thenRun(() -> call.cancel(true));
         return call;
     }
 
-    private static <T> T result(Future<T> call) throws Exception {
+    private static <T> T awaitResult(Future<T> call) throws Exception {
         try {
             return call.get();
         } catch (ExecutionException e) {

@@ -1,5 +1,6 @@
 package io.rollcall.spring.invariants;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -30,7 +31,6 @@ import org.awaitility.core.ThrowingRunnable;
 
 /** The applications and calls of one seed. Each client calls a service of its own, so that a leak names its client. */
 final class StressRound implements AutoCloseable {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int CALLERS = 6;
     private static final int MAX_CLIENTS = 30;
 
@@ -73,10 +73,10 @@ final class StressRound implements AutoCloseable {
                 continue;
             }
             awaitSuccess(client);
-            Future<?> faults = disturb(client);
-            CompletableFuture<?> done = start(client, count, CALLERS);
+            Future<?> faults = startFaults(client);
+            CompletableFuture<?> completion = startCalls(client, count, CALLERS);
             try {
-                awaitCompletion(done);
+                awaitCompletion(completion);
             } finally {
                 faults.cancel(false);
             }
@@ -87,16 +87,16 @@ final class StressRound implements AutoCloseable {
 
     /** Closes Rollcall while all clients make calls. */
     void closeDuringCalls(int count) {
-        List<CompletableFuture<?>> running = new ArrayList<>();
+        List<CompletableFuture<?>> runningCalls = new ArrayList<>();
         for (Client client : apps.clients()) {
-            services.get(client).setPolicy(policy(random));
-            running.add(start(client, count, 2));
+            services.get(client).setPolicy(randomPolicy(random));
+            runningCalls.add(startCalls(client, count, 2));
         }
-        CompletableFuture.anyOf(running.toArray(CompletableFuture[]::new))
+        CompletableFuture.anyOf(runningCalls.toArray(CompletableFuture[]::new))
                 .completeOnTimeout(null, 50 + random.nextInt(100), TimeUnit.MILLISECONDS)
                 .join();
         apps.clients().stream().map(Client::rollcall).distinct().forEach(Rollcall::close);
-        running.forEach(this::awaitCompletion);
+        runningCalls.forEach(this::awaitCompletion);
         eventually("permits after close()", this::assertNoPermits);
         eventually(
                 "connections after close()",
@@ -108,13 +108,14 @@ final class StressRound implements AutoCloseable {
         eventually(
                 "the instances",
                 () -> assertThat(builtInFleet.isIdle() && otherFleet.isIdle()).isTrue());
-        Map<String, List<StressedCall>> found = new TreeMap<>();
+        Map<String, List<StressedCall>> callsByViolation = new TreeMap<>();
         for (StressedCall call : calls) {
-            call.violation(fleet(call.client()))
-                    .ifPresent(what -> found.computeIfAbsent(call.client() + ": " + what, first -> new ArrayList<>())
+            call.findViolation(fleet(call.client()))
+                    .ifPresent(description -> callsByViolation
+                            .computeIfAbsent(call.client() + ": " + description, key -> new ArrayList<>())
                             .add(call));
         }
-        return found.entrySet().stream()
+        return callsByViolation.entrySet().stream()
                 .map(entry -> {
                     StressedCall example = entry.getValue().get(0);
                     return "%s (%d calls), for example %s"
@@ -124,62 +125,63 @@ final class StressRound implements AutoCloseable {
                 .collect(Collectors.joining("\n"));
     }
 
-    private CompletableFuture<?> start(Client client, int count, int threads) {
-        Queue<StressedCall> waiting = new ConcurrentLinkedQueue<>();
+    private CompletableFuture<?> startCalls(Client client, int count, int threads) {
+        Queue<StressedCall> pendingCalls = new ConcurrentLinkedQueue<>();
         for (int i = 0; i < count; i++) {
             StressedCall call = new StressedCall(client, services.get(client).name(), calls.size(), random);
             calls.add(call);
-            waiting.add(call);
+            pendingCalls.add(call);
         }
-        CompletableFuture<?>[] all = new CompletableFuture<?>[threads];
+        CompletableFuture<?>[] workers = new CompletableFuture<?>[threads];
         for (int i = 0; i < threads; i++) {
-            all[i] = CompletableFuture.runAsync(
+            workers[i] = CompletableFuture.runAsync(
                     () -> {
-                        for (StressedCall call = waiting.poll(); call != null; call = waiting.poll()) {
+                        for (StressedCall call = pendingCalls.poll(); call != null; call = pendingCalls.poll()) {
                             call.run(timer);
                         }
                     },
                     callers);
         }
-        return CompletableFuture.allOf(all);
+        return CompletableFuture.allOf(workers);
     }
 
     /** Waits for as long as calls keep completing, so that a slow machine does not look like a call that hangs. */
-    private void awaitCompletion(CompletableFuture<?> done) {
-        List<StressedCall> before = List.of();
-        while (!done.thenApply(all -> true)
-                .completeOnTimeout(false, SOON.toSeconds() / 2, TimeUnit.SECONDS)
+    private void awaitCompletion(CompletableFuture<?> completion) {
+        List<StressedCall> previousCalls = List.of();
+        while (!completion
+                .thenApply(ignored -> true)
+                .completeOnTimeout(false, AWAIT_TIMEOUT.toSeconds() / 2, TimeUnit.SECONDS)
                 .join()) {
-            List<StressedCall> running =
+            List<StressedCall> runningCalls =
                     calls.stream().filter(StressedCall::isRunning).toList();
-            assertThat(running)
-                    .filteredOn(before::contains)
+            assertThat(runningCalls)
+                    .filteredOn(previousCalls::contains)
                     .map(call -> call.client() + ": " + call.describe(fleet(call.client())))
                     .as("calls that never complete")
                     .isEmpty();
-            before = running;
+            previousCalls = runningCalls;
         }
     }
 
     /** Keeps changing the policy and disturbing the network. */
-    private Future<?> disturb(Client client) {
+    private Future<?> startFaults(Client client) {
         Random faults = new Random(random.nextLong());
         return timer.scheduleWithFixedDelay(
                 () -> {
-                    services.get(client).setPolicy(policy(faults));
-                    fleet(client).disturb(faults);
+                    services.get(client).setPolicy(randomPolicy(faults));
+                    fleet(client).injectFault(faults);
                 },
                 0,
                 25,
                 TimeUnit.MILLISECONDS);
     }
 
-    private static ServicePolicy policy(Random random) {
-        Duration hedge = StressedCall.sometimes(3, random);
+    private static ServicePolicy randomPolicy(Random random) {
+        Duration hedgeDelay = StressedCall.randomDelayOrNull(3, random);
         return ServicePolicy.builder()
-                .timeout(StressedCall.sometimes(3, random))
-                .attemptTimeout(StressedCall.sometimes(3, random))
-                .hedging(hedge == null ? Hedging.disabled() : Hedging.after(hedge))
+                .timeout(StressedCall.randomDelayOrNull(3, random))
+                .attemptTimeout(StressedCall.randomDelayOrNull(3, random))
+                .hedging(hedgeDelay == null ? Hedging.disabled() : Hedging.after(hedgeDelay))
                 .bulkhead(b ->
                         b.maxConcurrentCalls(3 + random.nextInt(CALLERS)).maxQueuedCalls(2 + random.nextInt(CALLERS)))
                 .retry(retry -> retry.minPerSecond(1_000))
@@ -214,11 +216,11 @@ final class StressRound implements AutoCloseable {
                 .isEmpty();
     }
 
-    static void eventually(String what, ThrowingRunnable assertion) {
-        await(what)
+    static void eventually(String description, ThrowingRunnable assertion) {
+        await(description)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
-                .atMost(SOON)
+                .atMost(AWAIT_TIMEOUT)
                 .untilAsserted(assertion);
     }
 

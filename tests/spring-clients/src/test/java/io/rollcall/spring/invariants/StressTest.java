@@ -28,18 +28,18 @@ class StressTest {
     @Test
     @Tag("slow")
     void invariantsHoldInLongRuns() {
-        long first = 100 * Long.getLong("rollcall.fuzz.seed", 1);
-        for (long seed = first; seed < first + 6; seed++) {
+        long firstSeed = 100 * Long.getLong("rollcall.fuzz.seed", 1);
+        for (long seed = firstSeed; seed < firstSeed + 6; seed++) {
             stress(seed, 1_000);
         }
     }
 
     private static void stress(long seed, int callsPerClient) {
         StartedThreads threads = new StartedThreads();
-        try (FaultyFleet builtIn = new FaultyFleet(seed);
-                FaultyFleet others = new FaultyFleet(seed)) {
-            threads.by(() -> {
-                try (StressRound round = new StressRound(seed, builtIn, others)) {
+        try (FaultyFleet builtInFleet = new FaultyFleet(seed);
+                FaultyFleet otherFleet = new FaultyFleet(seed)) {
+            threads.runTracked(() -> {
+                try (StressRound round = new StressRound(seed, builtInFleet, otherFleet)) {
                     round.stressEachClient(callsPerClient);
                     round.closeDuringCalls(20);
                     assertThat(round.violations()).as("seed %d", seed).isEmpty();
@@ -49,6 +49,7 @@ class StressTest {
             });
         }
         StressRound.eventually(
-                "threads", () -> assertThat(threads.named("rollcall")).isEmpty());
+                "threads",
+                () -> assertThat(threads.namesStartingWith("rollcall")).isEmpty());
     }
 }

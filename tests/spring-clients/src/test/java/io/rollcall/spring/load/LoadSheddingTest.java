@@ -51,13 +51,13 @@ class LoadSheddingTest {
     void overloadedApplicationAcceptsOnlyProbesAndCriticalRequests(WebApplicationType type) {
         try (ConfigurableApplicationContext app =
                 start(type, TestApplication.builder("user-service", registry.uri()))) {
-            CompletableFuture<HttpResponse<String>> held = send(app, "GET", "/held");
+            CompletableFuture<HttpResponse<String>> pendingResponse = send(app, "GET", "/held");
             await().until(() -> app.getBean(LoadShedder.class).inProgress() == 1);
 
-            HttpResponse<String> refused = send(app, "POST", "/hello").join();
-            assertThat(refused.statusCode()).isEqualTo(503);
-            assertThat(refused.headers().firstValue("Retry-After")).contains("1");
-            assertThat(refused.headers().firstValue(RollcallHeaders.REFUSED)).isPresent();
+            HttpResponse<String> rejection = send(app, "POST", "/hello").join();
+            assertThat(rejection.statusCode()).isEqualTo(503);
+            assertThat(rejection.headers().firstValue("Retry-After")).contains("1");
+            assertThat(rejection.headers().firstValue(RollcallHeaders.REFUSED)).isPresent();
             assertThat(app.getBean(MeterRegistry.class)
                             .get("rollcall.server.rejected")
                             .tag("priority", "normal")
@@ -72,8 +72,8 @@ class LoadSheddingTest {
             assertThat(send(app, "GET", "/actuator/health").join().statusCode()).isEqualTo(200);
             assertThat(app.getBean(Rollcall.class).registrations()).allMatch(Registration::isUp);
 
-            app.getBean(Held.class).response.complete("done");
-            assertThat(held.join().body()).isEqualTo("done");
+            app.getBean(BlockingController.class).response.complete("done");
+            assertThat(pendingResponse.join().body()).isEqualTo("done");
             await().untilAsserted(() ->
                     assertThat(send(app, "GET", "/hello").join().body()).isEqualTo("hello"));
         }
@@ -85,15 +85,15 @@ class LoadSheddingTest {
                 WebApplicationType.SERVLET,
                 TestApplication.builder("user-service", registry.uri())
                         .properties("spring.mvc.servlet.path=/api", "management.endpoints.web.base-path=/manage/"))) {
-            CompletableFuture<HttpResponse<String>> held = send(app, "GET", "/api/held");
+            CompletableFuture<HttpResponse<String>> pendingResponse = send(app, "GET", "/api/held");
             await().until(() -> app.getBean(LoadShedder.class).inProgress() == 1);
 
             assertThat(send(app, "GET", "/api/hello").join().statusCode()).isEqualTo(503);
             assertThat(send(app, "GET", "/api/manage/health").join().statusCode())
                     .isEqualTo(200);
 
-            app.getBean(Held.class).response.complete("done");
-            assertThat(held.join().body()).isEqualTo("done");
+            app.getBean(BlockingController.class).response.complete("done");
+            assertThat(pendingResponse.join().body()).isEqualTo("done");
         }
     }
 
@@ -127,10 +127,10 @@ class LoadSheddingTest {
     @Test
     void reactiveWorkIsCancelledWhenItsCallerLeaves() {
         try (ConfigurableApplicationContext app = start(WebApplicationType.REACTIVE)) {
-            HttpResponse<String> late =
+            HttpResponse<String> response =
                     send(app, "GET", "/held", Deadline.HEADER, "300").join();
 
-            assertThat(late.statusCode()).isEqualTo(504);
+            assertThat(response.statusCode()).isEqualTo(504);
             await().until(() -> app.getBean(LoadShedder.class).inProgress() == 0);
         }
     }
@@ -147,13 +147,13 @@ class LoadSheddingTest {
                         .hasMessageStartingWith("rollcall.server.max-limit: 0 (expected: >= 1)"));
     }
 
-    private ConfigurableApplicationContext start(WebApplicationType type, String... more) {
-        return start(type, SmallApplication.builder("user-service", registry.uri(), more));
+    private ConfigurableApplicationContext start(WebApplicationType type, String... properties) {
+        return start(type, SmallApplication.builder("user-service", registry.uri(), properties));
     }
 
     private static ConfigurableApplicationContext start(WebApplicationType type, SpringApplicationBuilder app) {
         return app.properties("rollcall.server.shed-load=true", "rollcall.server.max-limit=1")
-                .sources(Held.class)
+                .sources(BlockingController.class)
                 .web(type)
                 .run();
     }
@@ -169,7 +169,7 @@ class LoadSheddingTest {
     }
 
     @RestController
-    static class Held {
+    static class BlockingController {
         private final CompletableFuture<String> response = new CompletableFuture<>();
 
         @GetMapping("/held")

@@ -19,15 +19,15 @@ class RequestEndTest implements TimeSource {
 
     @Test
     void countsRequestForOneMinuteIfContainerNeverReportsCompletion() throws Exception {
-        load((request, response) -> request.startAsync());
+        sendAndReadLoad((request, response) -> request.startAsync());
         now = Duration.ofSeconds(59);
-        assertThat(load((request, response) -> {})).isEqualTo("1");
+        assertThat(sendAndReadLoad((request, response) -> {})).isEqualTo("1");
 
         now = Duration.ofSeconds(61);
-        assertThat(load((request, response) -> {})).isEqualTo("0");
+        assertThat(sendAndReadLoad((request, response) -> {})).isEqualTo("0");
     }
 
-    private String load(FilterChain chain) throws ServletException, IOException {
+    private String sendAndReadLoad(FilterChain chain) throws ServletException, IOException {
         MockHttpServletRequest request = new MockHttpServletRequest();
         request.setAsyncSupported(true);
         MockHttpServletResponse response = new MockHttpServletResponse();

@@ -33,57 +33,58 @@ class RequestsInFlightFilterTest {
     }
 
     @Test
-    void aCallerReceivesTheNumberOfOtherRequests() throws Exception {
-        try (ConfigurableApplicationContext app = application("rollcall.report-load=true")) {
+    void reportsNumberOfOtherRequests() throws Exception {
+        try (ConfigurableApplicationContext app = startApplication("rollcall.report-load=true")) {
             Barrier barrier = app.getBean(Barrier.class);
-            CompletableFuture<HttpResponse<String>> held = get(app, "/held");
+            CompletableFuture<HttpResponse<String>> pendingResponse = get(app, "/held");
             barrier.entered.await();
 
-            assertThat(load(app)).contains("1");
+            assertThat(fetchLoad(app)).contains("1");
 
             barrier.open.countDown();
-            assertThat(held.join().headers().firstValue(RollcallHeaders.REQUESTS_IN_FLIGHT))
+            assertThat(pendingResponse.join().headers().firstValue(RollcallHeaders.REQUESTS_IN_FLIGHT))
                     .contains("0");
-            await().untilAsserted(() -> assertThat(load(app)).contains("0"));
+            await().untilAsserted(() -> assertThat(fetchLoad(app)).contains("0"));
         }
     }
 
     @Test
-    void anAsynchronousRequestCountsUntilItCompletes() throws Exception {
-        try (ConfigurableApplicationContext app = application("rollcall.report-load=true")) {
+    void countsAsyncRequestUntilItCompletes() throws Exception {
+        try (ConfigurableApplicationContext app = startApplication("rollcall.report-load=true")) {
             Barrier barrier = app.getBean(Barrier.class);
-            CompletableFuture<HttpResponse<String>> held = get(app, "/held-asynchronously");
+            CompletableFuture<HttpResponse<String>> pendingResponse = get(app, "/held-asynchronously");
             barrier.entered.await();
 
-            assertThat(load(app)).contains("1");
+            assertThat(fetchLoad(app)).contains("1");
 
             barrier.open.countDown();
-            assertThat(held.join().body()).isEqualTo("done");
-            await().untilAsserted(() -> assertThat(load(app)).contains("0"));
+            assertThat(pendingResponse.join().body()).isEqualTo("done");
+            await().untilAsserted(() -> assertThat(fetchLoad(app)).contains("0"));
         }
     }
 
     @Test
     void nothingIsReportedUnlessConfigured() {
-        try (ConfigurableApplicationContext app = application("rollcall.enabled=true")) {
-            assertThat(load(app)).isEmpty();
+        try (ConfigurableApplicationContext app = startApplication("rollcall.enabled=true")) {
+            assertThat(fetchLoad(app)).isEmpty();
         }
     }
 
     @Test
     void nothingIsReportedIfRollcallIsDisabled() {
-        try (ConfigurableApplicationContext app = application("rollcall.report-load=true", "rollcall.enabled=false")) {
-            assertThat(load(app)).isEmpty();
+        try (ConfigurableApplicationContext app =
+                startApplication("rollcall.report-load=true", "rollcall.enabled=false")) {
+            assertThat(fetchLoad(app)).isEmpty();
         }
     }
 
-    private ConfigurableApplicationContext application(String... properties) {
+    private ConfigurableApplicationContext startApplication(String... properties) {
         return SmallApplication.builder("user-service", registry.uri(), properties)
-                .sources(Held.class)
+                .sources(BlockingController.class)
                 .run();
     }
 
-    private static Optional<String> load(ConfigurableApplicationContext app) {
+    private static Optional<String> fetchLoad(ConfigurableApplicationContext app) {
         return get(app, "/hello").join().headers().firstValue(RollcallHeaders.REQUESTS_IN_FLIGHT);
     }
 
@@ -106,7 +107,7 @@ class RequestsInFlightFilterTest {
 
     @Configuration
     @RestController
-    static class Held {
+    static class BlockingController {
         private final Barrier barrier = new Barrier();
 
         @Bean

@@ -1,5 +1,6 @@
 package io.rollcall.spring.metrics;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -10,7 +11,6 @@ import io.rollcall.spring.RollcallRegistration;
 import io.rollcall.spring.TestApplication;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,7 +25,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 @ExtendWith(OutputCaptureExtension.class)
 @Isolated("reads what the process prints")
 class RollcallMetricsAutoConfigurationTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MockRegistry registry = MockRegistry.start();
     private final ApplicationContextRunner app = new ApplicationContextRunner()
@@ -40,7 +39,7 @@ class RollcallMetricsAutoConfigurationTest {
                     "rollcall.instance.host=127.0.0.1",
                     "rollcall.instance.port=7000",
                     "rollcall.drain-delay=0s");
-    private final ApplicationContextRunner metered = app.withBean(SimpleMeterRegistry.class);
+    private final ApplicationContextRunner appWithMeters = app.withBean(SimpleMeterRegistry.class);
 
     @AfterEach
     void stopRegistry() {
@@ -51,7 +50,7 @@ class RollcallMetricsAutoConfigurationTest {
     void metersTheRegistrationOfAnApplicationWithActuator() {
         try (ConfigurableApplicationContext app =
                 TestApplication.startWithoutWeb("worker", registry.uri(), "rollcall.instance.port=7000")) {
-            app.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(SOON);
+            app.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(AWAIT_TIMEOUT);
 
             assertThat(app.getBean(MeterRegistry.class)
                             .get("rollcall.registration.registered")
@@ -67,7 +66,7 @@ class RollcallMetricsAutoConfigurationTest {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
 
         app.withBean("meters", MeterRegistry.class, () -> meters).run(context -> {
-            context.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(SOON);
+            context.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(AWAIT_TIMEOUT);
             assertThat(meters.getMeters()).isNotEmpty();
         });
 
@@ -76,8 +75,8 @@ class RollcallMetricsAutoConfigurationTest {
 
     @Test
     void noMeterIsRegisteredTwice(CapturedOutput output) {
-        metered.withPropertyValues("rollcall.discovery.prefetch=a,b").run(context -> {
-            context.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(SOON);
+        appWithMeters.withPropertyValues("rollcall.discovery.prefetch=a,b").run(context -> {
+            context.getBean(RollcallRegistration.class).current().orElseThrow().awaitUp(AWAIT_TIMEOUT);
 
             assertThat(context.getBean(MeterRegistry.class)
                             .get("rollcall.discovery.watch.connected")
@@ -93,10 +92,12 @@ class RollcallMetricsAutoConfigurationTest {
     }
 
     @Test
-    void canBeTurnedOff() {
-        metered.withPropertyValues("rollcall.metrics.enabled=false")
+    void canBeDisabled() {
+        appWithMeters
+                .withPropertyValues("rollcall.metrics.enabled=false")
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(RollcallMetrics.class));
-        metered.withPropertyValues("rollcall.enabled=false")
+        appWithMeters
+                .withPropertyValues("rollcall.enabled=false")
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(RollcallMetrics.class));
     }
 

@@ -38,7 +38,7 @@ class FeignCircuitBreakerTest {
         cards = HttpInstance.start(
                 "cards",
                 "c-1",
-                exchange -> HttpInstance.answer(
+                exchange -> HttpInstance.sendResponse(
                         exchange,
                         200,
                         "canary=" + exchange.getRequestHeaders().getFirst("x-canary") + " deadline="
@@ -75,9 +75,9 @@ class FeignCircuitBreakerTest {
 
     @Test
     void ignoresAttributesOfACompletedRequest() {
-        ServletRequestAttributes completed = new ServletRequestAttributes(new MockHttpServletRequest());
-        completed.requestCompleted();
-        RequestContextHolder.setRequestAttributes(completed);
+        ServletRequestAttributes attributes = new ServletRequestAttributes(new MockHttpServletRequest());
+        attributes.requestCompleted();
+        RequestContextHolder.setRequestAttributes(attributes);
         try {
             assertThat(app.getBean(Cards.class).get()).isEqualTo("canary=null deadline=false");
         } finally {
@@ -125,7 +125,7 @@ class FeignCircuitBreakerTest {
 
         @GetMapping("/unlimited")
         String unlimited() {
-            try (Deadline.Scope none = Deadline.none().open()) {
+            try (Deadline.Scope scope = Deadline.none().open()) {
                 return cards.getObject().getOnSameThread();
             }
         }

@@ -1,12 +1,12 @@
 package io.rollcall.spring.propagation;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.call.Deadline;
 import io.rollcall.spring.internal.propagation.ReactiveCaller;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,12 +25,11 @@ import reactor.core.publisher.Mono;
 /** Work that continues after the response is no longer limited by the request's deadline. */
 class LiftedDeadlineTest {
     private static final PropagatedNames NO_HEADERS = new PropagatedNames(List.of());
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final CallerFilter filter = new CallerFilter(() -> new CallerFilter.Settings(Deadline.HEADER, NO_HEADERS));
     private final MockHttpServletRequest request = new MockHttpServletRequest();
     private final MockHttpServletResponse response = new MockHttpServletResponse();
-    private final AtomicReference<Deadline> served = new AtomicReference<>();
+    private final AtomicReference<Deadline> requestDeadline = new AtomicReference<>();
 
     @Test
     void asynchronousServletRequestKeepsDeadlineUntilItIsComplete() throws Exception {
@@ -38,7 +37,7 @@ class LiftedDeadlineTest {
         request.setAsyncSupported(true);
 
         filter.doFilter(request, response, (in, out) -> {
-            served.set(Deadline.current());
+            requestDeadline.set(Deadline.current());
             in.startAsync();
         });
         assertThat(deadline().remaining()).isNotNull();
@@ -52,12 +51,13 @@ class LiftedDeadlineTest {
         request.addHeader(Deadline.HEADER, "500");
 
         filter.doFilter(request, response, (in, out) -> {
-            served.set(Deadline.current());
-            await().atMost(SOON).until(deadline()::isExpired);
+            requestDeadline.set(Deadline.current());
+            await().atMost(AWAIT_TIMEOUT).until(deadline()::isExpired);
             response.setStatus(500);
         });
 
-        assertThat(served.get() == null || deadline().isExpired()).isTrue(); // A busy machine may reject the request.
+        assertThat(requestDeadline.get() == null || deadline().isExpired())
+                .isTrue(); // A busy machine may reject the request.
     }
 
     @ParameterizedTest
@@ -88,9 +88,10 @@ class LiftedDeadlineTest {
 
         new CallerWebFilter(Deadline.HEADER, NO_HEADERS)
                 .filter(exchange, next -> next.getResponse().writeWith(rows))
-                .block(SOON);
+                .block(AWAIT_TIMEOUT);
 
-        assertThat(exchange.getResponse().getBodyAsString().block(SOON)).isEqualTo("limited;unlimited;");
+        assertThat(exchange.getResponse().getBodyAsString().block(AWAIT_TIMEOUT))
+                .isEqualTo("limited;unlimited;");
     }
 
     @Test
@@ -105,7 +106,7 @@ class LiftedDeadlineTest {
         MockServerWebExchange exchange = serveReactively("500", Mono.never());
 
         assertThat(exchange.getResponse().getStatusCode()).isEqualTo(HttpStatus.GATEWAY_TIMEOUT);
-        assertThat(served.get() == null || deadline().isExpired()).isTrue();
+        assertThat(requestDeadline.get() == null || deadline().isExpired()).isTrue();
     }
 
     private MockServerWebExchange serveReactively(String millis, Mono<Void> work) {
@@ -115,14 +116,14 @@ class LiftedDeadlineTest {
                 .filter(
                         exchange,
                         next -> Mono.deferContextual(context -> {
-                            served.set(ReactiveCaller.deadline(context));
+                            requestDeadline.set(ReactiveCaller.deadline(context));
                             return work;
                         }))
-                .block(SOON);
+                .block(AWAIT_TIMEOUT);
         return exchange;
     }
 
     private Deadline deadline() {
-        return Objects.requireNonNull(served.get());
+        return Objects.requireNonNull(requestDeadline.get());
     }
 }

@@ -30,8 +30,8 @@ final class App implements Closeable {
             Pattern.compile("(?ms)^## ([^\n]+)\n(?:(?!## )[^\n]*\n)*?^(?:~~~|```)(java|yaml)\n(.*?)^(?:~~~|```)$");
     private static final JavaCompiler JAVAC = ToolProvider.getSystemJavaCompiler();
 
-    private final ClassLoader before = Thread.currentThread().getContextClassLoader();
-    private final URLClassLoader classes;
+    private final ClassLoader previousClassLoader = Thread.currentThread().getContextClassLoader();
+    private final URLClassLoader classLoader;
     private final Object clients;
 
     /**
@@ -49,9 +49,10 @@ final class App implements Closeable {
         for (String jar : classPath.split(File.pathSeparator)) {
             urls.add(Path.of(jar).toUri().toURL());
         }
-        classes = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-        Thread.currentThread().setContextClassLoader(classes);
-        clients = classes.loadClass("com.example.chat.Clients")
+        classLoader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        Thread.currentThread().setContextClassLoader(classLoader);
+        clients = classLoader
+                .loadClass("com.example.chat.Clients")
                 .getConstructor(String.class)
                 .newInstance(url);
     }
@@ -94,7 +95,7 @@ final class App implements Closeable {
     @Override
     public void close() throws IOException {
         ((Closeable) clients).close();
-        classes.close();
-        Thread.currentThread().setContextClassLoader(before);
+        classLoader.close();
+        Thread.currentThread().setContextClassLoader(previousClassLoader);
     }
 }

@@ -46,60 +46,60 @@ class ModelAppsTest {
     void examplesReachAvailableServer(String pom, String source, int clients) throws Exception {
         try (App app = new App(pom, source, servers.registry(), folder)) {
             assertThat(app.clients()).hasSize(clients);
-            app.clients().forEach((name, ai) -> assertAll(name, () -> conversationStaysUntilItsServerFails(ai)));
+            app.clients().forEach((name, client) -> assertAll(name, () -> assertStickyUntilServerFails(client)));
             // Run these checks last, because they may eject servers.
-            app.clients().forEach((name, ai) -> assertAll(name, () -> failsOnce(name, ai)));
+            app.clients().forEach((name, client) -> assertAll(name, () -> assertFailureHandling(name, client)));
         }
     }
 
-    private void failsOnce(String name, UnaryOperator<String> ai) throws InterruptedException {
-        attemptsDoNotMultiply(ai);
+    private void assertFailureHandling(String name, UnaryOperator<String> client) throws InterruptedException {
+        assertAttemptsDoNotMultiply(client);
         if (name.startsWith("stream")) {
-            begunStreamFailsOnce(ai);
+            assertStartedStreamIsNotRetried(client);
         }
         if (name.startsWith("first words")) {
-            serverLearnsThatNobodyReadsTheRest(ai);
+            assertCancellationReachesServer(client);
         }
     }
 
-    private void conversationStaysUntilItsServerFails(UnaryOperator<String> ai) {
-        String home = ai.apply("hello");
-        assertThat(home).isIn("0", "1", "2");
+    private void assertStickyUntilServerFails(UnaryOperator<String> client) {
+        String stickyServer = client.apply("hello");
+        assertThat(stickyServer).isIn("0", "1", "2");
 
         for (int failure : List.of(429, 503, ModelServers.CRASH)) {
             servers.failures.addAll(List.of(failure, failure));
-            assertThat(ai.apply("hello")).isNotEqualTo(home);
-            assertThat(ai.apply("hello")).isEqualTo(home);
+            assertThat(client.apply("hello")).isNotEqualTo(stickyServer);
+            assertThat(client.apply("hello")).isEqualTo(stickyServer);
         }
     }
 
-    private void attemptsDoNotMultiply(UnaryOperator<String> ai) {
-        servers.questions.clear();
+    private void assertAttemptsDoNotMultiply(UnaryOperator<String> client) {
+        servers.requests.clear();
         servers.failures.addAll(List.of(502, 502, 502));
 
-        assertThatThrownBy(() -> ai.apply("hello")).isInstanceOf(RuntimeException.class);
+        assertThatThrownBy(() -> client.apply("hello")).isInstanceOf(RuntimeException.class);
 
-        assertThat(servers.questions)
+        assertThat(servers.requests)
                 .as("one for each server that is not ejected")
                 .hasSizeBetween(1, 3);
         servers.failures.clear();
     }
 
-    private void serverLearnsThatNobodyReadsTheRest(UnaryOperator<String> ai) throws InterruptedException {
+    private void assertCancellationReachesServer(UnaryOperator<String> client) throws InterruptedException {
         servers.endless = true;
 
-        assertThat(ai.apply("hello")).isNotNull();
+        assertThat(client.apply("hello")).isNotNull();
 
-        assertThat(servers.abandoned.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(servers.disconnects.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
         servers.endless = false;
     }
 
-    private void begunStreamFailsOnce(UnaryOperator<String> ai) {
-        servers.questions.clear();
-        servers.breaks.set(1);
+    private void assertStartedStreamIsNotRetried(UnaryOperator<String> client) {
+        servers.requests.clear();
+        servers.streamsToTruncate.set(1);
 
-        assertThatThrownBy(() -> ai.apply("hello")).isInstanceOf(RuntimeException.class);
+        assertThatThrownBy(() -> client.apply("hello")).isInstanceOf(RuntimeException.class);
 
-        assertThat(servers.questions).hasSize(1);
+        assertThat(servers.requests).hasSize(1);
     }
 }

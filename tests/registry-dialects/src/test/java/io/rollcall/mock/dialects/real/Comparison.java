@@ -29,7 +29,7 @@ abstract class Comparison {
     /** Returns the requests of each test case, keyed by the case's description. */
     abstract Map<String, List<Message>> cases();
 
-    abstract Server real();
+    abstract Server realServer();
 
     /** Returns the server's entries in a fixed order, limited to the fields that clients use. */
     abstract Map<String, JsonNode> entries(Server server);
@@ -37,11 +37,7 @@ abstract class Comparison {
     /** Removes all entries. */
     abstract void clear(Server server);
 
-    /**
-     * Returns the intended differences. Each key is a pattern for case names, and each value is text from
-     * docs/reference/dialects.md.
-     */
-    abstract Map<String, String> intended();
+    abstract Map<String, String> intendedDifferences();
 
     @Test
     void dialectDiffersAsDocumentedOnly() throws IOException {
@@ -49,7 +45,7 @@ abstract class Comparison {
         try (MockRegistry registry = MockRegistry.start()) {
             Server dialect = new Server(registry.uri());
             cases().forEach((name, messages) -> {
-                String expected = outcome(real(), messages);
+                String expected = outcome(realServer(), messages);
                 String actual = outcome(dialect, messages);
                 if (!expected.equals(actual)) {
                     differences.put(name, "\n  real: " + expected + "\n  mock: " + actual);
@@ -58,7 +54,7 @@ abstract class Comparison {
         }
 
         String page = Files.readString(PAGE);
-        intended().forEach((cases, reason) -> {
+        intendedDifferences().forEach((cases, reason) -> {
             Pattern pattern = Pattern.compile(cases);
             assertThat(differences
                             .keySet()
@@ -71,7 +67,7 @@ abstract class Comparison {
     }
 
     /** Returns a copy of {@code object} with only the given fields, in that order. */
-    static ObjectNode part(JsonNode object, String... fields) {
+    static ObjectNode selectFields(JsonNode object, String... fields) {
         ObjectNode part = JSON.createObjectNode();
         List.of(fields).forEach(field -> part.set(field, object.path(field)));
         return part;

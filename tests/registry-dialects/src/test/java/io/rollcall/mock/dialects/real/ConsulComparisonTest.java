@@ -36,7 +36,7 @@ class ConsulComparisonTest extends Comparison {
     }
 
     @Override
-    Server real() {
+    Server realServer() {
         return new Server(URI.create("http://127.0.0.1:" + agent.uri().getPort()));
     }
 
@@ -49,9 +49,9 @@ class ConsulComparisonTest extends Comparison {
                         cases.put(name, List.of(new Message("PUT", "/v1/agent/service/register", json.toString()))));
         cases.remove("/Check TTL is a number"); // Such a TTL expires within nanoseconds.
 
-        Message registers = new Message("PUT", "/v1/agent/service/register", registration.toString());
-        ObjectNode renamed = registration.deepCopy().put("Name", "users");
-        ObjectNode unchecked = registration.deepCopy().without("Check");
+        Message register = new Message("PUT", "/v1/agent/service/register", registration.toString());
+        ObjectNode renamedService = registration.deepCopy().put("Name", "users");
+        ObjectNode serviceWithoutCheck = registration.deepCopy().without("Check");
         for (String path : List.of(
                 "/v1/agent/check/pass/lives",
                 "/v1/agent/check/pass/service:orders-1",
@@ -63,21 +63,22 @@ class ConsulComparisonTest extends Comparison {
                 "/v1/agent/service/maintenance/orders-2?enable=true",
                 "/v1/agent/service/deregister/orders-1",
                 "/v1/agent/service/deregister/orders-2")) {
-            cases.put(path, List.of(registers, new Message("PUT", path)));
-            cases.put(path + " and registers again", List.of(registers, new Message("PUT", path), registers));
+            cases.put(path, List.of(register, new Message("PUT", path)));
+            cases.put(path + " and registers again", List.of(register, new Message("PUT", path), register));
         }
         cases.put(
-                "moves to another name", List.of(registers, new Message("PUT", registers.path(), renamed.toString())));
+                "moves to another name",
+                List.of(register, new Message("PUT", register.path(), renamedService.toString())));
         for (String query : List.of("", "?replace-existing-checks=true")) {
             cases.put(
                     "loses its check" + query,
-                    List.of(registers, new Message("PUT", registers.path() + query, unchecked.toString())));
+                    List.of(register, new Message("PUT", register.path() + query, serviceWithoutCheck.toString())));
         }
         ObjectNode update = JSON.createObjectNode().put("Status", "warning").put("Output", "slow");
         Variants.of(update)
                 .forEach((name, json) -> cases.put(
                         "an update: " + name,
-                        List.of(registers, new Message("PUT", "/v1/agent/check/update/lives", json.toString()))));
+                        List.of(register, new Message("PUT", "/v1/agent/check/update/lives", json.toString()))));
         return cases;
     }
 
@@ -87,11 +88,11 @@ class ConsulComparisonTest extends Comparison {
         server.get("/v1/agent/services")
                 .forEach(service -> entries.put(
                         service.path("ID").asString(),
-                        part(service, "Service", "Tags", "Address", "Port", "Meta", "Weights")));
+                        selectFields(service, "Service", "Tags", "Address", "Port", "Meta", "Weights")));
         server.get("/v1/agent/checks")
                 .forEach(check -> entries.put(
                         "check " + check.path("CheckID").asString(),
-                        part(check, "Name", "Status", "Notes", "Output", "ServiceID", "Type")));
+                        selectFields(check, "Name", "Status", "Notes", "Output", "ServiceID", "Type")));
         return entries;
     }
 
@@ -103,7 +104,7 @@ class ConsulComparisonTest extends Comparison {
     }
 
     @Override
-    Map<String, String> intended() {
+    Map<String, String> intendedDifferences() {
         return Map.of(
                 "Name (has a dot and spaces|is long)", "Service names must follow",
                 "Port is .*", "Ports must be between 1 and 65535",

@@ -43,7 +43,7 @@ class EurekaComparisonTest extends Comparison {
     }
 
     @Override
-    Server real() {
+    Server realServer() {
         return new Server(URI.create("http://127.0.0.1:" + server.uri().getPort()));
     }
 
@@ -51,12 +51,12 @@ class EurekaComparisonTest extends Comparison {
     Map<String, List<Message>> cases() {
         Map<String, List<Message>> cases = new LinkedHashMap<>();
         ObjectNode registration = (ObjectNode) JSON.readTree(REGISTRATION);
-        Variants.of(registration).forEach((name, json) -> cases.put(name, List.of(registers(json))));
+        Variants.of(registration).forEach((name, json) -> cases.put(name, List.of(registerMessage(json))));
         cases.remove("instanceId is empty"); // Eureka stores the entry, but no path can address it.
         cases.keySet().removeIf(name -> name.endsWith(" is a list")); // Eureka parses past the bracket by accident.
         cases.remove("leaseInfo is a text"); // Eureka also parses this by accident.
 
-        Message registers = registers(registration);
+        Message register = registerMessage(registration);
         for (Message next : List.of(
                 new Message("PUT", "/eureka/apps/ORDERS/orders-1"),
                 new Message("PUT", "/eureka/apps/orders/orders-1"),
@@ -74,26 +74,30 @@ class EurekaComparisonTest extends Comparison {
                 new Message("PUT", "/eureka/apps/ORDERS/orders-2/metadata?colour=blue"),
                 new Message("DELETE", "/eureka/apps/ORDERS/orders-1"),
                 new Message("DELETE", "/eureka/apps/ORDERS/orders-2"),
-                registers(registration.deepCopy().put("status", "DOWN")),
-                registers(registration.deepCopy().put("status", "DOWN").put("lastDirtyTimestamp", "1767225600001")),
-                registers(registration.deepCopy().put("status", "DOWN").put("lastDirtyTimestamp", "1767225599999")),
-                registers(registration.deepCopy().put("status", "OUT_OF_SERVICE")))) {
+                registerMessage(registration.deepCopy().put("status", "DOWN")),
+                registerMessage(
+                        registration.deepCopy().put("status", "DOWN").put("lastDirtyTimestamp", "1767225600001")),
+                registerMessage(
+                        registration.deepCopy().put("status", "DOWN").put("lastDirtyTimestamp", "1767225599999")),
+                registerMessage(registration.deepCopy().put("status", "OUT_OF_SERVICE")))) {
             String name = next.method() + " " + next.path() + " " + next.body().replaceAll("(?s)(.{0,300}).*", "$1");
-            cases.put("then " + name, List.of(registers, next));
-            cases.put("then " + name + ", then again registered", List.of(registers, next, registers));
+            cases.put("then " + name, List.of(register, next));
+            cases.put("then " + name + ", then again registered", List.of(register, next, register));
         }
-        Message out = new Message("PUT", "/eureka/apps/ORDERS/orders-1/status?value=OUT_OF_SERVICE");
-        Message back = new Message("DELETE", "/eureka/apps/ORDERS/orders-1/status");
+        Message setOverride = new Message("PUT", "/eureka/apps/ORDERS/orders-1/status?value=OUT_OF_SERVICE");
+        Message removeOverride = new Message("DELETE", "/eureka/apps/ORDERS/orders-1/status");
         Message heartbeat = new Message("PUT", "/eureka/apps/ORDERS/orders-1");
-        Message fails = registers(registration.deepCopy().put("status", "DOWN"));
-        cases.put("returns", List.of(registers, out, back, heartbeat));
-        cases.put("returns, and registers", List.of(registers, out, back, heartbeat, registers));
-        cases.put("fails while it is out", List.of(registers, out, fails, heartbeat));
-        cases.put("fails while it is out, and returns", List.of(registers, out, fails, back, heartbeat, registers));
+        Message reportDown = registerMessage(registration.deepCopy().put("status", "DOWN"));
+        cases.put("returns", List.of(register, setOverride, removeOverride, heartbeat));
+        cases.put("returns, and registers", List.of(register, setOverride, removeOverride, heartbeat, register));
+        cases.put("fails while it is out", List.of(register, setOverride, reportDown, heartbeat));
+        cases.put(
+                "fails while it is out, and returns",
+                List.of(register, setOverride, reportDown, removeOverride, heartbeat, register));
         return cases;
     }
 
-    private static Message registers(ObjectNode instance) {
+    private static Message registerMessage(ObjectNode instance) {
         ObjectNode body = JSON.createObjectNode();
         body.set("instance", instance);
         return new Message("POST", "/eureka/apps/ORDERS", body.toString());
@@ -106,7 +110,7 @@ class EurekaComparisonTest extends Comparison {
                 .path("applications")
                 .path("application")
                 .forEach(application -> application.path("instance").forEach(instance -> {
-                    ObjectNode part = part(
+                    ObjectNode part = selectFields(
                             instance,
                             "status",
                             "overriddenStatus",
@@ -121,9 +125,15 @@ class EurekaComparisonTest extends Comparison {
                             "healthCheckUrl",
                             "dataCenterInfo");
                     addSorted(part, instance.path("metadata"));
-                    String dirty = instance.path("lastDirtyTimestamp").asString();
-                    part.put("dirty", dirty.length() > 1 && !dirty.startsWith("17672256") ? "now" : dirty);
-                    part.set("lease", part(instance.path("leaseInfo"), "renewalIntervalInSecs", "durationInSecs"));
+                    String dirtyTimestamp = instance.path("lastDirtyTimestamp").asString();
+                    part.put(
+                            "dirty",
+                            dirtyTimestamp.length() > 1 && !dirtyTimestamp.startsWith("17672256")
+                                    ? "now"
+                                    : dirtyTimestamp);
+                    part.set(
+                            "lease",
+                            selectFields(instance.path("leaseInfo"), "renewalIntervalInSecs", "durationInSecs"));
                     entries.put(
                             Server.segment(application.path("name").asString()) + "/"
                                     + Server.segment(instance.path("instanceId")
@@ -142,7 +152,7 @@ class EurekaComparisonTest extends Comparison {
     }
 
     @Override
-    Map<String, String> intended() {
+    Map<String, String> intendedDifferences() {
         return Map.of(
                 "then PUT \\S+/status(\\?value=SLEEPING)? .*", "An unknown status gets a 400",
                 "/port \\$ is .*", "Ports must be between 1 and 65535",

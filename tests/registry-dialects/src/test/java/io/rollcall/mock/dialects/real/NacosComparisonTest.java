@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Nacos lists a change only some time after responding, so the test waits after each request. */
 @Tag("slow")
 class NacosComparisonTest extends Comparison {
-    private static final Duration LISTED = Duration.ofMillis(700);
+    private static final Duration LISTING_DELAY = Duration.ofMillis(700);
     private static final String INSTANCE = "/nacos/v1/ns/instance";
     /** The form fields that the Nacos 1.x client sends. */
     private static final String REGISTRATION = """
@@ -44,7 +44,7 @@ class NacosComparisonTest extends Comparison {
     }
 
     @Override
-    Server real() {
+    Server realServer() {
         return new Server(URI.create("http://127.0.0.1:" + server.port()));
     }
 
@@ -52,21 +52,23 @@ class NacosComparisonTest extends Comparison {
     Map<String, List<Message>> cases() {
         Map<String, List<Message>> cases = new LinkedHashMap<>();
         ObjectNode registration = (ObjectNode) JSON.readTree(REGISTRATION);
-        Message registers = new Message("POST", INSTANCE + query(registration));
+        Message register = new Message("POST", INSTANCE + query(registration));
         Variants.of(registration)
                 .forEach((name, fields) -> cases.put(name, List.of(new Message("POST", INSTANCE + query(fields)))));
         cases.keySet()
                 .removeIf(name -> name.startsWith("ephemeral is")); // Nacos rejects these after ephemeral instances.
-        ObjectNode other = registration.deepCopy().put("clusterName", "EAST");
-        cases.put("in two clusters", List.of(registers, new Message("POST", INSTANCE + query(other))));
-        cases.put("leaves", List.of(registers, new Message("DELETE", INSTANCE + query(registration))));
+        ObjectNode eastInstance = registration.deepCopy().put("clusterName", "EAST");
+        cases.put("in two clusters", List.of(register, new Message("POST", INSTANCE + query(eastInstance))));
+        cases.put("leaves", List.of(register, new Message("DELETE", INSTANCE + query(registration))));
         // Use another address, because Nacos keeps an edit after the instance at that address is removed.
-        ObjectNode edited = registration.deepCopy().put("ip", "10.0.0.2");
+        ObjectNode editedInstance = registration.deepCopy().put("ip", "10.0.0.2");
         cases.put(
                 "is edited",
                 List.of(
-                        new Message("POST", INSTANCE + query(edited)),
-                        new Message("PUT", INSTANCE + query(edited.deepCopy().put("weight", 7)))));
+                        new Message("POST", INSTANCE + query(editedInstance)),
+                        new Message(
+                                "PUT",
+                                INSTANCE + query(editedInstance.deepCopy().put("weight", 7)))));
         ObjectNode beat = registration.deepCopy().without(List.of("enabled", "healthy", "ephemeral", "clusterName"));
         beat.put("cluster", "DEFAULT");
         String heartbeat = INSTANCE + "/beat?serviceName=DEFAULT_GROUP%40%40orders&ip=10.0.0.1&port=8080&beat=";
@@ -74,7 +76,7 @@ class NacosComparisonTest extends Comparison {
         cases.put(
                 "an unknown heartbeat that describes",
                 List.of(new Message("PUT", heartbeat + Server.segment(text(beat)))));
-        cases.put("a heartbeat", List.of(registers, new Message("PUT", heartbeat + Server.segment(text(beat)))));
+        cases.put("a heartbeat", List.of(register, new Message("PUT", heartbeat + Server.segment(text(beat)))));
         return cases;
     }
 
@@ -89,13 +91,13 @@ class NacosComparisonTest extends Comparison {
     }
 
     @Override
-    Map<String, JsonNode> entries(Server from) {
-        if (from.equals(real())) {
-            await().pollDelay(LISTED).until(() -> true);
+    Map<String, JsonNode> entries(Server target) {
+        if (target.equals(realServer())) {
+            await().pollDelay(LISTING_DELAY).until(() -> true);
         }
         Map<String, JsonNode> entries = new TreeMap<>();
-        from.get(INSTANCE + "/list?serviceName=orders").path("hosts").forEach(host -> {
-            ObjectNode part = part(host, "weight", "healthy", "enabled", "ephemeral", "clusterName");
+        target.get(INSTANCE + "/list?serviceName=orders").path("hosts").forEach(host -> {
+            ObjectNode part = selectFields(host, "weight", "healthy", "enabled", "ephemeral", "clusterName");
             addSorted(part, host.path("metadata"));
             entries.put(host.path("ip").asString() + ":" + host.path("port").asString(), part);
         });
@@ -103,16 +105,16 @@ class NacosComparisonTest extends Comparison {
     }
 
     @Override
-    void clear(Server from) {
-        from.get(INSTANCE + "/list?serviceName=orders").path("hosts").forEach(host -> {
-            ObjectNode place =
-                    part(host, "ip", "port", "clusterName", "ephemeral").put("serviceName", "orders");
-            from.send(new Message("DELETE", INSTANCE + query(place)));
+    void clear(Server target) {
+        target.get(INSTANCE + "/list?serviceName=orders").path("hosts").forEach(host -> {
+            ObjectNode key =
+                    selectFields(host, "ip", "port", "clusterName", "ephemeral").put("serviceName", "orders");
+            target.send(new Message("DELETE", INSTANCE + query(key)));
         });
     }
 
     @Override
-    Map<String, String> intended() {
+    Map<String, String> intendedDifferences() {
         return Map.of(
                 "/metadata version is null", "A metadata key without a value gets an empty string",
                 "metadata is (a list|a text)|/metadata version is a list", "Malformed metadata gets a 400 response",

@@ -41,15 +41,15 @@ record Server(URI root) {
 
     /** Sends the request and returns the response status. */
     int send(Message message) {
-        return respond(message).statusCode();
+        return execute(message).statusCode();
     }
 
     JsonNode get(String path) {
-        String body = respond(new Message("GET", path)).body();
+        String body = execute(new Message("GET", path)).body();
         return body.isBlank() ? JSON.createObjectNode() : JSON.readTree(body);
     }
 
-    private HttpResponse<String> respond(Message message) {
+    private HttpResponse<String> execute(Message message) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(root + message.path()))
                 .method(message.method(), BodyPublishers.ofString(message.body()))
                 .header("Content-Type", "application/json")

@@ -30,7 +30,7 @@ class DeadlinesTest {
     /** The read rate of a steady reader, independent of this machine's load. */
     private static final int BYTES_PER_MILLISECOND = 3_000;
 
-    private final List<RawConnection> opened = new ArrayList<>();
+    private final List<RawConnection> connections = new ArrayList<>();
     private MockRegistry registry = MockRegistry.builder()
             .requestTimeout(Duration.ofMillis(400))
             .maxConnections(200)
@@ -38,7 +38,7 @@ class DeadlinesTest {
 
     @AfterEach
     void close() throws IOException {
-        for (RawConnection connection : opened) {
+        for (RawConnection connection : connections) {
             connection.close();
         }
         registry.close();
@@ -47,46 +47,46 @@ class DeadlinesTest {
     @Test
     @Tag("F39")
     void closesConnectionIfBodyTimesOut() throws IOException {
-        RawConnection slow = open().send(HEAD + "\r\n{");
+        RawConnection connection = open().send(HEAD + "\r\n{");
 
-        assertThat(slow.rest()).startsWith("HTTP/1.1 408 ").contains("Connection: close");
+        assertThat(connection.readRemaining()).startsWith("HTTP/1.1 408 ").contains("Connection: close");
     }
 
     @Test
     @Tag("F39")
     void appliesBodyTimeoutToTrickledBody() throws IOException {
-        RawConnection slow = open().send(HEAD + "\r\n{");
+        RawConnection connection = open().send(HEAD + "\r\n{");
 
-        assertThat(closedWhileSending(slow, " ")).isTrue();
+        assertThat(closedWhileSending(connection, " ")).isTrue();
     }
 
     @Test
     @Tag("F39")
     void closesConnectionIfHeadersTimeOut() throws IOException {
-        RawConnection slow = open().send("GET /readyz HTTP/1.1\r\nX: ");
+        RawConnection connection = open().send("GET /readyz HTTP/1.1\r\nX: ");
 
-        assertThat(closedWhileSending(slow, "x")).isTrue();
+        assertThat(closedWhileSending(connection, "x")).isTrue();
     }
 
     @ParameterizedTest(name = "[{index}]")
     @Tag("F39")
     @ValueSource(strings = {"", READY})
-    void timesOutRemainderOfRejectedRequest(String before) throws IOException {
-        RawConnection slow = open().send(
-                        before + "POST /services/register HTTP/1.1\r\nHost: localhost\r\nHost: localhost\r\n"
+    void timesOutRemainderOfRejectedRequest(String precedingRequest) throws IOException {
+        RawConnection connection = open().send(
+                        precedingRequest + "POST /services/register HTTP/1.1\r\nHost: localhost\r\nHost: localhost\r\n"
                                 + "Content-Length: 100\r\n\r\n{");
 
-        assertThat(slow.rest()).doesNotContain("HTTP/1.1 201");
+        assertThat(connection.readRemaining()).doesNotContain("HTTP/1.1 201");
     }
 
     @Test
     @Tag("F39")
     void closesConnectionIfResponseIsNotRead() throws IOException {
         fillLargeService();
-        RawConnection slow = open().send(LIST);
+        RawConnection connection = open().send(LIST);
         await().atMost(Duration.ofSeconds(60)).until(() -> metric("connections") == 1);
 
-        assertThat(slow.rest().length()).isLessThan(8_000_000);
+        assertThat(connection.readRemaining().length()).isLessThan(8_000_000);
     }
 
     @Test
@@ -95,25 +95,26 @@ class DeadlinesTest {
         Duration timeout = Duration.ofSeconds(2);
         restart(MockRegistry.builder().requestTimeout(timeout));
         fillLargeService();
-        RawConnection steady = open().send(LIST);
-        long begun = System.nanoTime();
-        StringBuilder read = new StringBuilder();
+        RawConnection connection = open().send(LIST);
+        long startNanos = System.nanoTime();
+        StringBuilder response = new StringBuilder();
 
         await().pollInterval(Duration.ofMillis(50))
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> {
-                    long due = BYTES_PER_MILLISECOND * since(begun).toMillis();
-                    byte[] more = steady.in().readNBytes((int) due - read.length());
-                    return read.append(new String(more, StandardCharsets.ISO_8859_1))
+                    long targetBytes =
+                            BYTES_PER_MILLISECOND * elapsedSince(startNanos).toMillis();
+                    byte[] chunk = connection.in().readNBytes((int) targetBytes - response.length());
+                    return response.append(new String(chunk, StandardCharsets.ISO_8859_1))
                                     .lastIndexOf("l-7999")
                             >= 0;
                 });
 
-        assertThat(since(begun)).isGreaterThan(timeout);
+        assertThat(elapsedSince(startNanos)).isGreaterThan(timeout);
     }
 
-    private static Duration since(long begun) {
-        return Duration.ofNanos(System.nanoTime() - begun);
+    private static Duration elapsedSince(long startNanos) {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     @Test
@@ -126,7 +127,7 @@ class DeadlinesTest {
                 open().send(i % 2 == 0 ? HEAD + "\r\n{" : "GET /");
             }
             for (int i = 0; i < 20; i++) {
-                assertThat(open().send(READY).line()).isEqualTo("HTTP/1.1 200 OK");
+                assertThat(open().send(READY).readLine()).isEqualTo("HTTP/1.1 200 OK");
             }
             assertThat(metric("connections")).isLessThanOrEqualTo(103);
             registry.register(RegistrationRequest.of("orders", "10.0.0.1", 1).build());
@@ -144,7 +145,7 @@ class DeadlinesTest {
             streams.get(i).next();
         }
 
-        assertThat(open().rest()).isEmpty();
+        assertThat(open().readRemaining()).isEmpty();
 
         registry.register(RegistrationRequest.of("orders", "10.0.0.1", 1).build());
         for (EventStream stream : streams) {
@@ -152,7 +153,7 @@ class DeadlinesTest {
             stream.close();
         }
         await().ignoreExceptions()
-                .untilAsserted(() -> assertThat(open().send(READY).line()).isEqualTo("HTTP/1.1 200 OK"));
+                .untilAsserted(() -> assertThat(open().send(READY).readLine()).isEqualTo("HTTP/1.1 200 OK"));
     }
 
     @Test
@@ -163,7 +164,7 @@ class DeadlinesTest {
             open().send("GET /");
         }
 
-        assertThat(open().send(READY).line()).isEqualTo("HTTP/1.1 200 OK");
+        assertThat(open().send(READY).readLine()).isEqualTo("HTTP/1.1 200 OK");
         assertThat(metric("connections")).isLessThanOrEqualTo(102);
     }
 
@@ -172,10 +173,10 @@ class DeadlinesTest {
     void countsIdleConnectionAsWaiting() throws IOException {
         restart(MockRegistry.builder().maxConnections(200).maxConnectionsPerAddress(200));
         for (int i = 0; i < 190; i++) {
-            assertThat(open().send(READY).line()).isEqualTo("HTTP/1.1 200 OK");
+            assertThat(open().send(READY).readLine()).isEqualTo("HTTP/1.1 200 OK");
         }
 
-        assertThat(open().send(READY).line()).isEqualTo("HTTP/1.1 200 OK");
+        assertThat(open().send(READY).readLine()).isEqualTo("HTTP/1.1 200 OK");
         assertThat(metric("connections")).isLessThanOrEqualTo(102);
     }
 
@@ -189,12 +190,12 @@ class DeadlinesTest {
                 new ConnectionGate(10, 10, 100_000, Duration.ofSeconds(30)),
                 null,
                 exchange -> exchange.setStatusCode(204));
-        try (RawConnection silent = RawConnection.to(server.address().getPort());
-                RawConnection served = RawConnection.to(server.address().getPort())) {
-            assertThat(served.send(READY).line()).isEqualTo("HTTP/1.1 204 No Content");
+        try (RawConnection unusedConnection = RawConnection.to(server.address().getPort());
+                RawConnection usedConnection = RawConnection.to(server.address().getPort())) {
+            assertThat(usedConnection.send(READY).readLine()).isEqualTo("HTTP/1.1 204 No Content");
 
-            assertThat(silent.rest()).isEmpty();
-            assertThat(served.rest()).isNotEmpty();
+            assertThat(unusedConnection.readRemaining()).isEmpty();
+            assertThat(usedConnection.readRemaining()).isNotEmpty();
         } finally {
             server.stop();
         }
@@ -216,7 +217,7 @@ class DeadlinesTest {
 
     private RawConnection open() throws IOException {
         RawConnection connection = RawConnection.to(registry.port());
-        opened.add(connection);
+        connections.add(connection);
         return connection;
     }
 

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 /** Sends enough data to fill a 64 MB heap several times to a registry in a separate process. */
 @Timeout(240)
 class MemoryTest {
-    private static final String PORT = "port ";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String PORT_PREFIX = "port ";
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> LISTS = List.of(
             "/services/service-1/instances?status=UP",
             "/v1/health/service/service-2",
@@ -34,7 +34,7 @@ class MemoryTest {
             "/nacos/v1/ns/instance/list?serviceName=service-4",
             "/page/state");
 
-    private final List<RawConnection> opened = new ArrayList<>();
+    private final List<RawConnection> connections = new ArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
     private ChildProcess registry;
     private int port;
@@ -42,12 +42,12 @@ class MemoryTest {
     @BeforeEach
     void start() {
         registry = ChildProcess.start(RegistryProcess.class, List.of("-Xmx64m", "-XX:+ExitOnOutOfMemoryError"));
-        port = Integer.parseInt(registry.awaitLine(PORT).substring(PORT.length()));
+        port = Integer.parseInt(registry.awaitLine(PORT_PREFIX).substring(PORT_PREFIX.length()));
     }
 
     @AfterEach
-    void end() throws IOException {
-        for (RawConnection connection : opened) {
+    void close() throws IOException {
+        for (RawConnection connection : connections) {
             connection.close();
         }
         registry.close();
@@ -63,19 +63,19 @@ class MemoryTest {
                     .mapToObj(service -> "service=" + padded("s-" + stream + "-" + service))
                     .collect(Collectors.joining("&"));
             RawConnection connection = RawConnection.to(port);
-            opened.add(connection);
+            connections.add(connection);
             connection.send("GET /services/events?" + query + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
-            String line = connection.line();
+            String line = connection.readLine();
             assertThat(line).as("stream %d", i).isNotEmpty();
             statuses.add(Integer.parseInt(line.substring(9, 12)));
         }
 
         assertThat(statuses).contains(200, 429).containsOnly(200, 429);
         assertStillServes();
-        RawConnection modest = RawConnection.to(port);
-        opened.add(modest);
-        modest.send("GET /services/events?service=orders HTTP/1.1\r\nHost: localhost\r\n\r\n");
-        assertThat(modest.line()).isEqualTo("HTTP/1.1 200 OK");
+        RawConnection smallSubscriber = RawConnection.to(port);
+        connections.add(smallSubscriber);
+        smallSubscriber.send("GET /services/events?service=orders HTTP/1.1\r\nHost: localhost\r\n\r\n");
+        assertThat(smallSubscriber.readLine()).isEqualTo("HTTP/1.1 200 OK");
     }
 
     @Test
@@ -102,7 +102,7 @@ class MemoryTest {
             register("large", 0, "round-" + round);
             for (String path : List.of("/services/large/instances", "/services/events?service=large")) {
                 RawConnection connection = RawConnection.to(port);
-                opened.add(connection);
+                connections.add(connection);
                 connection.send("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
             }
         }
@@ -122,7 +122,7 @@ class MemoryTest {
         for (int round = 0; round < 40; round++) {
             register("large", 0, "round-" + round);
             RawConnection connection = RawConnection.to(port);
-            opened.add(connection);
+            connections.add(connection);
             connection.send("GET /services/large/instances HTTP/1.1\r\nHost: localhost\r\n\r\n");
             connection.skipResponse();
         }
@@ -137,8 +137,8 @@ class MemoryTest {
             register("service-" + i % 10, i);
         }
         for (int i = 0; i < 60; i++) {
-            RawConnection connection = RawConnection.reading(port, 4_096);
-            opened.add(connection);
+            RawConnection connection = RawConnection.withReceiveBuffer(port, 4_096);
+            connections.add(connection);
             connection.send("GET " + LISTS.get(i % LISTS.size()) + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
         }
 
@@ -148,17 +148,17 @@ class MemoryTest {
     @Test
     @Tag("F38")
     void unfinishedRequestsAreBounded() throws Exception {
-        String half = "x".repeat(200_000);
+        String longQuery = "x".repeat(200_000);
         for (int i = 0; i < 1_200; i++) {
             RawConnection connection = RawConnection.to(port);
-            opened.add(connection);
+            connections.add(connection);
             try {
                 connection.send(
                         i % 2 == 0
-                                ? "GET /?" + half
+                                ? "GET /?" + longQuery
                                 : "POST /services/register HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
                                         + "Content-Length: 65536\r\n\r\n{");
-            } catch (IOException closedForAnother) {
+            } catch (IOException e) {
                 // The registry is expected to close connections.
             }
         }
@@ -170,12 +170,12 @@ class MemoryTest {
     private void assertStillServes() throws Exception {
         assertThat(registry.isAlive()).as("it printed %s", registry.lines()).isTrue();
         assertThat(get("/readyz").statusCode()).isEqualTo(200);
-        HttpResponse<String> deleted = http.send(
+        HttpResponse<String> response = http.send(
                 HttpRequest.newBuilder(uri("/services/none/instances/none"))
                         .DELETE()
                         .build(),
                 BodyHandlers.ofString());
-        assertThat(deleted.statusCode()).isEqualTo(404);
+        assertThat(response.statusCode()).isEqualTo(404);
     }
 
     private HttpResponse<String> register(String service, int number) throws Exception {
@@ -191,7 +191,7 @@ class MemoryTest {
         return http.send(
                 HttpRequest.newBuilder(uri("/services/register"))
                         .header("Content-Type", "application/json")
-                        .timeout(PATIENCE)
+                        .timeout(REQUEST_TIMEOUT)
                         .POST(BodyPublishers.ofString(body))
                         .build(),
                 BodyHandlers.ofString());
@@ -199,7 +199,7 @@ class MemoryTest {
 
     private HttpResponse<String> get(String path) throws Exception {
         HttpRequest request =
-                HttpRequest.newBuilder(uri(path)).timeout(PATIENCE).build();
+                HttpRequest.newBuilder(uri(path)).timeout(REQUEST_TIMEOUT).build();
         return http.send(request, BodyHandlers.ofString());
     }
 

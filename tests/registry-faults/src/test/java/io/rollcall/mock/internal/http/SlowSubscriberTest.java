@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that a subscriber that does not read only occupies its connection, and only for a limited time. */
 class SlowSubscriberTest {
-    private static final int LARGE = 2_000;
-    private static final String WITH_A_BODY =
+    private static final int INSTANCE_COUNT = 2_000;
+    private static final String REQUEST_WITH_BODY =
             "GET /services/events?service=large HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\n";
     private static final String EVENT = "event: snapshot";
 
@@ -39,8 +39,8 @@ class SlowSubscriberTest {
             for (int change = 1; change <= 300; change++) {
                 registry.register(instance(0, "changed-" + change));
             }
-            long last = registry.services().get(0).revision();
-            long events = readUntil(socket, "id: " + last + "\n");
+            long lastRevision = registry.services().get(0).revision();
+            long events = readUntil(socket, "id: " + lastRevision + "\n");
 
             assertThat(events)
                     .as("events that were sent for 300 changes of a large service")
@@ -72,31 +72,32 @@ class SlowSubscriberTest {
                 clock.advance(Duration.ofMinutes(1));
             }
             fillService();
-            readUntil(socket, "id: " + LARGE + "\n");
+            readUntil(socket, "id: " + INSTANCE_COUNT + "\n");
             assertThat(subscribers()).isEqualTo(1);
         }
     }
 
     @Test
     void releasesSlotIfConnectionClosesBeforeStreamStarts() {
-        try (MockRegistry narrow =
+        try (MockRegistry limitedRegistry =
                 MockRegistry.builder().maxConnectionsPerAddress(1).start()) {
             // Each new connection evicts the previous connection, which is still waiting for its request body.
             IntStream.range(0, 6_000).parallel().forEach(i -> {
-                try (Socket socket = new Socket("127.0.0.1", narrow.port())) {
-                    socket.getOutputStream().write(WITH_A_BODY.getBytes(StandardCharsets.US_ASCII));
+                try (Socket socket = new Socket("127.0.0.1", limitedRegistry.port())) {
+                    socket.getOutputStream().write(REQUEST_WITH_BODY.getBytes(StandardCharsets.US_ASCII));
                     socket.getInputStream().read();
-                } catch (IOException closed) {
-                    assertThat(closed).isInstanceOf(SocketException.class);
+                } catch (IOException e) {
+                    assertThat(e).isInstanceOf(SocketException.class);
                 }
             });
             await().ignoreExceptions()
-                    .untilAsserted(() -> assertThat(subscribers(narrow)).isZero());
+                    .untilAsserted(
+                            () -> assertThat(subscribers(limitedRegistry)).isZero());
         }
     }
 
     private void fillService() {
-        for (int i = 0; i < LARGE; i++) {
+        for (int i = 0; i < INSTANCE_COUNT; i++) {
             registry.register(instance(i, "first"));
         }
     }
@@ -134,17 +135,19 @@ class SlowSubscriberTest {
     private static long readUntil(Socket socket, String text) throws IOException {
         InputStream in = socket.getInputStream();
         byte[] buffer = new byte[1 << 16];
-        StringBuilder unread = new StringBuilder();
+        StringBuilder pendingText = new StringBuilder();
         long events = 0;
-        while (unread.indexOf(text) < 0) {
+        while (pendingText.indexOf(text) < 0) {
             int read = in.read(buffer);
             assertThat(read).isPositive();
-            unread.append(new String(buffer, 0, read, StandardCharsets.ISO_8859_1));
-            for (int at = unread.indexOf(EVENT); at >= 0 && unread.indexOf(text) < 0; at = unread.indexOf(EVENT)) {
+            pendingText.append(new String(buffer, 0, read, StandardCharsets.ISO_8859_1));
+            for (int index = pendingText.indexOf(EVENT);
+                    index >= 0 && pendingText.indexOf(text) < 0;
+                    index = pendingText.indexOf(EVENT)) {
                 events++;
-                unread.delete(0, at + EVENT.length());
+                pendingText.delete(0, index + EVENT.length());
             }
-            unread.delete(0, Math.max(0, unread.length() - read - 64));
+            pendingText.delete(0, Math.max(0, pendingText.length() - read - 64));
         }
         return events;
     }

@@ -16,7 +16,7 @@ import java.util.List;
 /** A running application that is configured only by {@code rollcall.registry}. */
 abstract class App implements AutoCloseable {
     /** Startup and shutdown take seconds, and longer on a busy machine. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(2);
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -41,22 +41,22 @@ abstract class App implements AutoCloseable {
     public abstract void close();
 
     void awaitRegistered() {
-        await().atMost(PATIENCE)
+        await().atMost(STARTUP_TIMEOUT)
                 .failFast(() -> assertThat(isRunning()).as(this::output).isTrue())
                 .until(() -> registry.instances(service).size() == 1);
     }
 
     void awaitDeregistered() {
-        await().atMost(PATIENCE).until(() -> registry.instances(service).isEmpty());
+        await().atMost(STARTUP_TIMEOUT).until(() -> registry.instances(service).isEmpty());
     }
 
     String get(String path) throws IOException, InterruptedException {
         return get(registry.instances(service).get(0), path);
     }
 
-    String get(RegisteredInstance own, String path) throws IOException, InterruptedException {
+    String get(RegisteredInstance instance, String path) throws IOException, InterruptedException {
         HttpResponse<String> response = HTTP.send(
-                HttpRequest.newBuilder(URI.create("http://" + own.ip() + ":" + own.port() + path))
+                HttpRequest.newBuilder(URI.create("http://" + instance.ip() + ":" + instance.port() + path))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
         assertThat(response.statusCode())

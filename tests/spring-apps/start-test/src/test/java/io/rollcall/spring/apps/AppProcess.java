@@ -21,13 +21,13 @@ final class AppProcess extends App {
 
     /** Starts the application of {@code module} as {@code service}, on a free port. */
     static AppProcess start(String module, String service, MockRegistry registry, String... options) {
-        List<String> all = new ArrayList<>(List.of("-Drollcall.registry=" + registry.uri()));
-        all.addAll(List.of(options));
-        return startWithout(module, service, registry, all);
+        List<String> jvmOptions = new ArrayList<>(List.of("-Drollcall.registry=" + registry.uri()));
+        jvmOptions.addAll(List.of(options));
+        return startWithoutDefaults(module, service, registry, jvmOptions);
     }
 
     /** Starts the application with no Rollcall settings except those in {@code options}. */
-    static AppProcess startWithout(String module, String service, MockRegistry registry, List<String> options) {
+    static AppProcess startWithoutDefaults(String module, String service, MockRegistry registry, List<String> options) {
         return new AppProcess(
                 registry,
                 service,

@@ -23,38 +23,38 @@ class DocumentedAppsTest {
     @ParameterizedTest
     @ValueSource(strings = {"boot-4.0", "boot-4.1"})
     void dependencyMatchesDocumentation(String module) throws IOException {
-        List<String> documented = Poms.dependencies(block("xml", "rollcall-spring-boot-starter"));
+        List<String> dependencies = Poms.dependencies(findCodeBlock("xml", "rollcall-spring-boot-starter"));
 
-        assertThat(documented).hasSize(1).isSubsetOf(Poms.dependencies(Poms.read(module)));
+        assertThat(dependencies).hasSize(1).isSubsetOf(Poms.dependencies(Poms.read(module)));
     }
 
     @Test
     void callerMatchesDocumentation() throws IOException {
         String source = Files.readString(Path.of("..", "src/main/java/com/example/orders/Users.java"));
 
-        assertThat(withoutBlanks(source)).contains(withoutBlanks(block("java", "class Users")));
+        assertThat(stripWhitespace(source)).contains(stripWhitespace(findCodeBlock("java", "class Users")));
     }
 
     @Test
     void supportedVersionsMatchTestedApplications() throws IOException {
-        assertThat(row("Spring Boot")).contains(versionsOf("spring-boot-starter-parent"));
-        assertThat(row("Spring Cloud")).contains(versionsOf("spring-cloud-dependencies"));
+        assertThat(findRow("Spring Boot")).contains(versionsOf("spring-boot-starter-parent"));
+        assertThat(findRow("Spring Cloud")).contains(versionsOf("spring-cloud-dependencies"));
     }
 
-    /** Returns the page's code block that contains {@code what}. */
-    private static String block(String language, String what) throws IOException {
+    /** Returns the page's code block that contains {@code marker}. */
+    private static String findCodeBlock(String language, String marker) throws IOException {
         return Pattern.compile("(?ms)^```" + language + "\n(.*?)^```")
                 .matcher(Files.readString(DOCS.resolve("integrations/spring.md")))
                 .results()
                 .map(block -> block.group(1))
-                .filter(block -> block.contains(what))
+                .filter(block -> block.contains(marker))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static String row(String of) throws IOException {
+    private static String findRow(String title) throws IOException {
         return Files.readAllLines(DOCS.resolve("reference/versioning.md")).stream()
-                .filter(line -> line.startsWith("| " + of + " |"))
+                .filter(line -> line.startsWith("| " + title + " |"))
                 .findFirst()
                 .orElseThrow();
     }
@@ -68,14 +68,14 @@ class DocumentedAppsTest {
                     .toList()) {
                 version.matcher(Files.readString(pom))
                         .results()
-                        .map((MatchResult found) -> found.group(1))
+                        .map((MatchResult match) -> match.group(1))
                         .forEach(versions::add);
             }
         }
         return versions;
     }
 
-    private static String withoutBlanks(String code) {
+    private static String stripWhitespace(String code) {
         return code.replaceAll("\\s+", "");
     }
 }

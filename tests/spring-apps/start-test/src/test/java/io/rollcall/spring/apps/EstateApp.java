@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  */
 final class EstateApp extends App {
     private static final Path LOG = Path.of("target", "estate.log");
-    private static final ClassLoader CLASSES = classes();
-    private static final AtomicInteger STARTED = new AtomicInteger();
+    private static final ClassLoader CLASS_LOADER = createClassLoader();
+    private static final AtomicInteger APP_COUNTER = new AtomicInteger();
 
     /** The name of the startup thread, which prefixes this application's log lines. */
     private final String name;
@@ -32,7 +32,7 @@ final class EstateApp extends App {
 
     private EstateApp(MockRegistry registry, String service) {
         super(registry, service);
-        this.name = service + "-" + STARTED.incrementAndGet();
+        this.name = service + "-" + APP_COUNTER.incrementAndGet();
     }
 
     /**
@@ -40,20 +40,20 @@ final class EstateApp extends App {
      * key, the last option wins.
      */
     static EstateApp start(String service, MockRegistry registry, String... options) {
-        Map<String, String> all = new LinkedHashMap<>();
+        Map<String, String> optionsByName = new LinkedHashMap<>();
         Stream.concat(
                         Stream.of(
                                 "--rollcall.registry=" + registry.uri(),
                                 "--spring.application.name=" + service,
                                 "--server.port=0"),
                         Stream.of(options))
-                .forEach(option -> all.put(option.substring(0, option.indexOf('=')), option));
+                .forEach(option -> optionsByName.put(option.substring(0, option.indexOf('=')), option));
         EstateApp app = new EstateApp(registry, service);
-        app.inBackground(() -> app.run(all.values().toArray(String[]::new)));
+        app.runInBackground(() -> app.run(optionsByName.values().toArray(String[]::new)));
         return app;
     }
 
-    private static ClassLoader classes() {
+    private static ClassLoader createClassLoader() {
         LogManager.getLogManager().reset(); // Silences Tomcat's logging.
         System.setProperty("org.springframework.boot.logging.LoggingSystem", "none"); // One app's exit would stop it.
         System.setProperty("logback.configurationFile", "src/test/resources/estate-logback.xml");
@@ -66,19 +66,20 @@ final class EstateApp extends App {
         }
     }
 
-    private void inBackground(Runnable task) {
+    private void runInBackground(Runnable task) {
         Thread thread = new Thread(task, name);
-        thread.setContextClassLoader(CLASSES);
+        thread.setContextClassLoader(CLASS_LOADER);
         thread.setDaemon(true);
         thread.start();
     }
 
     private void run(String[] options) {
         try {
-            Object started = CLASSES.loadClass("org.springframework.boot.SpringApplication")
+            Object startedContext = CLASS_LOADER
+                    .loadClass("org.springframework.boot.SpringApplication")
                     .getMethod("run", Class.class, String[].class)
-                    .invoke(null, CLASSES.loadClass("com.example.orders.OrderApplication"), options);
-            context.complete((AutoCloseable) started);
+                    .invoke(null, CLASS_LOADER.loadClass("com.example.orders.OrderApplication"), options);
+            context.complete((AutoCloseable) startedContext);
         } catch (ReflectiveOperationException e) {
             context.completeExceptionally(e);
         }
@@ -102,7 +103,7 @@ final class EstateApp extends App {
 
     @Override
     void terminate() {
-        inBackground(this::close);
+        runInBackground(this::close);
     }
 
     @Override

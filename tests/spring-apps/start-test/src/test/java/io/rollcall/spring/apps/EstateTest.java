@@ -22,10 +22,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests applications that also use the client of another registry, or a config server. */
 @Execution(ExecutionMode.CONCURRENT)
 class EstateTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(2);
 
     @Test
-    void aConfigServerIsFoundInTheRegistry(@TempDir Path folder) throws Exception {
+    void findsConfigServerInRegistry(@TempDir Path folder) throws Exception {
         Files.writeString(folder.resolve("application.properties"), "greeting=from the config server");
         try (MockRegistry registry = MockRegistry.start();
                 App server = EstateApp.start(
@@ -56,19 +56,19 @@ class EstateTest {
     @ParameterizedTest
     @CsvSource({"eureka, MOVED", "consul, moved"})
     void springBootAdminShowsItsHealth(String starter, String name) throws Exception {
-        try (Neighbour old = Neighbour.start(starter);
+        try (OldRegistry oldRegistry = OldRegistry.start(starter);
                 MockRegistry registry = MockRegistry.start();
                 App app = EstateApp.start(
                         "moved",
                         registry,
-                        "--rollcall.also-register-in=" + old.url(),
+                        "--rollcall.also-register-in=" + oldRegistry.url(),
                         "--management.server.port=0",
                         "--management.endpoints.web.base-path=/manage");
-                App admin = AppProcess.start("boot-4.1-estate", "admin", registry, admin(old))) {
+                App admin = AppProcess.start("boot-4.1-estate", "admin", registry, adminOptions(oldRegistry))) {
             app.awaitRegistered();
             admin.awaitRegistered();
 
-            await().atMost(PATIENCE)
+            await().atMost(STARTUP_TIMEOUT)
                     .untilAsserted(() -> assertThat(admin.get("/applications/" + name))
                             .contains("/manage/health")
                             .contains("\"status\":\"UP\""));
@@ -79,8 +79,8 @@ class EstateTest {
      * Returns options for running Admin as a separate process. In one JVM, its client shares threads with all
      * applications, and those threads stop when any application stops.
      */
-    private static String[] admin(Neighbour old) {
-        List<String> options = new ArrayList<>(old.options(true));
+    private static String[] adminOptions(OldRegistry oldRegistry) {
+        List<String> options = new ArrayList<>(oldRegistry.options(true));
         options.add("--spring.main.sources=de.codecentric.boot.admin.server.config.AdminServerMarkerConfiguration");
         options.add("--rollcall.discovery.enabled=false");
         options.add("--eureka.client.registry-fetch-interval-seconds=1");
@@ -90,7 +90,7 @@ class EstateTest {
     /** During a migration, an application uses two registries and must survive an outage of either. */
     @Tag("slow")
     @Test
-    void anOutageOfEitherRegistryLosesNoCall() throws Exception {
+    void losesNoCallIfEitherRegistryIsDown() throws Exception {
         try (MockRegistry eureka = MockRegistry.start();
                 MockRegistry registry =
                         MockRegistry.builder().ttl(Duration.ofHours(1)).start();
@@ -102,17 +102,20 @@ class EstateTest {
                         "--eureka.client.service-url.defaultZone=" + eureka.uri() + "/eureka",
                         "--eureka.client.registry-fetch-interval-seconds=1")) {
             app.awaitRegistered();
-            RegisteredInstance own = registry.instances("between").get(0);
-            await().atMost(PATIENCE).until(() -> eureka.instances("between").size() == 1);
-            for (MockRegistry stopped : List.of(eureka, registry)) {
-                stopped.stop();
-                await().during(PATIENCE).atMost(PATIENCE.multipliedBy(2)).untilAsserted(() -> {
-                    assertThat(app.get(own, "/cloud-orders/7")).isEqualTo("an order of user 7");
-                    assertThat(app.get(own, "/instances/user-service"))
-                            .contains(users.uri().toString());
-                    assertThat(app.get(own, "/actuator/health")).contains("\"status\":\"UP\"");
-                });
-                stopped.restart();
+            RegisteredInstance instance = registry.instances("between").get(0);
+            await().atMost(STARTUP_TIMEOUT)
+                    .until(() -> eureka.instances("between").size() == 1);
+            for (MockRegistry stoppedRegistry : List.of(eureka, registry)) {
+                stoppedRegistry.stop();
+                await().during(STARTUP_TIMEOUT)
+                        .atMost(STARTUP_TIMEOUT.multipliedBy(2))
+                        .untilAsserted(() -> {
+                            assertThat(app.get(instance, "/cloud-orders/7")).isEqualTo("an order of user 7");
+                            assertThat(app.get(instance, "/instances/user-service"))
+                                    .contains(users.uri().toString());
+                            assertThat(app.get(instance, "/actuator/health")).contains("\"status\":\"UP\"");
+                        });
+                stoppedRegistry.restart();
             }
         }
     }
@@ -128,13 +131,13 @@ class EstateTest {
         "zookeeper, true, 2",
         "zookeeper, false, 1"
     })
-    void startsBesideAnotherStarter(String starter, boolean registers, int instances) throws Exception {
+    void startsAlongsideAnotherStarter(String starter, boolean registers, int instances) throws Exception {
         String service = "moving-from-" + starter;
-        try (Neighbour old = Neighbour.start(starter);
+        try (OldRegistry oldRegistry = OldRegistry.start(starter);
                 MockRegistry registry = MockRegistry.start();
-                App app = EstateApp.start(service, registry, beside(old, registers))) {
+                App app = EstateApp.start(service, registry, migrationOptions(oldRegistry, registers))) {
             app.awaitRegistered();
-            await().atMost(PATIENCE).until(() -> old.instances(service) == instances);
+            await().atMost(STARTUP_TIMEOUT).until(() -> oldRegistry.instances(service) == instances);
             assertThat(app.lines())
                     .filteredOn(line -> line.contains("callers count it as two instances"))
                     .hasSize(instances - 1);
@@ -144,7 +147,7 @@ class EstateTest {
 
             app.terminate();
             app.awaitDeregistered();
-            await().atMost(PATIENCE).until(() -> old.instances(service) == 0);
+            await().atMost(STARTUP_TIMEOUT).until(() -> oldRegistry.instances(service) == 0);
         }
     }
 
@@ -153,12 +156,12 @@ class EstateTest {
     @ParameterizedTest(name = "which registers: {0}")
     @ValueSource(booleans = {true, false})
     void startsAlongsideNacosStarter(boolean registers) throws Exception {
-        startsBesideAnotherStarter("nacos", registers, 1);
+        startsAlongsideAnotherStarter("nacos", registers, 1);
     }
 
-    private static String[] beside(Neighbour old, boolean registers) {
-        List<String> options = new ArrayList<>(old.options(registers));
-        options.add("--rollcall.also-register-in=" + old.url());
+    private static String[] migrationOptions(OldRegistry oldRegistry, boolean registers) {
+        List<String> options = new ArrayList<>(oldRegistry.options(registers));
+        options.add("--rollcall.also-register-in=" + oldRegistry.url());
         options.add("--management.endpoints.web.exposure.include=serviceregistry");
         return options.toArray(String[]::new);
     }

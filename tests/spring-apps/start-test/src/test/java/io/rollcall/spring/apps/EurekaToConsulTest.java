@@ -1,5 +1,6 @@
 package io.rollcall.spring.apps;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -30,79 +31,78 @@ import org.junit.jupiter.api.Test;
 /** Runs the steps of docs/guides/migrating.md with real servers, while all applications call each other. */
 @Tag("slow")
 class EurekaToConsulTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final int SIZE = 3;
+    private static final int FLEET_SIZE = 3;
 
     private final EurekaProcess eurekaServer = EurekaProcess.start();
     private final ConsulAgent consulAgent = ConsulAgent.inMemory();
-    private final TcpProxy wayToEureka = TcpProxy.to(eurekaServer.uri());
-    private final String eureka =
-            URI.create("eureka://127.0.0.1:" + wayToEureka.address().getPort()) + "?poll=1s&ttl=10s";
-    private final String consul = consulAgent.uri("").toString();
+    private final TcpProxy eurekaProxy = TcpProxy.to(eurekaServer.uri());
+    private final String eurekaUrl =
+            URI.create("eureka://127.0.0.1:" + eurekaProxy.address().getPort()) + "?poll=1s&ttl=10s";
+    private final String consulUrl = consulAgent.uri("").toString();
 
     private final List<Application> fleet = new ArrayList<>();
-    private final AtomicInteger started = new AtomicInteger();
+    private final AtomicInteger appCounter = new AtomicInteger();
     private final AtomicInteger calls = new AtomicInteger();
     private final List<String> failures = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void stop() {
         fleet.forEach(Application::close);
-        wayToEureka.close();
+        eurekaProxy.close();
         consulAgent.close();
         eurekaServer.close();
     }
 
     @Test
     void migratesFromEurekaToConsulWithoutFailedCalls() {
-        for (int i = 0; i < SIZE; i++) {
-            fleet.add(new Application(Rollcall.builder().registry(eureka)));
+        for (int i = 0; i < FLEET_SIZE; i++) {
+            fleet.add(new Application(Rollcall.builder().registry(eurekaUrl)));
         }
 
-        deployAll(
-                () -> Rollcall.builder().registry(eureka).alsoRegisterIn(consul).alsoDiscoverFrom(consul));
-        assertThat(consulAgent.get("/v1/health/service/orders?passing")).hasSize(SIZE);
+        deployAll(() ->
+                Rollcall.builder().registry(eurekaUrl).alsoRegisterIn(consulUrl).alsoDiscoverFrom(consulUrl));
+        assertThat(consulAgent.get("/v1/health/service/orders?passing")).hasSize(FLEET_SIZE);
 
-        deployAll(() -> Rollcall.builder().registry(consul).alsoRegisterIn(eureka));
+        deployAll(() -> Rollcall.builder().registry(consulUrl).alsoRegisterIn(eurekaUrl));
         assertThat(fleet)
-                .noneSatisfy(one -> assertThat(one.rollcall.discoveryRegistries())
+                .noneSatisfy(app -> assertThat(app.rollcall.discoveryRegistries())
                         .asString()
                         .contains("eureka"));
 
-        deployAll(() -> Rollcall.builder().registry(consul));
-        wayToEureka.refuse();
+        deployAll(() -> Rollcall.builder().registry(consulUrl));
+        eurekaProxy.refuse();
         awaitCalls(100);
 
-        assertThat(fleet).allSatisfy(one -> assertThat(one.known()).isEqualTo(SIZE));
+        assertThat(fleet).allSatisfy(app -> assertThat(app.countInstances()).isEqualTo(FLEET_SIZE));
         System.out.printf("from Eureka to Consul: %d calls, %d failed%n", calls.get(), failures.size());
         assertThat(failures).as("of %d calls", calls.get()).isEmpty();
     }
 
     /** Performs a rolling deployment: each new instance is up before the old instance stops. */
-    private void deployAll(Supplier<RollcallBuilder> configured) {
-        for (int i = 0; i < SIZE; i++) {
-            Application next = new Application(configured.get());
-            fleet.set(i, next).close();
+    private void deployAll(Supplier<RollcallBuilder> builder) {
+        for (int i = 0; i < FLEET_SIZE; i++) {
+            Application replacement = new Application(builder.get());
+            fleet.set(i, replacement).close();
         }
         awaitCalls(50);
     }
 
-    private void awaitCalls(int more) {
-        int before = calls.get();
-        await().atMost(PATIENCE).until(() -> calls.get() > before + more);
+    private void awaitCalls(int count) {
+        int initialCalls = calls.get();
+        await().atMost(AWAIT_TIMEOUT).until(() -> calls.get() > initialCalls + count);
     }
 
     /** An instance of the orders service that calls its own service 50 times per second. */
     private final class Application implements AutoCloseable {
-        private final HttpInstance server = HttpInstance.start("orders", "o-" + started.incrementAndGet());
+        private final HttpInstance server = HttpInstance.start("orders", "o-" + appCounter.incrementAndGet());
         private final ScheduledExecutorService caller = Executors.newSingleThreadScheduledExecutor();
         private final Rollcall rollcall;
 
-        Application(RollcallBuilder configured) {
+        Application(RollcallBuilder builder) {
             // The drain delay is longer than Eureka's callers need to see the change.
-            rollcall = configured.drainDelay(Duration.ofSeconds(3)).build();
-            rollcall.register(server.instance().build()).awaitUp(PATIENCE);
-            rollcall.service("orders").awaitInstances(1, PATIENCE);
+            rollcall = builder.drainDelay(Duration.ofSeconds(3)).build();
+            rollcall.register(server.instance().build()).awaitUp(AWAIT_TIMEOUT);
+            rollcall.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
             caller.scheduleAtFixedRate(this::call, 0, 20, TimeUnit.MILLISECONDS);
         }
 
@@ -118,7 +118,7 @@ class EurekaToConsulTest {
             }
         }
 
-        int known() {
+        int countInstances() {
             return rollcall.service("orders").instances().size();
         }
 
@@ -127,7 +127,7 @@ class EurekaToConsulTest {
         public void close() {
             rollcall.registrations().forEach(Registration::close);
             caller.shutdown();
-            await().atMost(PATIENCE).until(caller::isTerminated);
+            await().atMost(AWAIT_TIMEOUT).until(caller::isTerminated);
             rollcall.close();
             server.close();
         }

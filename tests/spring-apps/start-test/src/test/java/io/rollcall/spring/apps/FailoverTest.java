@@ -36,7 +36,7 @@ class FailoverTest {
     private static final String SERVICE = "user-service";
     private static final List<String> CLIENTS =
             List.of("/rollcall-client", "/rest-client", "/rest-template", "/web-client");
-    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final Duration WARM_UP_TIMEOUT = Duration.ofMinutes(2);
     private static final int ROUNDS_AFTER_KILL = 25;
 
     /** The killed instance stays registered. */
@@ -45,7 +45,7 @@ class FailoverTest {
 
     private final ExecutorService callers = Executors.newCachedThreadPool();
     private final List<HttpServer> servers = new ArrayList<>();
-    private final Set<String> called = ConcurrentHashMap.newKeySet();
+    private final Set<String> calledInstances = ConcurrentHashMap.newKeySet();
 
     @AfterEach
     void stop() {
@@ -57,21 +57,21 @@ class FailoverTest {
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"boot-3.5-failover", "boot-4.2-failover"})
     void losesNoGetWhileOneInstanceReturns503OneHangsAndOneIsKilled(String module) throws Exception {
-        serve("healthy", FailoverTest::respondIfAuthorized);
-        try (ChildProcess killed =
+        startInstance("healthy", FailoverTest::respondIfAuthorized);
+        try (ChildProcess victim =
                         ChildProcess.start(ChildInstance.class, registry.uri().toString(), SERVICE, "killed");
                 AppProcess app = AppProcess.start(module, module, registry)) {
-            killed.awaitReady();
+            victim.awaitReady();
             app.awaitRegistered();
             warmUp(app);
 
-            serve("unavailable", exchange -> respond(exchange, 503, "unavailable"));
-            serve("hanging", exchange -> {});
-            await().atMost(SOON).pollInSameThread().until(() -> {
+            startInstance("unavailable", exchange -> respond(exchange, 503, "unavailable"));
+            startInstance("hanging", exchange -> {});
+            await().atMost(WARM_UP_TIMEOUT).pollInSameThread().until(() -> {
                 callWithEachClient(app);
-                return called.containsAll(List.of("unavailable", "hanging"));
+                return calledInstances.containsAll(List.of("unavailable", "hanging"));
             });
-            killed.kill();
+            victim.kill();
             for (int round = 0; round < ROUNDS_AFTER_KILL; round++) {
                 callWithEachClient(app);
             }
@@ -89,9 +89,9 @@ class FailoverTest {
 
     /** On a busy machine, the first calls of a new JVM can take longer than the attempt timeout. */
     private void warmUp(App app) {
-        await().atMost(SOON).pollInSameThread().ignoreExceptions().until(() -> {
+        await().atMost(WARM_UP_TIMEOUT).pollInSameThread().ignoreExceptions().until(() -> {
             callWithEachClient(app);
-            return called.containsAll(List.of("healthy", "killed"));
+            return calledInstances.containsAll(List.of("healthy", "killed"));
         });
     }
 
@@ -101,15 +101,15 @@ class FailoverTest {
                 .<Callable<String>>map(client -> () -> app.get(client))
                 .toList();
         for (Future<String> instance : callers.invokeAll(calls)) {
-            called.add(instance.get());
+            calledInstances.add(instance.get());
         }
     }
 
-    private void serve(String name, HttpHandler handler) throws IOException {
+    private void startInstance(String name, HttpHandler handler) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         servers.add(server);
         server.createContext("/", exchange -> {
-            called.add(name);
+            calledInstances.add(name);
             handler.handle(exchange);
         });
         server.start();

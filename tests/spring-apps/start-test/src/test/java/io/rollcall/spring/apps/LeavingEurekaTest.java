@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each migration stage of docs/guides/migrating.md as an instance of one service that calls itself. */
 class LeavingEurekaTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(2);
 
     private static final String SERVICE = "user-service";
     /** Enough calls to reach each of three instances. */
@@ -31,21 +31,24 @@ class LeavingEurekaTest {
     @Test
     void migrationStagesCallEachOtherAndRollcallSurvivesInstanceLoss() throws Exception {
         try (eureka;
-                App before = start("before", "--rollcall.enabled=false");
-                App calls = start("calls", "--rollcall.registration.enabled=false");
-                App moved = start("moved", "--eureka.client.enabled=false")) {
-            await().atMost(PATIENCE).until(() -> eureka.instances(SERVICE).size() == 3);
-            await().atMost(PATIENCE).untilAsserted(() -> {
-                assertThat(answers(before, "before")).containsExactly("before", "calls", "moved");
-                assertThat(answers(calls, "calls")).containsExactly("before", "calls", "moved");
-                assertThat(answers(moved, "moved")).containsExactly("before", "calls", "moved");
+                App eurekaApp = start("before", "--rollcall.enabled=false");
+                App mixedApp = start("calls", "--rollcall.registration.enabled=false");
+                App migratedApp = start("moved", "--eureka.client.enabled=false")) {
+            await().atMost(STARTUP_TIMEOUT)
+                    .until(() -> eureka.instances(SERVICE).size() == 3);
+            await().atMost(STARTUP_TIMEOUT).untilAsserted(() -> {
+                assertThat(collectResponderIds(eurekaApp, "before")).containsExactly("before", "calls", "moved");
+                assertThat(collectResponderIds(mixedApp, "calls")).containsExactly("before", "calls", "moved");
+                assertThat(collectResponderIds(migratedApp, "moved")).containsExactly("before", "calls", "moved");
             });
 
-            before.terminate();
+            eurekaApp.terminate();
 
             // Any failed call fails the test.
-            await().atMost(PATIENCE).until(() -> !answers(calls, "calls").contains("before"));
-            await().atMost(PATIENCE).until(() -> !answers(moved, "moved").contains("before"));
+            await().atMost(STARTUP_TIMEOUT)
+                    .until(() -> !collectResponderIds(mixedApp, "calls").contains("before"));
+            await().atMost(STARTUP_TIMEOUT)
+                    .until(() -> !collectResponderIds(migratedApp, "moved").contains("before"));
         }
     }
 
@@ -54,7 +57,7 @@ class LeavingEurekaTest {
     void needsNoRollcallSettingsWithBothDependencies() throws Exception {
         try (eureka;
                 UserService users = UserService.start(eureka);
-                App app = AppProcess.startWithout(
+                App app = AppProcess.startWithoutDefaults(
                         "boot-4.2-eureka",
                         "both",
                         eureka,
@@ -91,15 +94,15 @@ class LeavingEurekaTest {
     }
 
     /** Returns the ids of the instances that respond when {@code app} calls its own service. */
-    private Set<String> answers(App app, String id) throws IOException, InterruptedException {
-        RegisteredInstance own = eureka.instances(SERVICE).stream()
+    private Set<String> collectResponderIds(App app, String id) throws IOException, InterruptedException {
+        RegisteredInstance caller = eureka.instances(SERVICE).stream()
                 .filter(instance -> instance.id().equals(id))
                 .findFirst()
                 .orElseThrow();
-        Set<String> answers = new TreeSet<>();
+        Set<String> responderIds = new TreeSet<>();
         for (int i = 0; i < CALLS; i++) {
-            answers.add(app.get(own, "/cloud-orders/7").substring("an order of ".length()));
+            responderIds.add(app.get(caller, "/cloud-orders/7").substring("an order of ".length()));
         }
-        return answers;
+        return responderIds;
     }
 }

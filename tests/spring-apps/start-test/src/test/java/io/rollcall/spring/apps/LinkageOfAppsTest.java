@@ -40,18 +40,18 @@ class LinkageOfAppsTest {
         try (URLClassLoader classPath =
                 new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             Linkage linkage = new Linkage(classPath);
-            List<Path> own = jars.stream()
+            List<Path> rollcallJars = jars.stream()
                     .filter(jar -> jar.getFileName().toString().startsWith("rollcall-"))
                     .toList();
 
-            assertThat(own)
+            assertThat(rollcallJars)
                     .hasSizeGreaterThan(3)
                     .allSatisfy(jar -> assertThat(linkage.missingIn(jar))
                             .as(jar.getFileName().toString())
                             // Spring Boot 4.1 added the filter. ConfiguredClient checks whether it is present.
-                            .filteredOn(missing -> !missing.contains("InetAddressFilter"))
+                            .filteredOn(reference -> !reference.contains("InetAddressFilter"))
                             // This method was added in Resilience4j 2.3. MonotonicClock also works without it.
-                            .allMatch(missing -> missing.contains("CircuitBreakerConfig$Builder.clock")));
+                            .allMatch(reference -> reference.contains("CircuitBreakerConfig$Builder.clock")));
             if (classPath.getResource("org/springframework/http/client/ClientHttpRequest.class") != null) {
                 // AttemptInterrupter finds these package-private classes by name in a stack trace.
                 assertThat(List.of("JdkClientHttpRequest", "ReactorClientHttpRequest"))
@@ -63,9 +63,9 @@ class LinkageOfAppsTest {
 
     private static List<Path> unpack(Path app, Path folder) throws IOException {
         List<Path> jars = new ArrayList<>();
-        try (FileSystem inside = FileSystems.newFileSystem(app)) {
-            for (String line : Files.readAllLines(inside.getPath("BOOT-INF", "classpath.idx"))) {
-                Path jar = inside.getPath(line.substring(line.indexOf('"') + 1, line.lastIndexOf('"')));
+        try (FileSystem archive = FileSystems.newFileSystem(app)) {
+            for (String line : Files.readAllLines(archive.getPath("BOOT-INF", "classpath.idx"))) {
+                Path jar = archive.getPath(line.substring(line.indexOf('"') + 1, line.lastIndexOf('"')));
                 jars.add(Files.copy(jar, folder.resolve(jar.getFileName().toString())));
             }
         }

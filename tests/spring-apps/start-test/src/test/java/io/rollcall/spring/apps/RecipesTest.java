@@ -39,12 +39,12 @@ class RecipesTest {
     private static final String CLOUD = "org.springframework.cloud";
     private static final String VERSION = "0.1.0-SNAPSHOT";
     /** The parent pom manages versions either directly or through a BOM. */
-    private static final String MANAGED =
-            managed(Stream.of("config", "loadbalancer", "netflix-eureka-client", "consul-discovery")
+    private static final String MANAGED_VERSIONS =
+            dependencyManagement(Stream.of("config", "loadbalancer", "netflix-eureka-client", "consul-discovery")
                     .map(starter -> dependency(CLOUD, "spring-cloud-starter-" + starter, "5.1.0"))
                     .collect(Collectors.joining()));
 
-    private static final String BOM = managed(dependency(CLOUD, "spring-cloud-dependencies", "2026.0.0")
+    private static final String BOM = dependencyManagement(dependency(CLOUD, "spring-cloud-dependencies", "2026.0.0")
             .replace("</version>", "</version><type>pom</type><scope>import</scope>"));
     private static final Path STARTERS = Path.of("..", "..", "..", "sdk-spring-starter");
 
@@ -57,15 +57,18 @@ class RecipesTest {
     })
     void replacesDependenciesOfApplicationsWithOldClient(
             String name, String client, String backend, String starter, String module) throws IOException {
-        String old = "spring-cloud-starter-" + client;
-        String others = dependency(CLOUD, "spring-cloud-starter-config", "");
-        String versions = backend.equals("eureka") ? MANAGED : BOM;
+        String oldStarter = "spring-cloud-starter-" + client;
+        String otherDependencies = dependency(CLOUD, "spring-cloud-starter-config", "");
+        String versions = backend.equals("eureka") ? MANAGED_VERSIONS : BOM;
         String parent = pom("parent", "<packaging>pom</packaging>" + versions);
 
-        List<Result> changes = changes(
+        List<Result> changes = runRecipe(
                 recipe(module, name),
                 "class App { org.springframework.boot.SpringApplication app; }",
-                Stream.of(parent, module("moving", dependency(CLOUD, old, "") + others), module("other", others)));
+                Stream.of(
+                        parent,
+                        module("moving", dependency(CLOUD, oldStarter, "") + otherDependencies),
+                        module("other", otherDependencies)));
 
         assertThat(changes).hasSize(1);
         assertThat(Poms.dependencies(
@@ -74,7 +77,7 @@ class RecipesTest {
                         dependency("io.rollcall", starter, VERSION),
                         dependency("io.rollcall", "rollcall-backend-" + backend, VERSION),
                         dependency(CLOUD, "spring-cloud-starter-loadbalancer", ""),
-                        others);
+                        otherDependencies);
     }
 
     @ParameterizedTest
@@ -82,9 +85,9 @@ class RecipesTest {
             strings = {"class Shared { org.springframework.boot.SpringApplicationBuilder app; }", "class Plain {}"})
     void addsDependenciesToModulesThatDoNotStartAnApplication(String source) throws IOException {
         String parent = pom("parent", "<packaging>pom</packaging>" + BOM);
-        String shared = module("shared", dependency(CLOUD, "spring-cloud-starter-netflix-eureka-client", ""));
+        String sharedModule = module("shared", dependency(CLOUD, "spring-cloud-starter-netflix-eureka-client", ""));
 
-        List<Result> changes = changes(recipe(".", "FromEureka"), source, Stream.of(parent, shared));
+        List<Result> changes = runRecipe(recipe(".", "FromEureka"), source, Stream.of(parent, sharedModule));
 
         assertThat(changes).hasSize(1);
         assertThat(Poms.dependencies(
@@ -104,25 +107,25 @@ class RecipesTest {
     }
 
     /** Runs the recipe on these poms, each with the given Java source, and returns the changes. */
-    private static List<Result> changes(Recipe recipe, String java, Stream<String> poms) {
+    private static List<Result> runRecipe(Recipe recipe, String java, Stream<String> poms) {
         ExecutionContext context = context();
         List<SourceFile> sources = MavenParser.builder()
                 .build()
                 .parse(context, poms.toArray(String[]::new))
                 .flatMap(pom -> Stream.of(pom, parse(java, context))
-                        .map(source -> in(new JavaProject(Tree.randomId(), "p", null), source)))
+                        .map(source -> addToProject(new JavaProject(Tree.randomId(), "p", null), source)))
                 .toList();
         return recipe.run(new InMemoryLargeSourceSet(sources), context)
                 .getChangeset()
                 .getAllResults();
     }
 
-    private static SourceFile in(JavaProject project, SourceFile source) {
+    private static SourceFile addToProject(JavaProject project, SourceFile source) {
         return source.withMarkers(source.getMarkers().add(project));
     }
 
     private static SourceFile parse(String java, ExecutionContext context) {
-        SourceFile parsed = JavaParser.fromJavaVersion()
+        SourceFile source = JavaParser.fromJavaVersion()
                 .dependsOn(
                         "package org.springframework.boot; public class SpringApplication {}",
                         "package org.springframework.boot; public class SpringApplicationBuilder {}")
@@ -130,8 +133,8 @@ class RecipesTest {
                 .parse(context, java)
                 .findFirst()
                 .orElseThrow();
-        return parsed.withMarkers(
-                parsed.getMarkers().add(new JavaSourceSet(Tree.randomId(), "main", List.of(), Map.of())));
+        return source.withMarkers(
+                source.getMarkers().add(new JavaSourceSet(Tree.randomId(), "main", List.of(), Map.of())));
     }
 
     /** Returns a context whose fake Maven repository serves any pom, so the test needs no network. */
@@ -142,7 +145,7 @@ class RecipesTest {
         HttpSenderExecutionContextView.view(context).setHttpSender(request -> {
             String[] path = request.getUrl().getPath().split("/");
             String body = path.length > 4 && request.getUrl().getPath().endsWith(".pom")
-                    ? pom(path[path.length - 3], path[path.length - 3].endsWith("dependencies") ? MANAGED : "")
+                    ? pom(path[path.length - 3], path[path.length - 3].endsWith("dependencies") ? MANAGED_VERSIONS : "")
                             .replace(">1<", ">" + path[path.length - 2] + "<")
                     : "<metadata><versioning><versions><version>" + VERSION
                             + "</version></versions></versioning></metadata>";
@@ -168,12 +171,12 @@ class RecipesTest {
                         + dependencies + "</dependencies>");
     }
 
-    private static String pom(String artifact, String rest) {
+    private static String pom(String artifact, String content) {
         return "<project><modelVersion>4.0.0</modelVersion><groupId>g</groupId><artifactId>" + artifact
-                + "</artifactId><version>1</version>" + rest + "</project>";
+                + "</artifactId><version>1</version>" + content + "</project>";
     }
 
-    private static String managed(String dependencies) {
+    private static String dependencyManagement(String dependencies) {
         return "<dependencyManagement><dependencies>" + dependencies + "</dependencies></dependencyManagement>";
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Execution(ExecutionMode.CONCURRENT)
 class SpringAppsTest {
-    private static final int TERMINATED = 128 + 15;
+    private static final int SIGTERM_EXIT_CODE = 128 + 15;
 
     private static MockRegistry registry;
     private static UserService users;
@@ -45,7 +45,7 @@ class SpringAppsTest {
 
             assertThat(app.get("/orders/7")).isEqualTo("an order of user 7");
 
-            assertLeavesInGoodOrder(app);
+            assertGracefulShutdown(app);
         }
     }
 
@@ -56,43 +56,43 @@ class SpringAppsTest {
         try (AppProcess app = AppProcess.start(module, module, registry)) {
             app.awaitRegistered();
 
-            assertCallsByEveryMeans(app);
+            assertAllClientsWork(app);
 
-            assertLeavesInGoodOrder(app);
+            assertGracefulShutdown(app);
         }
     }
 
     /** Service names are unknown at build time, because a client passes {@code http://user-service} with each call. */
     @ParameterizedTest(name = "Rollcall does not balance: {0}")
     @ValueSource(strings = {"", "user-service"})
-    void startsFromAotGeneratedCode(String excluded) throws Exception {
+    void startsFromAotGeneratedCode(String excludedService) throws Exception {
         try (AppProcess app = AppProcess.start(
                 "boot-4.1-cloud",
-                "ahead-of-time-without-" + excluded,
+                "ahead-of-time-without-" + excludedService,
                 registry,
                 "-Dspring.aot.enabled=true",
-                "-Drollcall.loadbalancer.exclude=" + excluded)) {
+                "-Drollcall.loadbalancer.exclude=" + excludedService)) {
             app.awaitRegistered();
 
             assertThat(app.output()).contains("Starting AOT-processed OrderApplication");
-            assertCallsByEveryMeans(app);
+            assertAllClientsWork(app);
             assertThat(app.output().contains("Calls to user-service go through Spring Cloud LoadBalancer"))
-                    .isEqualTo(!excluded.isEmpty());
+                    .isEqualTo(!excludedService.isEmpty());
 
-            assertLeavesInGoodOrder(app);
+            assertGracefulShutdown(app);
         }
     }
 
     /** The JVM writes a class archive when it exits, which happens before the application serves requests. */
     @Test
     void jvmTrainingRunMakesNoCalls() {
-        try (MockRegistry unused = MockRegistry.start();
-                AppProcess app =
-                        AppProcess.start("boot-4.2-cloud", "training", unused, "-Dspring.context.exit=onRefresh")) {
+        try (MockRegistry idleRegistry = MockRegistry.start();
+                AppProcess app = AppProcess.start(
+                        "boot-4.2-cloud", "training", idleRegistry, "-Dspring.context.exit=onRefresh")) {
             assertThat(app.awaitExit()).isZero();
 
             assertThat(app.output()).contains("Starting OrderApplication");
-            assertThat(unused.requests()).isEmpty();
+            assertThat(idleRegistry.requests()).isEmpty();
         }
     }
 
@@ -114,17 +114,17 @@ class SpringAppsTest {
         }
     }
 
-    private static void assertCallsByEveryMeans(App app) throws Exception {
+    private static void assertAllClientsWork(App app) throws Exception {
         assertThat(app.get("/orders/7")).isEqualTo("an order of user 7");
         assertThat(app.get("/instances/user-service")).isEqualTo("[\"" + users.uri() + "\"]");
         assertThat(app.get("/cloud-orders/7")).isEqualTo("an order of user 7");
     }
 
-    private static void assertLeavesInGoodOrder(AppProcess app) {
+    private static void assertGracefulShutdown(AppProcess app) {
         app.terminate();
 
         app.awaitDeregistered();
-        assertThat(app.awaitExit()).isEqualTo(TERMINATED);
+        assertThat(app.awaitExit()).isEqualTo(SIGTERM_EXIT_CODE);
         assertThat(app.lines()).noneMatch(line -> line.contains("ERROR") || line.contains("report this"));
     }
 }

@@ -29,7 +29,7 @@ class OldKeysTest {
     @ParameterizedTest
     @MethodSource("clients")
     void classifiesEveryKey(OldClient client) throws IOException {
-        assertThat(metadata(client))
+        assertThat(readMetadata(client))
                 .extracting(OldKeysTest::name)
                 .hasSizeGreaterThan(40)
                 .contains("spring.cloud.inetutils.preferred-networks")
@@ -41,7 +41,7 @@ class OldKeysTest {
     @MethodSource("clients")
     void startsIfEveryKeyHasItsDefault(OldClient client) throws IOException {
         Map<String, String> defaults = new HashMap<>();
-        for (JsonNode property : metadata(client)) {
+        for (JsonNode property : readMetadata(client)) {
             if (property.path("defaultValue").isValueNode()) {
                 defaults.put(name(property), property.path("defaultValue").asString());
             }
@@ -65,15 +65,15 @@ class OldKeysTest {
     }
 
     /** Returns the properties of the client's jars, and those of {@code spring.cloud.inetutils}. */
-    private static List<JsonNode> metadata(OldClient client) throws IOException {
+    private static List<JsonNode> readMetadata(OldClient client) throws IOException {
         List<JsonNode> properties = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Path.of("target/old-starters"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                boolean isOwn = file.toString().contains(client.scheme());
+                boolean isClientJar = file.toString().contains(client.scheme());
                 for (JsonNode property : new ObjectMapper().readTree(file).path("properties")) {
                     // The properties of Actuator endpoints and of Spring Cloud Commons do not belong to the client.
                     boolean isShared = name(property).matches("(management|spring\\.cloud\\.service-registry)\\..*");
-                    if (isOwn ? !isShared : name(property).startsWith(InetUtilsSettings.PREFIX)) {
+                    if (isClientJar ? !isShared : name(property).startsWith(InetUtilsSettings.PREFIX)) {
                         properties.add(property);
                     }
                 }

@@ -54,7 +54,7 @@ class PropertyTranslationTest {
             EUREKA_HOME=/opt/eureka |
             """)
     void findsTheRegistry(String settings, String registry) {
-        assertThat(read(settings.split(" (?=[a-z]+\\.)")).get("rollcall.registry"))
+        assertThat(translateToMap(settings.split(" (?=[a-z]+\\.)")).get("rollcall.registry"))
                 .isEqualTo(registry);
     }
 
@@ -69,7 +69,7 @@ class PropertyTranslationTest {
         "30, 86400, 30s, 3600s"
     })
     void keepsEurekaHeartbeatRate(String renewal, String expiration, String heartbeat, String ttl) {
-        assertThat(read(
+        assertThat(translateToMap(
                         "eureka.client.service-url.defaultZone=http://a:1/e,http://b:1/e",
                         "eureka.instance.leaseRenewalIntervalInSeconds=" + renewal,
                         "eureka.instance.lease-expiration-duration-in-seconds=" + expiration))
@@ -79,7 +79,7 @@ class PropertyTranslationTest {
 
     @Test
     void translatesEquivalentSettings() {
-        assertThat(read(
+        assertThat(translateToMap(
                         "eureka.client.registerWithEureka=false",
                         "eureka.client.fetch-registry=false",
                         "eureka.instance.hostname=orders.example",
@@ -133,24 +133,24 @@ class PropertyTranslationTest {
     void prefersFirstAvailabilityZoneIfInstanceHasNoZone() {
         String zones = "eureka.client.availability-zones.us-east-1=b, a";
 
-        assertThat(read(zones))
+        assertThat(translateToMap(zones))
                 .containsEntry("spring.cloud.loadbalancer.zone", "b")
                 .doesNotContainKey("rollcall.instance.zone");
-        assertThat(read(zones, "eureka.instance.metadata-map.zone=a"))
+        assertThat(translateToMap(zones, "eureka.instance.metadata-map.zone=a"))
                 .doesNotContainKey("spring.cloud.loadbalancer.zone");
     }
 
     @Test
     void eachConsulEnabledPropertyDisablesRollcall() {
-        assertThat(read("spring.cloud.consul.enabled=false", "spring.cloud.consul.discovery.enabled=true"))
+        assertThat(translateToMap("spring.cloud.consul.enabled=false", "spring.cloud.consul.discovery.enabled=true"))
                 .containsEntry("rollcall.enabled", "false");
-        assertThat(read("spring.cloud.consul.enabled=true", "spring.cloud.consul.discovery.enabled=false"))
+        assertThat(translateToMap("spring.cloud.consul.enabled=true", "spring.cloud.consul.discovery.enabled=false"))
                 .containsEntry("rollcall.enabled", "false");
     }
 
     @Test
     void ignoresHostNameIfIpAddressIsPreferred() {
-        assertThat(read(
+        assertThat(translateToMap(
                         "eureka.instance.hostname=orders.example",
                         "eureka.instance.ip-address=10.0.0.7",
                         "eureka.instance.prefer-ip-address=true"))
@@ -186,16 +186,17 @@ class PropertyTranslationTest {
             spring.cloud.nacos.discovery.network-interface=eth1 | network-interface | eth1
             """)
     void appliesASetting(String settings, String property, String value) {
-        assertThat(read(settings.split(" ")).get("rollcall." + property)).isEqualTo(value);
+        assertThat(translateToMap(settings.split(" ")).get("rollcall." + property))
+                .isEqualTo(value);
     }
 
     @Test
     void keepsDistinctIdsDistinctAndValid() {
-        String tooLong = "a".repeat(130);
+        String longId = "a".repeat(130);
 
-        assertThat(Stream.of("a:b", "a/b", "a-b", "a::b", "\u00e4:b", "..", tooLong + 1, tooLong + 2))
-                .map(id ->
-                        String.valueOf(read("eureka.instance.instance-id=" + id).get("rollcall.instance.id")))
+        assertThat(Stream.of("a:b", "a/b", "a-b", "a::b", "\u00e4:b", "..", longId + 1, longId + 2))
+                .map(id -> String.valueOf(
+                        translateToMap("eureka.instance.instance-id=" + id).get("rollcall.instance.id")))
                 .doesNotHaveDuplicates()
                 .allSatisfy(id -> ServiceInstance.named("orders").id(id).port(1).build());
     }
@@ -207,13 +208,13 @@ class PropertyTranslationTest {
         };
         InetUtilsProperties properties = new InetUtilsProperties();
         properties.setIgnoredInterfaces(List.of("docker0", "veth.*"));
-        try (InetUtils old = new InetUtils(properties)) {
-            InetAddress address = old.findFirstNonLoopbackAddress();
+        try (InetUtils inetUtils = new InetUtils(properties)) {
+            InetAddress address = inetUtils.findFirstNonLoopbackAddress();
 
-            assertThat(read(settings).get("rollcall.instance.host"))
+            assertThat(translateToMap(settings).get("rollcall.instance.host"))
                     .isEqualTo(address == null ? null : address.getHostAddress());
         }
-        assertThat(read(settings[0], settings[1], "rollcall.preferred-networks=10.0.0.0/8"))
+        assertThat(translateToMap(settings[0], settings[1], "rollcall.preferred-networks=10.0.0.0/8"))
                 .doesNotContainKey("rollcall.instance.host");
     }
 
@@ -287,14 +288,14 @@ class PropertyTranslationTest {
         assertThat(translation.keys(Treatment.UNKNOWN)).containsExactly("spring.cloud.consul.discovery.hostnme");
     }
 
-    private static Map<String, Object> read(String... settings) {
+    private static Map<String, Object> translateToMap(String... settings) {
         return translate(settings).properties();
     }
 
     private static PropertyTranslation translate(String... settings) {
-        Map<String, String> stated = Arrays.stream(settings)
+        Map<String, String> properties = Arrays.stream(settings)
                 .map(setting -> setting.split("=", 2))
                 .collect(Collectors.toMap(setting -> setting[0], setting -> setting[1]));
-        return PropertyTranslation.of(new OldSettings(new Binder(new MapConfigurationPropertySource(stated))));
+        return PropertyTranslation.of(new OldSettings(new Binder(new MapConfigurationPropertySource(properties))));
     }
 }

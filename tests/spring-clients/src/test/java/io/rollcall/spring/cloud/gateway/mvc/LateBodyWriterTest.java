@@ -48,14 +48,14 @@ class LateBodyWriterTest {
     @ParameterizedTest
     @ValueSource(classes = {LateFirstWriter.class, LateWriterOfSharedStream.class})
     void retryNeverSendsTheRestOfABodyThatAnEarlierAttemptHasRead(Class<?> source) throws Exception {
-        List<String> stored = new CopyOnWriteArrayList<>();
+        List<String> storedBodies = new CopyOnWriteArrayList<>();
         try (MockRegistry registry = Fleet.registry();
                 Fleet users = Fleet.start(registry, "users");
-                ConfigurableApplicationContext gateway = gateway(registry, source, "attempt-timeout=1s")) {
+                ConfigurableApplicationContext gateway = startGateway(registry, source, "attempt-timeout=1s")) {
             for (int i = 0; i < 2; i++) {
                 users.add("1.0.0", exchange -> {
-                    stored.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-                    HttpInstance.answer(exchange, 200, "stored");
+                    storedBodies.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+                    HttpInstance.sendResponse(exchange, 200, "stored");
                 });
             }
             gateway.getBean(Rollcall.class).service("users").awaitInstances(2, Duration.ofMinutes(1));
@@ -63,8 +63,8 @@ class LateBodyWriterTest {
             int status = put(gateway);
 
             assertThat(gateway.getBean(LateFirstWriter.class).writers).isNotEmpty();
-            assertThat(stored).isSubsetOf("the body");
-            assertThat(status == 200).isEqualTo(!stored.isEmpty());
+            assertThat(storedBodies).isSubsetOf("the body");
+            assertThat(status == 200).isEqualTo(!storedBodies.isEmpty());
         }
     }
 
@@ -73,11 +73,11 @@ class LateBodyWriterTest {
     void retriesRefusedConnectionIfFilterReadsOrWrapsTheBody(Class<?> source) throws Exception {
         try (MockRegistry registry = Fleet.registry();
                 Fleet users = Fleet.start(registry, "users");
-                ConfigurableApplicationContext gateway = gateway(registry, source, "strategy=round-robin")) {
+                ConfigurableApplicationContext gateway = startGateway(registry, source, "strategy=round-robin")) {
             users.add("1.0.0");
             users.add(
                     "1.0.0",
-                    exchange -> HttpInstance.answer(
+                    exchange -> HttpInstance.sendResponse(
                             exchange, 200, new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
             gateway.getBean(Rollcall.class).service("users").awaitInstances(2, Duration.ofMinutes(1));
             users.kill(1);
@@ -96,7 +96,7 @@ class LateBodyWriterTest {
         return HttpClient.newHttpClient().send(put, BodyHandlers.discarding()).statusCode();
     }
 
-    private static ConfigurableApplicationContext gateway(MockRegistry registry, Class<?> source, String policy) {
+    private static ConfigurableApplicationContext startGateway(MockRegistry registry, Class<?> source, String policy) {
         return TestApplication.builder(
                         "gateway",
                         registry.uri(),
@@ -157,8 +157,8 @@ class LateBodyWriterTest {
         private synchronized void execute(Runnable writer) {
             writers.add(writer);
             if (writers.size() == 2) {
-                List<Runnable> both = List.copyOf(writers);
-                CompletableFuture.runAsync(() -> both.forEach(Runnable::run));
+                List<Runnable> pendingWriters = List.copyOf(writers);
+                CompletableFuture.runAsync(() -> pendingWriters.forEach(Runnable::run));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.gateway.mvc;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -18,7 +19,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +39,6 @@ import org.springframework.web.socket.handler.TextWebSocketHandler;
 
 /** Tests routes defined in properties. {@code BalancedClientsTest} covers the behavior that both gateways share. */
 class RollcallGatewayMvcTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String ROUTES = "spring.cloud.gateway.server.webmvc.routes";
 
     private static MockRegistry registry;
@@ -89,7 +88,7 @@ class RollcallGatewayMvcTest {
     void balancesRoutesFromProperties() throws Exception {
         users.add("1.0.0");
         users.add("1.0.0");
-        follow(2);
+        awaitInstances(2);
         users.kill(1);
 
         for (int i = 0; i < 6; i++) {
@@ -103,9 +102,9 @@ class RollcallGatewayMvcTest {
         users.add("1.0.0");
         users.add(
                 "1.0.0",
-                exchange -> HttpInstance.answer(
+                exchange -> HttpInstance.sendResponse(
                         exchange, 200, new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
-        follow(2);
+        awaitInstances(2);
         users.kill(1);
 
         for (int i = 0; i < 6; i++) {
@@ -117,12 +116,12 @@ class RollcallGatewayMvcTest {
     }
 
     @Test
-    void aServiceWithoutAnInstanceIsUnavailable() throws Exception {
+    void returns503IfServiceHasNoInstance() throws Exception {
         assertThat(send("GET", "/nobody", "").statusCode()).isEqualTo(503);
     }
 
     @Test
-    void servicesThatAreLeftToSpringGoItsWay() throws Exception {
+    void delegatesExcludedServicesToSpring() throws Exception {
         assertThat(send("GET", "/services", "").body()).contains("\"services\"");
     }
 
@@ -140,7 +139,7 @@ class RollcallGatewayMvcTest {
                 .web(WebApplicationType.SERVLET)
                 .sources(Sockets.class)
                 .run()) {
-            follow(2);
+            awaitInstances(2);
             URI uri = URI.create("ws://127.0.0.1:" + TestApplication.port(gateway) + "/users/socket");
             List<WebSocket> sockets = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
@@ -152,7 +151,7 @@ class RollcallGatewayMvcTest {
             assertThat(explanation()).contains(" 5 in flight");
 
             sockets.forEach(socket -> socket.sendClose(WebSocket.NORMAL_CLOSURE, "done"));
-            await().atMost(SOON)
+            await().atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(explanation()).doesNotContainPattern("[1-9] in flight"));
         }
     }
@@ -161,8 +160,8 @@ class RollcallGatewayMvcTest {
         return gateway.getBean(Rollcall.class).service("user-service").explain().toString();
     }
 
-    private static void follow(int instances) {
-        gateway.getBean(Rollcall.class).service("user-service").awaitInstances(instances, SOON);
+    private static void awaitInstances(int instances) {
+        gateway.getBean(Rollcall.class).service("user-service").awaitInstances(instances, AWAIT_TIMEOUT);
     }
 
     private static HttpResponse<String> send(String method, String path, String body)

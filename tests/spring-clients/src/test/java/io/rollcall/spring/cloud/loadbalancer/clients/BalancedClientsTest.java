@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -40,13 +41,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** Tests the behavior that all kinds of Spring clients share. */
-@ExtendWith(BalancedApps.Started.class)
+@ExtendWith(BalancedApps.Resolver.class)
 class BalancedClientsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    /** How long a load report stays valid. */
-    private static final Duration VALID = Duration.ofSeconds(1);
+    private static final Duration LOAD_REPORT_TTL = Duration.ofSeconds(1);
 
-    private static final AtomicInteger SERVICES = new AtomicInteger();
+    private static final AtomicInteger SERVICE_COUNTER = new AtomicInteger();
 
     private final BalancedApps apps;
     private final List<Fleet> fleets = new ArrayList<>();
@@ -63,8 +62,8 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     @Tag("F32")
-    void refusedConnectionIsTriedElsewhere(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind, "1.0.0", "1.0.0", "1.0.0");
+    void retriesRefusedConnectionOnAnotherInstance(ClientKind kind) throws Exception {
+        Fleet users = startFleet(kind, "1.0.0", "1.0.0", "1.0.0");
         users.kill(1);
 
         for (int i = 0; i < 12; i++) {
@@ -75,13 +74,13 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     void retriesRequestWithBodyAfterRefusedConnection(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind);
+        Fleet users = startFleet(kind);
         users.add("1.0.0");
         users.add(
                 "1.0.0",
-                exchange -> HttpInstance.answer(
+                exchange -> HttpInstance.sendResponse(
                         exchange, 200, new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
-        follow(kind, users, 2);
+        awaitInstances(kind, users, 2);
         users.kill(1);
 
         for (int i = 0; i < 6; i++) {
@@ -93,9 +92,9 @@ class BalancedClientsTest {
     @EnumSource
     @Tag("F55")
     void noCallFailsThoughMostInstancesAreDead(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind, "1.0.0", "1.0.0", "1.0.0", "1.0.0", "1.0.0", "1.0.0");
-        for (int dead = 1; dead < 6; dead++) {
-            users.kill(dead);
+        Fleet users = startFleet(kind, "1.0.0", "1.0.0", "1.0.0", "1.0.0", "1.0.0", "1.0.0");
+        for (int i = 1; i < 6; i++) {
+            users.kill(i);
         }
 
         for (int i = 0; i < 20; i++) {
@@ -106,37 +105,37 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource(mode = Mode.EXCLUDE, names = "GATEWAY")
     void countsResponseBytes(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind);
-        users.add("1.0.0", exchange -> HttpInstance.answer(exchange, 200, "u".repeat(20_000)));
-        follow(kind, users, 1);
+        Fleet users = startFleet(kind);
+        users.add("1.0.0", exchange -> HttpInstance.sendResponse(exchange, 200, "u".repeat(20_000)));
+        awaitInstances(kind, users, 1);
 
         client(kind).get(users.service());
 
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(apps.transferred(kind, users.service())).isEqualTo(20_000));
+                        assertThat(apps.transferredBytes(kind, users.service())).isEqualTo(20_000));
     }
 
     @Test
     void gatewayLimitsAttemptsDespiteJdkUpgradeHeader() throws Exception {
-        CountDownLatch end = new CountDownLatch(1);
-        Fleet users = fleet(ClientKind.GATEWAY);
-        users.add("1.0.0", exchange -> answerAfter(end, exchange));
-        follow(ClientKind.GATEWAY, users, 1);
-        policy(ClientKind.GATEWAY, users, policy -> policy.attemptTimeout(Duration.ofMillis(300)));
+        CountDownLatch release = new CountDownLatch(1);
+        Fleet users = startFleet(ClientKind.GATEWAY);
+        users.add("1.0.0", exchange -> respondAfter(release, exchange));
+        awaitInstances(ClientKind.GATEWAY, users, 1);
+        setPolicy(ClientKind.GATEWAY, users, policy -> policy.attemptTimeout(Duration.ofMillis(300)));
 
         assertThat(client(ClientKind.GATEWAY).get(users.service()).status()).isGreaterThanOrEqualTo(500);
-        end.countDown();
+        release.countDown();
     }
 
-    private static void answerAfter(CountDownLatch end, HttpExchange exchange) throws IOException {
-        HttpInstance.answer(exchange, 200, awaitEnd(end) ? "over" : "late");
+    private static void respondAfter(CountDownLatch release, HttpExchange exchange) throws IOException {
+        HttpInstance.sendResponse(exchange, 200, awaitRelease(release) ? "over" : "late");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"GATEWAY", "GATEWAY_MVC"})
     void gatewayPropagatesRemainingDeadline(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind, "1.0.0");
+        Fleet users = startFleet(kind, "1.0.0");
 
         client(kind).get(users.service(), Deadline.HEADER, "20000");
 
@@ -150,10 +149,10 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     void doesNotRetryPostAfterBrokenConnection(ClientKind kind) {
-        Fleet users = fleet(kind);
-        users.add("1.0.0", HttpInstance::breakOff);
-        users.add("1.0.0", HttpInstance::breakOff);
-        follow(kind, users, 2);
+        Fleet users = startFleet(kind);
+        users.add("1.0.0", HttpInstance::dropConnection);
+        users.add("1.0.0", HttpInstance::dropConnection);
+        awaitInstances(kind, users, 2);
 
         assertFails(() -> client(kind).post(users.service(), "the body"));
         assertThat(users.requests()).isEqualTo(1);
@@ -162,10 +161,10 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     void retriesGetAfterBrokenConnection(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind);
-        users.add("1.0.0", HttpInstance::breakOff);
+        Fleet users = startFleet(kind);
+        users.add("1.0.0", HttpInstance::dropConnection);
         users.add("1.0.0");
-        follow(kind, users, 2);
+        awaitInstances(kind, users, 2);
 
         for (int i = 0; i < 6; i++) {
             assertThat(client(kind).get(users.service())).isEqualTo(new Reply(200, "u-2"));
@@ -175,11 +174,11 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     void retriesGetButNotPostAfterGatewayError(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind);
-        users.add("1.0.0", exchange -> HttpInstance.answer(exchange, 503, "busy"));
-        users.add("1.0.0", exchange -> HttpInstance.answer(exchange, 503, "busy"));
-        users.add("1.0.0", exchange -> HttpInstance.answer(exchange, 503, "busy"));
-        follow(kind, users, 3);
+        Fleet users = startFleet(kind);
+        users.add("1.0.0", exchange -> HttpInstance.sendResponse(exchange, 503, "busy"));
+        users.add("1.0.0", exchange -> HttpInstance.sendResponse(exchange, 503, "busy"));
+        users.add("1.0.0", exchange -> HttpInstance.sendResponse(exchange, 503, "busy"));
+        awaitInstances(kind, users, 3);
 
         assertThat(client(kind).get(users.service())).isEqualTo(new Reply(503, "busy"));
         assertThat(users.requests()).isEqualTo(3);
@@ -190,8 +189,8 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     @Tag("F82")
-    void refusedRequestIsSentElsewhere(ClientKind kind) throws Exception {
-        Fleet users = fullAndIdle(kind);
+    void retriesRejectedGetOnAnotherInstance(ClientKind kind) throws Exception {
+        Fleet users = startOverloadedAndIdleInstances(kind);
 
         for (int i = 0; i < 6; i++) {
             assertThat(client(kind).get(users.service())).isEqualTo(new Reply(200, "u-2"));
@@ -203,7 +202,7 @@ class BalancedClientsTest {
             mode = Mode.EXCLUDE,
             names = {"GATEWAY", "GATEWAY_MVC"}) // Gateways stream request bodies.
     void retriesRejectedPostOnAnotherInstance(ClientKind kind) throws Exception {
-        Fleet users = fullAndIdle(kind);
+        Fleet users = startOverloadedAndIdleInstances(kind);
 
         for (int i = 0; i < 6; i++) {
             assertThat(client(kind).post(users.service(), "the body")).isEqualTo(new Reply(200, "u-2"));
@@ -214,81 +213,81 @@ class BalancedClientsTest {
     @EnumSource
     @Tag("F89")
     void tenantQuotaDoesNotAffectOtherTenants(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind);
-        AtomicInteger refused = new AtomicInteger();
+        Fleet users = startFleet(kind);
+        AtomicInteger rejections = new AtomicInteger();
         for (String id : List.of("u-1", "u-2")) {
             users.add("1.0.0", exchange -> {
-                boolean spent = "7".equals(exchange.getRequestHeaders().getFirst("X-Tenant"));
-                refused.addAndGet(spent ? 1 : 0);
-                HttpInstance.answer(exchange, spent || id.equals("u-1") ? 429 : 200, id);
+                boolean quotaExceeded = "7".equals(exchange.getRequestHeaders().getFirst("X-Tenant"));
+                rejections.addAndGet(quotaExceeded ? 1 : 0);
+                HttpInstance.sendResponse(exchange, quotaExceeded || id.equals("u-1") ? 429 : 200, id);
             });
         }
-        follow(kind, users, 2);
+        awaitInstances(kind, users, 2);
 
         for (int i = 0; i < 60; i++) {
             client(kind).get(users.service(), "X-Tenant", "7");
             assertThat(client(kind).get(users.service(), "X-Tenant", "1")).isEqualTo(new Reply(200, "u-2"));
         }
 
-        assertThat(refused).hasValueBetween(60, 100); // Fewer than 120.
+        assertThat(rejections).hasValueBetween(60, 100); // Fewer than 120.
     }
 
     @ParameterizedTest
     @EnumSource
     void returnsShortestRetryAfterIfAllInstancesAreOverloaded(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind);
-        AtomicInteger waits = new AtomicInteger();
+        Fleet users = startFleet(kind);
+        AtomicInteger rejections = new AtomicInteger();
         for (int i = 0; i < 3; i++) {
             users.add("1.0.0", exchange -> {
-                exchange.getResponseHeaders().set("Retry-After", Integer.toString(30 + waits.getAndIncrement()));
-                HttpInstance.answer(exchange, 429, "busy");
+                exchange.getResponseHeaders().set("Retry-After", Integer.toString(30 + rejections.getAndIncrement()));
+                HttpInstance.sendResponse(exchange, 429, "busy");
             });
         }
-        follow(kind, users, 3);
+        awaitInstances(kind, users, 3);
 
         assertThat(client(kind).get(users.service())).isEqualTo(new Reply(429, "busy", "30"));
-        assertThat(waits).hasValue(3);
+        assertThat(rejections).hasValue(3);
     }
 
     @ParameterizedTest
     @EnumSource
     void retriesWithoutWaitingForPreviousResponseBody(ClientKind kind) throws Exception {
-        CountDownLatch end = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
         AtomicBoolean waited = new AtomicBoolean();
-        Fleet users = fleet(kind);
+        Fleet users = startFleet(kind);
         users.add("1.0.0", exchange -> {
             exchange.sendResponseHeaders(503, 1_000);
             exchange.getResponseBody().write("bu".getBytes(UTF_8));
             exchange.getResponseBody().flush();
-            waited.compareAndSet(false, !awaitEnd(end));
+            waited.compareAndSet(false, !awaitRelease(release));
             exchange.close();
         });
         users.add("1.0.0");
-        follow(kind, users, 2);
+        awaitInstances(kind, users, 2);
 
         for (int i = 0; i < 4; i++) {
             assertThat(client(kind).get(users.service())).isEqualTo(new Reply(200, "u-2"));
         }
         assertThat(waited).isFalse();
-        end.countDown();
+        release.countDown();
     }
 
-    private Fleet fullAndIdle(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind);
+    private Fleet startOverloadedAndIdleInstances(ClientKind kind) throws Exception {
+        Fleet users = startFleet(kind);
         users.add("1.0.0", exchange -> {
             exchange.getResponseHeaders().set(RollcallHeaders.REFUSED, "true");
-            HttpInstance.answer(exchange, 429, "busy");
+            HttpInstance.sendResponse(exchange, 429, "busy");
         });
         users.add("1.0.0");
-        follow(kind, users, 2);
+        awaitInstances(kind, users, 2);
         return users;
     }
 
     @ParameterizedTest
     @EnumSource
     void policyLimitsAttempts(ClientKind kind) {
-        Fleet users = fleet(kind, "1.0.0", "1.0.0");
-        policy(kind, users, policy -> policy.retry(retry -> retry.attempts(1)));
+        Fleet users = startFleet(kind, "1.0.0", "1.0.0");
+        setPolicy(kind, users, policy -> policy.retry(retry -> retry.attempts(1)));
         users.kill(1);
         users.kill(2);
 
@@ -299,8 +298,8 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     void headersAndPathAndQueryDecideTheRoute(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind, "1.0.0", "2.0.0");
-        policy(
+        Fleet users = startFleet(kind, "1.0.0", "2.0.0");
+        setPolicy(
                 kind,
                 users,
                 policy -> policy.route(Route.when(RequestMatch.attribute("x-canary")
@@ -324,14 +323,14 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     void recordsOneObservationForAllAttempts(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind, "1.0.0", "1.0.0");
+        Fleet users = startFleet(kind, "1.0.0", "1.0.0");
         users.kill(1);
 
         for (int i = 0; i < 4; i++) {
             client(kind).get(users.service());
         }
 
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> apps.observations(kind, users.service()).size() == 4);
         assertThat(apps.observations(kind, users.service())).allSatisfy(context -> {
             assertThat(context.getContextualName()).isEqualTo("get " + BalancedApps.value(context, "service"));
@@ -345,29 +344,29 @@ class BalancedClientsTest {
     @EnumSource(names = {"HTTP_EXCHANGE", "REACTIVE_HTTP_EXCHANGE", "GATEWAY", "GATEWAY_MVC"})
     @Tag("F64")
     void tracesContinueAtEachInstance(ClientKind kind) throws Exception {
-        List<Boolean> open = new CopyOnWriteArrayList<>();
-        Fleet users = fleet(kind);
+        List<Boolean> traceStates = new CopyOnWriteArrayList<>();
+        Fleet users = startFleet(kind);
         for (int i = 0; i < 3; i++) {
             users.add("1.0.0", exchange -> {
-                open.add(apps.isTraceOpen(kind, exchange));
-                HttpInstance.answer(exchange, 503, "busy");
+                traceStates.add(apps.isTraceOpen(kind, exchange));
+                HttpInstance.sendResponse(exchange, 503, "busy");
             });
         }
-        follow(kind, users, 3);
+        awaitInstances(kind, users, 3);
 
         client(kind).get(users.service());
 
-        assertThat(open).containsExactly(true, true, true);
+        assertThat(traceStates).containsExactly(true, true, true);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"HTTP_EXCHANGE", "REACTIVE_HTTP_EXCHANGE", "GATEWAY", "GATEWAY_MVC"})
     void nestsObservationInClientOrGatewayObservation(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind, "1.0.0");
+        Fleet users = startFleet(kind, "1.0.0");
 
         client(kind).get(users.service());
 
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .until(() -> !apps.observations(kind, users.service()).isEmpty());
         assertThat(apps.observations(kind, users.service()))
                 .singleElement()
@@ -380,8 +379,8 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     void honorsTrafficSplit(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind, "1.0.0", "2.0.0");
-        policy(
+        Fleet users = startFleet(kind, "1.0.0", "2.0.0");
+        setPolicy(
                 kind,
                 users,
                 policy -> policy.route(Route.split()
@@ -395,11 +394,12 @@ class BalancedClientsTest {
             counts.merge(client(kind).get(users.service(), "x-user", user).body(), 1, Integer::sum);
         }
 
-        assertThat(counts.get("u-2")).isEqualTo(expected(kind, users, 100)).isBetween(2, 25);
+        assertThat(counts.get("u-2"))
+                .isEqualTo(expectedCanaryCalls(kind, users, 100))
+                .isBetween(2, 25);
     }
 
-    /** Returns the expected number of canary calls. A sticky split always selects the same side for the same key. */
-    private int expected(ClientKind kind, Fleet users, int calls) {
+    private int expectedCanaryCalls(ClientKind kind, Fleet users, int calls) {
         int canaries = 0;
         for (int i = 0; i < calls; i++) {
             RequestContext request = RequestContext.of("x-user", "user-" + i);
@@ -417,13 +417,13 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     void isInFlightUntilTheResponseWasRead(ClientKind kind) throws Exception {
-        CountDownLatch end = new CountDownLatch(1);
-        Fleet users = fleet(kind);
+        CountDownLatch release = new CountDownLatch(1);
+        Fleet users = startFleet(kind);
         users.add("1.0.0", exchange -> {
-            awaitEnd(end);
-            HttpInstance.answer(exchange, 200, "late");
+            awaitRelease(release);
+            HttpInstance.sendResponse(exchange, 200, "late");
         });
-        follow(kind, users, 1);
+        awaitInstances(kind, users, 1);
 
         CompletableFuture<Reply> reply = CompletableFuture.supplyAsync(
                 () -> {
@@ -434,32 +434,33 @@ class BalancedClientsTest {
                     }
                 },
                 task -> new Thread(task).start());
-        await().atMost(SOON).until(() -> inFlight(kind, users) == 1);
-        end.countDown();
+        await().atMost(AWAIT_TIMEOUT).until(() -> inFlight(kind, users) == 1);
+        release.countDown();
 
-        assertThat(reply).succeedsWithin(SOON).isEqualTo(new Reply(200, "late"));
-        await().atMost(SOON).until(() -> inFlight(kind, users) == 0);
+        assertThat(reply).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(new Reply(200, "late"));
+        await().atMost(AWAIT_TIMEOUT).until(() -> inFlight(kind, users) == 0);
     }
 
     @ParameterizedTest
     @EnumSource
     void skipsInstanceThatReportsHighLoad(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind);
+        Fleet users = startFleet(kind);
         users.add("1.0.0", exchange -> {
             exchange.getResponseHeaders().set(RollcallHeaders.REQUESTS_IN_FLIGHT, "50");
-            HttpInstance.answer(exchange, 200, "busy");
+            HttpInstance.sendResponse(exchange, 200, "busy");
         });
         users.add("1.0.0");
-        follow(kind, users, 2);
-        long reported = System.nanoTime() - VALID.toNanos();
+        awaitInstances(kind, users, 2);
+        long lastReportNanos = System.nanoTime() - LOAD_REPORT_TTL.toNanos();
 
-        for (int passedOver = 0; passedOver < 5; ) {
-            long begun = System.nanoTime();
+        for (int skipCount = 0; skipCount < 5; ) {
+            long startNanos = System.nanoTime();
             if (client(kind).get(users.service()).body().equals("u-2")) {
-                passedOver += users.instance(1).requests().isEmpty() ? 0 : 1;
+                skipCount += users.instance(1).requests().isEmpty() ? 0 : 1;
             } else {
-                assertThat(Duration.ofNanos(System.nanoTime() - reported)).isGreaterThan(VALID);
-                reported = begun;
+                assertThat(Duration.ofNanos(System.nanoTime() - lastReportNanos))
+                        .isGreaterThan(LOAD_REPORT_TTL);
+                lastReportNanos = startNanos;
             }
         }
     }
@@ -467,18 +468,18 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource
     void killedInstanceIsEjectedByItsFailures(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind, "1.0.0", "1.0.0", "1.0.0");
+        Fleet users = startFleet(kind, "1.0.0", "1.0.0", "1.0.0");
         users.kill(1);
         while (attempts(kind, users, "u-1").isEmpty()) {
             client(kind).get(users.service());
         }
 
-        await().atMost(SOON).untilAsserted(() -> {
-            int before = attempts(kind, users, "u-1").size();
+        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
+            int initialAttempts = attempts(kind, users, "u-1").size();
             for (int i = 0; i < 10; i++) {
                 client(kind).get(users.service());
             }
-            assertThat(attempts(kind, users, "u-1")).hasSize(before).containsOnly(Outcome.CONNECTION_REFUSED);
+            assertThat(attempts(kind, users, "u-1")).hasSize(initialAttempts).containsOnly(Outcome.CONNECTION_REFUSED);
         });
     }
 
@@ -502,12 +503,12 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource(mode = Mode.EXCLUDE, names = "GATEWAY_MVC")
     void notifiesLifecycleBeansOfEachAttempt(ClientKind kind) throws Exception {
-        Fleet users = fleet(kind, "1.0.0", "1.0.0");
+        Fleet users = startFleet(kind, "1.0.0", "1.0.0");
         users.kill(1);
         List<String> calls = new ArrayList<>();
         while (!calls.contains("FAILED u-1")) {
             client(kind).get(users.service());
-            await().atMost(SOON).until(() -> lifecycle(kind, users).size() % 2 == 0);
+            await().atMost(AWAIT_TIMEOUT).until(() -> lifecycle(kind, users).size() % 2 == 0);
             calls = lifecycle(kind, users);
         }
 
@@ -518,11 +519,11 @@ class BalancedClientsTest {
     /** The gateway's filter calls the lifecycle beans once for all attempts. */
     @Test
     void notifiesLifecycleBeansOfEachMvcGatewayRequest() throws Exception {
-        Fleet users = fleet(ClientKind.GATEWAY_MVC, "1.0.0");
+        Fleet users = startFleet(ClientKind.GATEWAY_MVC, "1.0.0");
 
         client(ClientKind.GATEWAY_MVC).get(users.service());
 
-        await().atMost(SOON)
+        await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(lifecycle(ClientKind.GATEWAY_MVC, users))
                         .extracting(call -> call.replaceAll(" .*", "")) // The gateway hides the instance id.
                         .containsExactly("request", "SUCCESS"));
@@ -531,7 +532,7 @@ class BalancedClientsTest {
     @ParameterizedTest
     @EnumSource(names = {"GATEWAY", "GATEWAY_MVC"})
     void gatewayHidesInstanceAddressesFromClients(ClientKind gateway) throws Exception {
-        Fleet users = fleet(gateway, "1.0.0", "1.0.0");
+        Fleet users = startFleet(gateway, "1.0.0", "1.0.0");
         users.kill(1);
         users.kill(2);
 
@@ -545,8 +546,8 @@ class BalancedClientsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"GATEWAY", "GATEWAY_MVC"})
-    void withoutAnInstanceAGatewayIsUnavailable(ClientKind gateway) throws Exception {
-        Fleet users = fleet(gateway);
+    void gatewayReturns503IfServiceHasNoInstance(ClientKind gateway) throws Exception {
+        Fleet users = startFleet(gateway);
 
         assertThat(client(gateway).get(users.service()).status()).isEqualTo(503);
     }
@@ -559,7 +560,7 @@ class BalancedClientsTest {
         return apps.client(kind);
     }
 
-    private void policy(ClientKind kind, Fleet users, UnaryOperator<ServicePolicy.Builder> settings) {
+    private void setPolicy(ClientKind kind, Fleet users, UnaryOperator<ServicePolicy.Builder> settings) {
         apps.rollcall(kind)
                 .service(users.service())
                 .setPolicy(settings.apply(ServicePolicy.builder()).build());
@@ -571,25 +572,25 @@ class BalancedClientsTest {
                 .sum();
     }
 
-    private static boolean awaitEnd(CountDownLatch end) throws IOException {
+    private static boolean awaitRelease(CountDownLatch release) throws IOException {
         try {
-            return end.await(60, TimeUnit.SECONDS);
+            return release.await(60, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             throw new IOException("The test is over.", e);
         }
     }
 
-    private Fleet fleet(ClientKind kind, String... versions) {
-        Fleet fleet = Fleet.start(apps.registry(), "users-" + SERVICES.incrementAndGet(), versions);
+    private Fleet startFleet(ClientKind kind, String... versions) {
+        Fleet fleet = Fleet.start(apps.registry(), "users-" + SERVICE_COUNTER.incrementAndGet(), versions);
         fleets.add(fleet);
-        follow(kind, fleet, versions.length);
+        awaitInstances(kind, fleet, versions.length);
         return fleet;
     }
 
     /** Waits until the application has discovered the instances. */
-    private void follow(ClientKind kind, Fleet fleet, int instances) {
+    private void awaitInstances(ClientKind kind, Fleet fleet, int instances) {
         if (instances > 0) {
-            apps.rollcall(kind).service(fleet.service()).awaitInstances(instances, SOON);
+            apps.rollcall(kind).service(fleet.service()).awaitInstances(instances, AWAIT_TIMEOUT);
         }
     }
 }

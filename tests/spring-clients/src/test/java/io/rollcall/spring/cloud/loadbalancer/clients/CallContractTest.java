@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -46,18 +47,17 @@ import org.springframework.core.NestedExceptionUtils;
  * Checks the tables of docs/guides/timeouts.md, docs/guides/retries.md and docs/guides/errors.md against every client,
  * with real sockets.
  */
-@ExtendWith(BalancedApps.Started.class)
+@ExtendWith(BalancedApps.Resolver.class)
 @Execution(ExecutionMode.CONCURRENT)
 class CallContractTest {
     private static final String CLIENTS = "clients";
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofMillis(400);
-    private static final AtomicInteger SERVICES = new AtomicInteger();
+    private static final AtomicInteger SERVICE_COUNTER = new AtomicInteger();
 
     private final BalancedApps apps;
-    private final String service = "users-contract-" + SERVICES.incrementAndGet();
+    private final String service = "users-contract-" + SERVICE_COUNTER.incrementAndGet();
     private final Fleet users;
-    private final CountDownLatch end = new CountDownLatch(1);
+    private final CountDownLatch testFinished = new CountDownLatch(1);
     private final List<AutoCloseable> sockets = new CopyOnWriteArrayList<>();
 
     CallContractTest(BalancedApps apps) {
@@ -71,7 +71,7 @@ class CallContractTest {
 
     @AfterEach
     void stop() throws Exception {
-        end.countDown();
+        testFinished.countDown();
         users.close();
         for (AutoCloseable socket : sockets) {
             socket.close();
@@ -81,8 +81,8 @@ class CallContractTest {
     @ParameterizedTest
     @MethodSource(CLIENTS)
     void stopsAtTimeoutEvenWithoutRetries(ContractClient client) throws Exception {
-        boolean stops = isYes(client.documented("timeouts", "Stops at the timeout"));
-        users.add("1.0.0", exchange -> respondAfter(stops ? SOON : TIMEOUT.multipliedBy(2), exchange));
+        boolean stops = isYes(client.readDocumentedCell("timeouts", "Stops at the timeout"));
+        users.add("1.0.0", exchange -> respondAfter(stops ? AWAIT_TIMEOUT : TIMEOUT.multipliedBy(2), exchange));
         configure(client, 1, policy -> policy.timeout(TIMEOUT).retry(RetryPolicy.disabled()));
 
         if (stops) {
@@ -91,9 +91,9 @@ class CallContractTest {
             // On a busy machine, a call can time out before it is sent. Only such a call is repeated.
             Reply reply = await().pollInSameThread()
                     .pollDelay(Duration.ZERO)
-                    .atMost(SOON)
+                    .atMost(AWAIT_TIMEOUT)
                     .ignoreExceptionsMatching(e -> users.requests() == 0)
-                    .until(() -> post(client), any -> true);
+                    .until(() -> post(client), ignored -> true);
             assertThat(reply.status()).isEqualTo(200);
         }
         assertThat(Thread.interrupted()).isFalse();
@@ -102,11 +102,12 @@ class CallContractTest {
     @ParameterizedTest
     @MethodSource(CLIENTS)
     void attemptTimeoutMovesGetToAnotherInstance(ContractClient client) throws Exception {
-        boolean stops = isYes(client.documented("timeouts", "Stops at the timeout"));
+        boolean stops = isYes(client.readDocumentedCell("timeouts", "Stops at the timeout"));
         AtomicInteger requests = new AtomicInteger(1);
-        HttpHandler firstHangs = exchange -> respondAfter(
-                requests.incrementAndGet() > 1 ? Duration.ZERO : stops ? SOON : TIMEOUT.multipliedBy(2), exchange);
-        Stream.generate(() -> firstHangs).limit(5).forEach(handler -> users.add("1.0.0", handler));
+        HttpHandler hangOnceHandler = exchange -> respondAfter(
+                requests.incrementAndGet() > 1 ? Duration.ZERO : stops ? AWAIT_TIMEOUT : TIMEOUT.multipliedBy(2),
+                exchange);
+        Stream.generate(() -> hangOnceHandler).limit(5).forEach(handler -> users.add("1.0.0", handler));
         // On a busy machine, a client's first call can take longer than all five attempts together.
         configure(client, 5, policy -> policy);
         client.client().apply(apps).get(service);
@@ -120,12 +121,12 @@ class CallContractTest {
     @ParameterizedTest
     @MethodSource(CLIENTS)
     void bodyMayPauseLongerThanTimeout(ContractClient client) throws Exception {
-        boolean mayPause = isYes(client.documented("timeouts", "The body may pause longer"));
+        boolean mayPause = isYes(client.readDocumentedCell("timeouts", "The body may pause longer"));
         users.add("1.0.0", exchange -> {
             exchange.sendResponseHeaders(200, 2);
             exchange.getResponseBody().write('o');
             exchange.getResponseBody().flush();
-            pause(mayPause ? TIMEOUT.multipliedBy(2) : SOON);
+            pause(mayPause ? TIMEOUT.multipliedBy(2) : AWAIT_TIMEOUT);
             exchange.getResponseBody().write('k');
         });
         configure(client, 1, policy -> policy.timeout(TIMEOUT));
@@ -133,7 +134,7 @@ class CallContractTest {
 
         if (mayPause) {
             // On a busy machine, the response headers may arrive too late.
-            await().atMost(SOON)
+            await().atMost(AWAIT_TIMEOUT)
                     .pollDelay(Duration.ZERO)
                     .ignoreExceptions()
                     .until(() -> caller.get(service).body().equals("ok"));
@@ -163,12 +164,12 @@ class CallContractTest {
     @ParameterizedTest
     @MethodSource(CLIENTS)
     void postIsStoredOnceWhenTargetOfRedirectIsDead(ContractClient client) throws Exception {
-        String dead = deadUrl();
-        HttpHandler redirecting = exchange -> {
-            exchange.getResponseHeaders().set("Location", dead);
-            HttpInstance.answer(exchange, 303, "stored");
+        String deadUrl = deadUrl();
+        HttpHandler redirectHandler = exchange -> {
+            exchange.getResponseHeaders().set("Location", deadUrl);
+            HttpInstance.sendResponse(exchange, 303, "stored");
         };
-        Stream.generate(() -> redirecting).limit(3).forEach(handler -> users.add("1.0.0", handler));
+        Stream.generate(() -> redirectHandler).limit(3).forEach(handler -> users.add("1.0.0", handler));
         configure(client, 3, policy -> policy);
 
         Throwable thrown = catchThrowable(() -> post(client));
@@ -187,11 +188,11 @@ class CallContractTest {
     @ParameterizedTest
     @MethodSource(CLIENTS)
     void postIsStoredOnceWhen429IsPassedOn(ContractClient client) throws Exception {
-        HttpHandler passingOn = exchange -> {
+        HttpHandler relayHandler = exchange -> {
             exchange.getRequestBody().readAllBytes();
-            HttpInstance.answer(exchange, 429, "stored");
+            HttpInstance.sendResponse(exchange, 429, "stored");
         };
-        Stream.generate(() -> passingOn).limit(3).forEach(handler -> users.add("1.0.0", handler));
+        Stream.generate(() -> relayHandler).limit(3).forEach(handler -> users.add("1.0.0", handler));
         configure(client, 3, policy -> policy);
 
         assertThat(post(client).status()).isEqualTo(429);
@@ -202,14 +203,14 @@ class CallContractTest {
     @MethodSource(CLIENTS)
     void onlyProbeMisjudgesInstanceThatStopsAfterRedirecting(ContractClient client) throws Exception {
         AtomicInteger orders = new AtomicInteger();
-        String dead = deadUrl();
-        startOneShotInstance(orders, dead);
-        startOneShotInstance(orders, dead);
+        String deadUrl = deadUrl();
+        startOneShotInstance(orders, deadUrl);
+        startOneShotInstance(orders, deadUrl);
         configure(client, 2, policy -> policy);
 
         Throwable thrown = catchThrowable(() -> post(client));
 
-        boolean probes = client.documented("retries", "Evidence that a POST was not sent")
+        boolean probes = client.readDocumentedCell("retries", "Evidence that a POST was not sent")
                 .contains("probe");
         assertThat(orders).as("after %s", thrown).hasValueBetween(1, probes ? 2 : 1);
     }
@@ -218,12 +219,12 @@ class CallContractTest {
     @MethodSource(CLIENTS)
     void putWithSmallBodyIsRetried(ContractClient client) throws Exception {
         List<String> bodies = new CopyOnWriteArrayList<>();
-        HttpHandler unavailable = exchange -> {
+        HttpHandler handler = exchange -> {
             bodies.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-            HttpInstance.answer(exchange, 503, "unavailable");
+            HttpInstance.sendResponse(exchange, 503, "unavailable");
         };
-        users.add("1.0.0", unavailable);
-        users.add("1.0.0", unavailable);
+        users.add("1.0.0", handler);
+        users.add("1.0.0", handler);
         configure(client, 2, policy -> policy);
 
         Reply reply =
@@ -232,7 +233,7 @@ class CallContractTest {
         assertThat(reply.status()).isEqualTo(503);
         assertThat(bodies)
                 .containsOnly("note")
-                .hasSize(isYes(client.documented("retries", "Retries a PUT with a small body")) ? 2 : 1);
+                .hasSize(isYes(client.readDocumentedCell("retries", "Retries a PUT with a small body")) ? 2 : 1);
     }
 
     @ParameterizedTest
@@ -253,12 +254,12 @@ class CallContractTest {
     @ParameterizedTest
     @MethodSource(CLIENTS)
     void reportsLostConnection(ContractClient client) throws Exception {
-        HttpHandler breaking = exchange -> {
+        HttpHandler handler = exchange -> {
             exchange.getRequestBody().readAllBytes();
-            HttpInstance.breakOff(exchange);
+            HttpInstance.dropConnection(exchange);
         };
-        users.add("1.0.0", breaking);
-        users.add("1.0.0", breaking);
+        users.add("1.0.0", handler);
+        users.add("1.0.0", handler);
         configure(client, 2, policy -> policy);
 
         assertFails(client, "Connection lost", Reason.CONNECTION_LOST, true);
@@ -292,23 +293,26 @@ class CallContractTest {
 
     /** Sends a POST, and compares the result with a column of docs/guides/errors.md. */
     private void assertFails(ContractClient client, String column, Reason reason, boolean processed) throws Exception {
-        String documented = client.documented("errors", column);
-        if (documented.startsWith("status ")) {
-            assertThat("status " + post(client).status()).isEqualTo(documented);
+        String documentedResult = client.readDocumentedCell("errors", column);
+        if (documentedResult.startsWith("status ")) {
+            assertThat("status " + post(client).status()).isEqualTo(documentedResult);
             return;
         }
         Throwable thrown = catchThrowable(() -> post(client));
         assertThat(thrown).isNotNull();
         assertThat("`" + thrown.getClass().getSimpleName() + "`")
-                .isEqualTo(documented.equals("the client's timeout exception") ? "`HttpTimeoutException`" : documented);
-        ServiceCallException call = ServiceCallException.find(thrown).orElseThrow(() -> new AssertionError(thrown));
-        assertThat(call.service()).isEqualTo(service);
+                .isEqualTo(
+                        documentedResult.equals("the client's timeout exception")
+                                ? "`HttpTimeoutException`"
+                                : documentedResult);
+        ServiceCallException failure = ServiceCallException.find(thrown).orElseThrow(() -> new AssertionError(thrown));
+        assertThat(failure.service()).isEqualTo(service);
         if (reason == Reason.TIMEOUT && users.requests() == 0) {
             return; // On a busy machine, the call timed out before it was sent.
         }
-        assertThat(call.reason()).isEqualTo(reason);
-        assertThat(call.mayHaveBeenProcessed()).isEqualTo(processed);
-        assertThat(call.attempts()).hasSize(reason == Reason.NO_INSTANCE ? 0 : 1);
+        assertThat(failure.reason()).isEqualTo(reason);
+        assertThat(failure.mayHaveBeenProcessed()).isEqualTo(processed);
+        assertThat(failure.attempts()).hasSize(reason == Reason.NO_INSTANCE ? 0 : 1);
     }
 
     private Reply post(ContractClient client) throws Exception {
@@ -316,9 +320,9 @@ class CallContractTest {
     }
 
     private void configure(ContractClient client, int instances, UnaryOperator<ServicePolicy.Builder> policy) {
-        DiscoveredService called = apps.rollcall(client.app()).service(service);
-        called.awaitInstances(instances, SOON);
-        called.setPolicy(policy.apply(ServicePolicy.builder()).build());
+        DiscoveredService discoveredService = apps.rollcall(client.app()).service(service);
+        discoveredService.awaitInstances(instances, AWAIT_TIMEOUT);
+        discoveredService.setPolicy(policy.apply(ServicePolicy.builder()).build());
     }
 
     private static boolean isYes(String cell) {
@@ -328,22 +332,22 @@ class CallContractTest {
 
     private void respondAfter(Duration delay, HttpExchange exchange) throws IOException {
         pause(delay);
-        HttpInstance.answer(exchange, 200, "late");
+        HttpInstance.sendResponse(exchange, 200, "late");
     }
 
     private void pause(Duration delay) throws IOException {
         try {
-            end.await(delay.toMillis(), TimeUnit.MILLISECONDS);
+            testFinished.await(delay.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             throw new IOException("The test is over.", e);
         }
     }
 
     private String deadUrl() throws IOException {
-        Socket bound = new Socket();
-        sockets.add(bound);
-        bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        return "http://127.0.0.1:" + bound.getLocalPort() + "/receipt";
+        Socket socket = new Socket();
+        sockets.add(socket);
+        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return "http://127.0.0.1:" + socket.getLocalPort() + "/receipt";
     }
 
     private void startNonHttpInstance(String reply) throws IOException {

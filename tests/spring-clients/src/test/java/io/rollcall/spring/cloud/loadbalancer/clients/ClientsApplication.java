@@ -1,5 +1,7 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
+
 import feign.Response;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -7,7 +9,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,8 +66,7 @@ import reactor.core.publisher.Mono;
         types = ClientsApplication.ReactiveUsers.class,
         clientType = HttpServiceGroup.ClientType.WEB_CLIENT)
 class ClientsApplication {
-    private static final java.net.http.HttpClient ANY = java.net.http.HttpClient.newHttpClient();
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final java.net.http.HttpClient PLAIN_CLIENT = java.net.http.HttpClient.newHttpClient();
     private static final String RETRY_AFTER = HttpHeaders.RETRY_AFTER;
     /** By default, Apache HttpClient retries after a 503. */
     private static final HttpClient APACHE =
@@ -171,11 +171,11 @@ class ClientsApplication {
         return (method, service, path, headers, body) -> {
             RestClient.RequestBodySpec request = client.method(HttpMethod.valueOf(method))
                     .uri(URI.create("http://" + service + path))
-                    .headers(all -> headers.forEach(all::set));
+                    .headers(requestHeaders -> headers.forEach(requestHeaders::set));
             if (body != null) {
                 request.body(body);
             }
-            return Objects.requireNonNull(request.exchange((sent, response) -> new Reply(
+            return Objects.requireNonNull(request.exchange((sentRequest, response) -> new Reply(
                     response.getStatusCode().value(),
                     new String(response.getBody().readAllBytes(), StandardCharsets.UTF_8),
                     response.getHeaders().getFirst(RETRY_AFTER))));
@@ -186,15 +186,15 @@ class ClientsApplication {
         return (method, service, path, headers, body) -> {
             RequestEntity.BodyBuilder request = RequestEntity.method(
                             HttpMethod.valueOf(method), URI.create("http://" + service + path))
-                    .headers(all -> headers.forEach(all::set));
-            return reply(client.exchange(body == null ? request.build() : request.body(body), String.class));
+                    .headers(requestHeaders -> headers.forEach(requestHeaders::set));
+            return toReply(client.exchange(body == null ? request.build() : request.body(body), String.class));
         };
     }
 
     private static TestedClient httpExchange(BlockingUsers users) {
         return (method, service, path, headers, body) -> {
             try {
-                return reply(
+                return toReply(
                         users.send(HttpMethod.valueOf(method), URI.create("http://" + service + path), headers, body));
             } catch (RestClientResponseException e) {
                 return new Reply(
@@ -217,7 +217,7 @@ class ClientsApplication {
         return (method, service, path, headers, body) -> {
             WebClient.RequestBodySpec request = client.method(HttpMethod.valueOf(method))
                     .uri(URI.create("http://" + service + path))
-                    .headers(all -> headers.forEach(all::set));
+                    .headers(requestHeaders -> headers.forEach(requestHeaders::set));
             if (body != null) {
                 request.bodyValue(body);
             }
@@ -226,16 +226,16 @@ class ClientsApplication {
                                     response.statusCode().value(),
                                     text,
                                     response.headers().asHttpHeaders().getFirst(RETRY_AFTER))))
-                    .block(SOON));
+                    .block(AWAIT_TIMEOUT));
         };
     }
 
     private static TestedClient reactiveHttpExchange(ReactiveUsers users) {
         return (method, service, path, headers, body) -> {
             try {
-                return reply(Objects.requireNonNull(
+                return toReply(Objects.requireNonNull(
                         users.send(HttpMethod.valueOf(method), URI.create("http://" + service + path), headers, body)
-                                .block(SOON)));
+                                .block(AWAIT_TIMEOUT)));
             } catch (WebClientResponseException e) {
                 return new Reply(
                         e.getStatusCode().value(),
@@ -262,7 +262,9 @@ class ClientsApplication {
 
     /** Returns a plain HTTP client that sends its requests to the gateway. */
     private static TestedClient gateway(ConfigurableApplicationContext app) {
-        return client(ANY, "http://127.0.0.1:" + app.getEnvironment().getRequiredProperty("local.server.port") + "/");
+        return client(
+                PLAIN_CLIENT,
+                "http://127.0.0.1:" + app.getEnvironment().getRequiredProperty("local.server.port") + "/");
     }
 
     /** Wraps a JDK client that resolves service names. */
@@ -272,10 +274,10 @@ class ClientsApplication {
 
     private static TestedClient client(java.net.http.HttpClient client, String url) {
         return (method, service, path, headers, body) -> {
-            HttpRequest.BodyPublisher published =
+            HttpRequest.BodyPublisher publisher =
                     body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body);
             HttpRequest.Builder request =
-                    HttpRequest.newBuilder(URI.create(url + service + path)).method(method, published);
+                    HttpRequest.newBuilder(URI.create(url + service + path)).method(method, publisher);
             headers.forEach(request::setHeader);
             HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
             return new Reply(
@@ -298,7 +300,7 @@ class ClientsApplication {
         };
     }
 
-    private static Reply reply(ResponseEntity<String> response) {
+    private static Reply toReply(ResponseEntity<String> response) {
         return new Reply(
                 response.getStatusCode().value(),
                 String.valueOf(response.getBody()),

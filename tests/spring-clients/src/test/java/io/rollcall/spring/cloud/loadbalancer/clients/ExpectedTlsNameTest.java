@@ -25,11 +25,11 @@ class ExpectedTlsNameTest {
 
     @Test
     void routeWithCleartextSchemeUsesTlsAndWarnsOnce(CapturedOutput log) {
-        try (HttpInstance secure = HttpInstance.secure("vault", "secure", Certificate.of("127.0.0.1"));
-                HttpInstance cleartext = HttpInstance.start("vault", "cleartext");
+        try (HttpInstance tlsInstance = HttpInstance.secure("vault", "secure", Certificate.of("127.0.0.1"));
+                HttpInstance cleartextInstance = HttpInstance.start("vault", "cleartext");
                 ConfigurableApplicationContext gateway =
-                        startGateway(cleartext.instance().build().authority() + ","
-                                + secure.instance().build().authority() + "?secure=true")) {
+                        startGateway(cleartextInstance.instance().build().authority() + ","
+                                + tlsInstance.instance().build().authority() + "?secure=true")) {
             RestClient browser = RestClient.builder()
                     .requestFactory(new JdkClientHttpRequestFactory())
                     .baseUrl("http://127.0.0.1:" + TestApplication.port(gateway))

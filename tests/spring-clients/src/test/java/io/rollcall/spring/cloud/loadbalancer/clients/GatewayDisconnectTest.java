@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +10,6 @@ import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,18 +27,17 @@ import reactor.core.publisher.Mono;
 
 /** A client of the WebFlux gateway can disconnect just as another thread starts an attempt. */
 class GatewayDisconnectTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String ROUTE = "spring.cloud.gateway.server.webflux.routes[0]";
 
-    private final List<String> stored = new CopyOnWriteArrayList<>();
+    private final List<String> storedBodies = new CopyOnWriteArrayList<>();
     private final MockRegistry registry = Fleet.registry();
     private final Fleet users = Fleet.start(registry, "users");
 
     @BeforeEach
     void startInstance() {
         users.add("1.0.0", exchange -> {
-            stored.add(new String(exchange.getRequestBody().readAllBytes(), US_ASCII));
-            HttpInstance.answer(exchange, 200, "stored");
+            storedBodies.add(new String(exchange.getRequestBody().readAllBytes(), US_ASCII));
+            HttpInstance.sendResponse(exchange, 200, "stored");
         });
     }
 
@@ -51,32 +50,32 @@ class GatewayDisconnectTest {
     @Test
     void discardedBodyIsNotForwardedAsEmptyBody() throws IOException {
         LateSender sender = new LateSender();
-        try (ConfigurableApplicationContext gateway = gateway(sender)) {
+        try (ConfigurableApplicationContext gateway = startGateway(sender)) {
             try (Socket client = connect(gateway)) {
                 post(client, "4\r\nbody\r\n");
-                assertThat(sender.begun).succeedsWithin(SOON);
+                assertThat(sender.attemptStarted).succeedsWithin(AWAIT_TIMEOUT);
             }
 
-            assertThat(sender.ended).succeedsWithin(SOON);
-            assertThat(stored).isEmpty();
+            assertThat(sender.sendFinished).succeedsWithin(AWAIT_TIMEOUT);
+            assertThat(storedBodies).isEmpty();
         }
     }
 
     @Test
     void emptyBodyOfConnectedClientIsForwarded() throws IOException {
-        try (ConfigurableApplicationContext gateway = gateway((exchange, chain) -> chain.filter(exchange));
+        try (ConfigurableApplicationContext gateway = startGateway((exchange, chain) -> chain.filter(exchange));
                 Socket client = connect(gateway)) {
             post(client, "");
 
             assertThat(new String(client.getInputStream().readNBytes(12), US_ASCII))
                     .isEqualTo("HTTP/1.1 200");
-            assertThat(stored).containsExactly("");
+            assertThat(storedBodies).containsExactly("");
         }
     }
 
     private static Socket connect(ConfigurableApplicationContext gateway) throws IOException {
         Socket client = new Socket("127.0.0.1", TestApplication.port(gateway));
-        client.setSoTimeout((int) SOON.toMillis());
+        client.setSoTimeout((int) AWAIT_TIMEOUT.toMillis());
         return client;
     }
 
@@ -85,7 +84,7 @@ class GatewayDisconnectTest {
         client.getOutputStream().write((head + chunks + "0\r\n\r\n").getBytes(US_ASCII));
     }
 
-    private ConfigurableApplicationContext gateway(GlobalFilter filter) {
+    private ConfigurableApplicationContext startGateway(GlobalFilter filter) {
         return TestApplication.builder(
                         "gateway",
                         registry.uri(),
@@ -101,8 +100,8 @@ class GatewayDisconnectTest {
 
     /** Sends the request only after the attempt was cancelled, like a thread that has not noticed this yet. */
     private static final class LateSender implements GlobalFilter, Ordered {
-        final CompletableFuture<Boolean> begun = new CompletableFuture<>();
-        final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        final CompletableFuture<Boolean> attemptStarted = new CompletableFuture<>();
+        final CompletableFuture<Boolean> sendFinished = new CompletableFuture<>();
 
         @Override
         public int getOrder() {
@@ -112,10 +111,10 @@ class GatewayDisconnectTest {
         @Override
         public Mono<Void> filter(ServerWebExchange exchange, GatewayFilterChain chain) {
             return Mono.<Void>never()
-                    .doOnSubscribe(subscription -> begun.complete(true))
+                    .doOnSubscribe(subscription -> attemptStarted.complete(true))
                     .doOnCancel(() -> chain.filter(exchange)
                             .onErrorComplete()
-                            .doOnTerminate(() -> ended.complete(true))
+                            .doOnTerminate(() -> sendFinished.complete(true))
                             .subscribe());
         }
     }

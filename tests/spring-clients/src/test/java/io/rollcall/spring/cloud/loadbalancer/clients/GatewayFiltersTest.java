@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,22 +16,20 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A WebFlux gateway with the filters and settings that real gateways have. */
-@ExtendWith(BalancedApps.Started.class)
+@ExtendWith(BalancedApps.Resolver.class)
 class GatewayFiltersTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final AtomicInteger SERVICES = new AtomicInteger();
+    private static final AtomicInteger SERVICE_COUNTER = new AtomicInteger();
     private static final HttpClient BROWSER =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private final BalancedApps apps;
-    private final String service = "users-filters-" + SERVICES.incrementAndGet();
+    private final String service = "users-filters-" + SERVICE_COUNTER.incrementAndGet();
     private final Fleet users;
     private final AtomicInteger requests = new AtomicInteger();
 
@@ -46,11 +45,11 @@ class GatewayFiltersTest {
 
     @Test
     void responseTimeoutCountsAgainstInstanceAndIsRetried() throws Exception {
-        start(exchange -> {
+        startInstances(exchange -> {
             if (requests.incrementAndGet() == 1) {
-                await().atMost(SOON).until(() -> requests.get() > 1);
+                await().atMost(AWAIT_TIMEOUT).until(() -> requests.get() > 1);
             }
-            HttpInstance.answer(exchange, 200, "ok");
+            HttpInstance.sendResponse(exchange, 200, "ok");
         });
 
         assertThat(get("/limited").statusCode()).isEqualTo(200);
@@ -61,10 +60,10 @@ class GatewayFiltersTest {
 
     @Test
     void retryKeepsGatewaysOwnHeaders() throws Exception {
-        start(exchange -> {
+        startInstances(exchange -> {
             int status = requests.incrementAndGet() == 1 ? 503 : 200;
             exchange.getResponseHeaders().add("Set-Cookie", "status=" + status);
-            HttpInstance.answer(exchange, status, "ok");
+            HttpInstance.sendResponse(exchange, status, "ok");
         });
 
         assertThat(get("/cookie").headers().allValues("Set-Cookie")).containsExactly("visitor=1", "status=200");
@@ -72,34 +71,34 @@ class GatewayFiltersTest {
 
     @Test
     void gatewaysRetryFilterLeavesNothingInFlight() throws Exception {
-        DiscoveredService called =
-                start(exchange -> HttpInstance.answer(exchange, requests.incrementAndGet() < 3 ? 500 : 200, "ok"));
+        DiscoveredService discoveredService = startInstances(
+                exchange -> HttpInstance.sendResponse(exchange, requests.incrementAndGet() < 3 ? 500 : 200, "ok"));
 
         assertThat(get("/retrying").statusCode()).isEqualTo(200);
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(called.explain().toString())
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(discoveredService.explain().toString())
                         .contains("0 in flight")
                         .doesNotContainPattern("[1-9] in flight"));
     }
 
     @Test
     void queryArrivesAsWritten() throws Exception {
-        start(exchange ->
-                HttpInstance.answer(exchange, 200, exchange.getRequestURI().getRawQuery()));
+        startInstances(exchange -> HttpInstance.sendResponse(
+                exchange, 200, exchange.getRequestURI().getRawQuery()));
 
         assertThat(get("/cookie?sig=YWI%2Bcd==&sort=a&dir=up&sort=b").body())
                 .isEqualTo("sig=YWI%2Bcd==&sort=a&dir=up&sort=b");
     }
 
-    private DiscoveredService start(HttpHandler handler) {
+    private DiscoveredService startInstances(HttpHandler handler) {
         for (int i = 0; i < 5; i++) {
             users.add("1.0.0", handler);
         }
-        DiscoveredService called = apps.rollcall(ClientKind.GATEWAY).service(service);
-        called.awaitInstances(5, SOON);
-        called.setPolicy(
+        DiscoveredService discoveredService = apps.rollcall(ClientKind.GATEWAY).service(service);
+        discoveredService.awaitInstances(5, AWAIT_TIMEOUT);
+        discoveredService.setPolicy(
                 ServicePolicy.builder().retry(retry -> retry.attempts(5)).build());
-        return called;
+        return discoveredService;
     }
 
     private HttpResponse<String> get(String path) throws Exception {

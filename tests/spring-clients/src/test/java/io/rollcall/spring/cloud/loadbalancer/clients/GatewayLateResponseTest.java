@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.CLIENT_RESPONSE_ATTR;
@@ -49,7 +50,6 @@ import reactor.netty.Connection;
 /** Lets a timeout of the WebFlux gateway expire just before or after an instance's response arrives. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GatewayLateResponseTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final String ROUTE = "spring.cloud.gateway.server.webflux.routes[0]";
 
@@ -60,14 +60,14 @@ class GatewayLateResponseTest {
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicInteger attempts = new AtomicInteger();
     private final ConfigurableApplicationContext gateway;
-    private volatile GlobalFilter eachAttempt;
-    private volatile Runnable whileCopying;
+    private volatile GlobalFilter attemptFilter;
+    private volatile Runnable onHeaderCopy;
 
     GatewayLateResponseTest() {
         for (int i = 0; i < 3; i++) {
             users.add("1.0.0", exchange -> {
                 exchange.getResponseHeaders().add("Set-Cookie", "request=" + requests.incrementAndGet());
-                HttpInstance.answer(exchange, 201, "created");
+                HttpInstance.sendResponse(exchange, 201, "created");
             });
         }
         gateway = TestApplication.builder(
@@ -85,8 +85,8 @@ class GatewayLateResponseTest {
 
     @BeforeEach
     void reset() throws Exception {
-        eachAttempt = (exchange, chain) -> chain.filter(exchange);
-        whileCopying = () -> {};
+        attemptFilter = (exchange, chain) -> chain.filter(exchange);
+        onHeaderCopy = () -> {};
         setAttemptTimeout(null);
         get(); // The first call is slow.
         attempts.set(0);
@@ -102,7 +102,7 @@ class GatewayLateResponseTest {
     @Test
     void gatewayStoresResponseAttributeBeforeItWritesAnythingElse() throws Exception {
         List<String> writes = new CopyOnWriteArrayList<>();
-        eachAttempt = (exchange, chain) -> chain.filter(observeAttributes(exchange, (name, value) -> {
+        attemptFilter = (exchange, chain) -> chain.filter(observeAttributes(exchange, (name, value) -> {
             if (name.startsWith(
                     CLIENT_RESPONSE_ATTR)) { // The names of the response's other attributes have this prefix.
                 writes.add(name + " " + describeResponse(exchange));
@@ -117,8 +117,8 @@ class GatewayLateResponseTest {
     void responseAfterTimeoutClosesItsConnectionAndWritesNothing() throws Exception {
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
         CompletableFuture<Boolean> retried = new CompletableFuture<>();
-        List<Object> seenByFilter = new CopyOnWriteArrayList<>();
-        eachAttempt = (exchange, chain) -> {
+        List<Object> signals = new CopyOnWriteArrayList<>();
+        attemptFilter = (exchange, chain) -> {
             if (attempts.get() > 1) {
                 // Stop the retry's timer, and keep the gateway's response open.
                 exchange.getAttributes().put(CLIENT_RESPONSE_ATTR, "the retry's response");
@@ -126,16 +126,16 @@ class GatewayLateResponseTest {
                 return Mono.fromFuture(closed, true).then();
             }
             // Route the first attempt only after its timeout, like a thread that has not noticed the cancellation.
-            ServerWebExchange observed = observeAttributes(exchange, (name, value) -> {
+            ServerWebExchange observedExchange = observeAttributes(exchange, (name, value) -> {
                 if (value instanceof Connection connection) {
                     connection
                             .channel()
                             .closeFuture()
-                            .addListener(done -> closed.completeAsync(
+                            .addListener(future -> closed.completeAsync(
                                     () -> true, connection.channel().eventLoop()));
                 }
             });
-            retried.thenRun(() -> chain.filter(observed).materialize().subscribe(seenByFilter::add));
+            retried.thenRun(() -> chain.filter(observedExchange).materialize().subscribe(signals::add));
             return Mono.never();
         };
         setAttemptTimeout(TIMEOUT);
@@ -144,21 +144,23 @@ class GatewayLateResponseTest {
 
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.headers().allValues("Set-Cookie")).isEmpty();
-        assertThat(seenByFilter).isEmpty();
+        assertThat(signals).isEmpty();
     }
 
     @Test
     void attemptTimeoutDoesNotExpireWhileHeadersAreCopied() throws Exception {
         AtomicInteger copies = new AtomicInteger();
-        whileCopying = () -> {
+        onHeaderCopy = () -> {
             copies.incrementAndGet();
-            int started = attempts.get();
-            await().during(TIMEOUT.multipliedBy(2)).atMost(SOON).until(() -> attempts.get() == started);
+            int initialAttempts = attempts.get();
+            await().during(TIMEOUT.multipliedBy(2))
+                    .atMost(AWAIT_TIMEOUT)
+                    .until(() -> attempts.get() == initialAttempts);
         };
         setAttemptTimeout(TIMEOUT);
 
         // On a busy machine, all attempts of a call can time out before any response arrives.
-        HttpResponse<String> response = await().atMost(SOON).until(this::get, any -> copies.get() > 0);
+        HttpResponse<String> response = await().atMost(AWAIT_TIMEOUT).until(this::get, ignored -> copies.get() > 0);
 
         assertThat(response.statusCode()).isEqualTo(201);
         assertThat(response.headers().allValues("Set-Cookie")).hasSize(1);
@@ -171,9 +173,9 @@ class GatewayLateResponseTest {
         // These are the operator and the exception of response-timeout, with a trigger instead of a duration.
         Exception timeout =
                 new ResponseStatusException(HttpStatus.GATEWAY_TIMEOUT, "late", new TimeoutException("late"));
-        eachAttempt =
+        attemptFilter =
                 (exchange, chain) -> chain.filter(exchange).timeout(Mono.fromFuture(expired), Mono.error(timeout));
-        whileCopying = () -> expired.complete(true);
+        onHeaderCopy = () -> expired.complete(true);
 
         assertThat(get().statusCode()).isEqualTo(504);
         assertThat(attempts).hasValue(1);
@@ -181,8 +183,8 @@ class GatewayLateResponseTest {
 
     @Test
     void filterThatFailsAfterResponseStillCausesRetry() throws Exception {
-        eachAttempt = (exchange, chain) -> {
-            Object count = exchange.getAttributes().merge("count", 1, (before, one) -> (int) before + 1);
+        attemptFilter = (exchange, chain) -> {
+            Object count = exchange.getAttributes().merge("count", 1, (oldValue, increment) -> (int) oldValue + 1);
             return chain.filter(exchange)
                     .then(count.equals(1) ? Mono.error(new SocketTimeoutException()) : Mono.empty());
         };
@@ -198,7 +200,7 @@ class GatewayLateResponseTest {
 
     private static ServerWebExchange observeAttributes(
             ServerWebExchange exchange, BiConsumer<String, Object> beforePut) {
-        Map<String, Object> observed = new AbstractMap<>() {
+        Map<String, Object> attributes = new AbstractMap<>() {
             @Override
             public Object put(String name, Object value) {
                 beforePut.accept(name, value);
@@ -213,7 +215,7 @@ class GatewayLateResponseTest {
         return new ServerWebExchangeDecorator(exchange) {
             @Override
             public Map<String, Object> getAttributes() {
-                return observed;
+                return attributes;
             }
         };
     }
@@ -226,7 +228,7 @@ class GatewayLateResponseTest {
 
     private HttpResponse<String> get() throws Exception {
         URI url = URI.create("http://127.0.0.1:" + TestApplication.port(gateway) + "/users");
-        return browser.send(HttpRequest.newBuilder(url).timeout(SOON).build(), BodyHandlers.ofString());
+        return browser.send(HttpRequest.newBuilder(url).timeout(AWAIT_TIMEOUT).build(), BodyHandlers.ofString());
     }
 
     private final class Filters implements GlobalFilter, HttpHeadersFilter, Ordered {
@@ -238,7 +240,7 @@ class GatewayLateResponseTest {
         @Override
         public Mono<Void> filter(ServerWebExchange exchange, GatewayFilterChain chain) {
             attempts.incrementAndGet();
-            return eachAttempt.filter(exchange, chain);
+            return attemptFilter.filter(exchange, chain);
         }
 
         @Override
@@ -248,7 +250,7 @@ class GatewayLateResponseTest {
 
         @Override
         public HttpHeaders filter(HttpHeaders headers, ServerWebExchange exchange) {
-            whileCopying.run();
+            onHeaderCopy.run();
             return headers;
         }
     }

@@ -34,7 +34,7 @@ import reactor.core.publisher.Mono;
 
 /** A filter of the WebFlux gateway reads the request body in each attempt, and one of two instances is dead. */
 class GatewayReadBodyTest {
-    private final List<String> stored = new CopyOnWriteArrayList<>();
+    private final List<String> storedBodies = new CopyOnWriteArrayList<>();
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -51,24 +51,24 @@ class GatewayReadBodyTest {
 
             List<Integer> statuses = List.of(post(gateway), post(gateway), post(gateway), post(gateway));
 
-            assertThat(stored).containsOnly("body");
+            assertThat(storedBodies).containsOnly("body");
             assertThat(statuses).containsOnly(200, cached ? 200 : 502);
         }
     }
 
     private void store(HttpExchange exchange) throws IOException {
-        stored.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-        HttpInstance.answer(exchange, 200, "stored");
+        storedBodies.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+        HttpInstance.sendResponse(exchange, 200, "stored");
     }
 
     private static int post(ConfigurableApplicationContext gateway) throws Exception {
-        HttpRequest chunked = HttpRequest.newBuilder(
+        HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + TestApplication.port(gateway) + "/users/42"))
                 .version(HttpClient.Version.HTTP_1_1)
                 .POST(BodyPublishers.fromPublisher(BodyPublishers.ofString("body")))
                 .build();
         return HttpClient.newHttpClient()
-                .send(chunked, BodyHandlers.discarding())
+                .send(request, BodyHandlers.discarding())
                 .statusCode();
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -23,7 +24,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -45,8 +45,7 @@ import reactor.core.publisher.Mono;
 
 /** A connection is reset while a gateway forwards a chunked response. */
 class GatewayTruncationTest {
-    private static final Duration SOON = Duration.ofMinutes(1);
-    private static final String START =
+    private static final String PARTIAL_RESPONSE =
             "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n8000\r\n" + "x".repeat(0x8000) + "\r\n";
 
     private final HttpClient browser =
@@ -55,7 +54,7 @@ class GatewayTruncationTest {
 
     GatewayTruncationTest() throws IOException {
         instance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        instance.setSoTimeout((int) SOON.toMillis());
+        instance.setSoTimeout((int) AWAIT_TIMEOUT.toMillis());
     }
 
     @AfterEach
@@ -89,7 +88,7 @@ class GatewayTruncationTest {
 
             assertThatIOException().isThrownBy(body::readAllBytes);
             assertThat(gateway.getBean(Recorder.class).outcome)
-                    .succeedsWithin(SOON)
+                    .succeedsWithin(AWAIT_TIMEOUT)
                     .isEqualTo(Outcome.CONNECTION_ERROR);
         }
     }
@@ -102,7 +101,7 @@ class GatewayTruncationTest {
                 response.get(1, TimeUnit.MINUTES).body().close();
 
                 assertThat(gateway.getBean(Recorder.class).outcome)
-                        .succeedsWithin(SOON)
+                        .succeedsWithin(AWAIT_TIMEOUT)
                         .isEqualTo(Outcome.SUCCESS);
             }
         }
@@ -121,7 +120,7 @@ class GatewayTruncationTest {
             upstream.close();
             upstream = instance.accept();
         }
-        upstream.getOutputStream().write(START.getBytes(US_ASCII));
+        upstream.getOutputStream().write(PARTIAL_RESPONSE.getBytes(US_ASCII));
         return upstream;
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,7 +16,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -33,16 +33,15 @@ import reactor.netty.http.server.HttpServer;
 import reactor.netty.http.server.WebsocketServerSpec;
 
 /** Tests WebSockets through the WebFlux gateway, which connects to the instance after its filters have completed. */
-@ExtendWith(BalancedApps.Started.class)
+@ExtendWith(BalancedApps.Resolver.class)
 class GatewayWebSocketTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final AtomicInteger SERVICES = new AtomicInteger();
+    private static final AtomicInteger SERVICE_COUNTER = new AtomicInteger();
     private static final HttpClient BROWSER = HttpClient.newHttpClient();
 
     private final BalancedApps apps;
-    private final String service = "users-sockets-" + SERVICES.incrementAndGet();
+    private final String service = "users-sockets-" + SERVICE_COUNTER.incrementAndGet();
     private final List<DisposableServer> servers = new ArrayList<>();
-    private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
 
     GatewayWebSocketTest(BalancedApps apps) {
         this.apps = apps;
@@ -55,57 +54,57 @@ class GatewayWebSocketTest {
 
     @Test
     void losesNoSocketToDeadInstanceAndCountsOpenSockets() throws Exception {
-        try (HeldPort dead = HeldPort.at(new InetSocketAddress("127.0.0.1", 0))) {
-            apps.registry().add(service, "http://127.0.0.1:" + dead.port());
-            start("live");
-            DiscoveredService called = follow(2);
+        try (HeldPort deadPort = HeldPort.at(new InetSocketAddress("127.0.0.1", 0))) {
+            apps.registry().add(service, "http://127.0.0.1:" + deadPort.port());
+            startInstance("live");
+            DiscoveredService discoveredService = awaitInstances(2);
             List<WebSocket> sockets = new ArrayList<>();
 
             for (int i = 0; i < 6; i++) {
-                sockets.add(open());
-                assertThat(next()).isEqualTo("live /chat?room=1");
+                sockets.add(openSocket());
+                assertThat(takeMessage()).isEqualTo("live /chat?room=1");
             }
 
             assertThat(apps.attempts(ClientKind.GATEWAY, service))
                     .extracting(CallAttemptEvent::outcome)
                     .contains(Outcome.CONNECTION_REFUSED);
-            assertThat(called.explain().toString()).contains(" 6 in flight");
+            assertThat(discoveredService.explain().toString()).contains(" 6 in flight");
             sockets.forEach(socket -> socket.sendClose(WebSocket.NORMAL_CLOSURE, "done"));
-            awaitNothingInFlight(called);
+            awaitNothingInFlight(discoveredService);
         }
     }
 
     @Test
     void picksOncePerSocket() throws Exception {
-        start("a");
-        start("b");
-        follow(2);
+        startInstance("a");
+        startInstance("b");
+        awaitInstances(2);
 
-        open();
-        String first = next();
-        open();
+        openSocket();
+        String firstGreeting = takeMessage();
+        openSocket();
 
-        assertThat(next()).isNotEqualTo(first);
+        assertThat(takeMessage()).isNotEqualTo(firstGreeting);
     }
 
     @Test
     void forwardsMessagesSubprotocolAndCloseStatus() throws Exception {
-        start("a");
-        DiscoveredService called = follow(1);
+        startInstance("a");
+        DiscoveredService discoveredService = awaitInstances(1);
 
-        WebSocket socket = open();
+        WebSocket socket = openSocket();
         socket.sendText("hello", true).get(60, TimeUnit.SECONDS);
 
         assertThat(socket.getSubprotocol()).isEqualTo("chat");
-        assertThat(List.of(next(), next())).containsExactly("a /chat?room=1", "chat hello");
+        assertThat(List.of(takeMessage(), takeMessage())).containsExactly("a /chat?room=1", "chat hello");
         socket.sendText("bye", true);
-        assertThat(next()).isEqualTo("closed 4000");
-        awaitNothingInFlight(called);
+        assertThat(takeMessage()).isEqualTo("closed 4000");
+        awaitNothingInFlight(discoveredService);
     }
 
     @Test
     void rejectsUpgradeIfServiceHasNoInstance() {
-        assertThatThrownBy(this::open)
+        assertThatThrownBy(this::openSocket)
                 .cause()
                 .isInstanceOfSatisfying(
                         WebSocketHandshakeException.class,
@@ -113,7 +112,7 @@ class GatewayWebSocketTest {
     }
 
     /** Starts an instance that sends a greeting, echoes each message, and closes the socket after "bye". */
-    private void start(String name) {
+    private void startInstance(String name) {
         DisposableServer server = HttpServer.create()
                 .host("127.0.0.1")
                 .handle((request, response) -> response.sendWebsocket(
@@ -129,38 +128,39 @@ class GatewayWebSocketTest {
         apps.registry().add(service, "http://127.0.0.1:" + server.port());
     }
 
-    private DiscoveredService follow(int instances) {
-        DiscoveredService called = apps.rollcall(ClientKind.GATEWAY).service(service);
-        called.awaitInstances(instances, SOON);
-        called.setPolicy(
+    private DiscoveredService awaitInstances(int instances) {
+        DiscoveredService discoveredService = apps.rollcall(ClientKind.GATEWAY).service(service);
+        discoveredService.awaitInstances(instances, AWAIT_TIMEOUT);
+        discoveredService.setPolicy(
                 ServicePolicy.builder().strategy(Strategies.roundRobin()).build());
-        return called;
+        return discoveredService;
     }
 
-    private static void awaitNothingInFlight(DiscoveredService called) {
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(called.explain().toString()).doesNotContainPattern("[1-9] in flight"));
+    private static void awaitNothingInFlight(DiscoveredService discoveredService) {
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(discoveredService.explain().toString()).doesNotContainPattern("[1-9] in flight"));
     }
 
-    private String next() throws InterruptedException {
-        return String.valueOf(received.poll(60, TimeUnit.SECONDS));
+    private String takeMessage() throws InterruptedException {
+        return String.valueOf(messages.poll(60, TimeUnit.SECONDS));
     }
 
-    private WebSocket open() throws Exception {
+    private WebSocket openSocket() throws Exception {
         URI url = URI.create("ws://127.0.0.1:" + apps.port(ClientKind.GATEWAY) + "/" + service + "/chat?room=1");
         return BROWSER.newWebSocketBuilder()
                 .subprotocols("chat")
                 .buildAsync(url, new WebSocket.Listener() {
                     @Override
                     public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence text, boolean last) {
-                        received.add(text.toString());
+                        messages.add(text.toString());
                         socket.request(1);
                         return null;
                     }
 
                     @Override
                     public @Nullable CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
-                        received.add("closed " + status);
+                        messages.add("closed " + status);
                         return null;
                     }
                 })

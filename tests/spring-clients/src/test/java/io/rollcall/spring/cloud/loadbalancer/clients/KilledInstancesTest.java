@@ -22,18 +22,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.util.ClassUtils;
 
 /** All Spring clients constantly call four processes. One process is killed, one is stopped and one is drained. */
-@ExtendWith(BalancedApps.Started.class)
+@ExtendWith(BalancedApps.Resolver.class)
 class KilledInstancesTest {
     static final String SERVICE = "users-in-processes";
 
-    private static final Duration SOON = Duration.ofMinutes(3);
+    private static final Duration PROCESS_TIMEOUT = Duration.ofMinutes(3);
     private static final int INSTANCES = 4;
     /** The minimum time and the minimum number of calls per client between two events. */
-    private static final Duration LONG_ENOUGH = Duration.ofSeconds(2);
+    private static final Duration MIN_PHASE_DURATION = Duration.ofSeconds(2);
 
     private static final int CALLS = 50;
     /** The pause between two calls, which keeps a client from using all CPU time. */
-    private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final Duration CALL_INTERVAL = Duration.ofMillis(10);
 
     /**
      * Spring Boot 3.5, which also runs this test, has no HTTP interface groups. With that version, Tomcat serves
@@ -54,26 +54,27 @@ class KilledInstancesTest {
     @Test
     @Tag("F32")
     void noCallFails() {
-        List<ChildProcess> instances = start();
+        List<ChildProcess> instances = startInstances();
         List<Caller> callers = new ArrayList<>();
         for (ClientKind kind : KINDS) {
             callers.add(new Caller(kind.name(), apps.client(kind)));
         }
-        apps.ofRollcall().forEach((name, client) -> callers.add(new Caller(name, client)));
+        apps.rollcallClients().forEach((name, client) -> callers.add(new Caller(name, client)));
         try {
             callers.forEach(Caller::start);
-            await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(callers).allMatch(caller -> caller.answers.size() == INSTANCES));
-            moreCalls(callers);
+            await().atMost(PROCESS_TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(callers).allMatch(caller -> caller.responseCounts.size() == INSTANCES));
+            awaitMoreCalls(callers);
             instances.get(0).kill();
-            moreCalls(callers);
+            awaitMoreCalls(callers);
             instances.get(1).terminate();
             instances.get(1).awaitExit();
-            moreCalls(callers);
+            awaitMoreCalls(callers);
             apps.registry().drain(SERVICE, "u-3", true);
-            moreCalls(callers);
+            awaitMoreCalls(callers);
         } finally {
-            callers.forEach(Caller::end);
+            callers.forEach(Caller::stop);
             callers.forEach(Caller::join);
             instances.forEach(ChildProcess::close);
         }
@@ -82,7 +83,7 @@ class KilledInstancesTest {
                 .allSatisfy((name, failures) -> assertThat(failures).as(name).isEmpty());
     }
 
-    private List<ChildProcess> start() {
+    private List<ChildProcess> startInstances() {
         List<ChildProcess> instances = new ArrayList<>();
         for (int i = 1; i <= INSTANCES; i++) {
             instances.add(ChildProcess.start(
@@ -90,17 +91,17 @@ class KilledInstancesTest {
         }
         instances.forEach(ChildProcess::awaitReady);
         for (ClientKind kind : KINDS) {
-            apps.rollcall(kind).service(SERVICE).awaitInstances(INSTANCES, SOON);
+            apps.rollcall(kind).service(SERVICE).awaitInstances(INSTANCES, PROCESS_TIMEOUT);
         }
         return instances;
     }
 
-    private static void moreCalls(List<Caller> callers) {
-        Map<Caller, Integer> before = callers.stream().collect(Collectors.toMap(caller -> caller, Caller::calls));
-        await().pollDelay(LONG_ENOUGH)
-                .atMost(SOON)
-                .until(() ->
-                        callers.stream().allMatch(caller -> caller.calls() >= before.getOrDefault(caller, 0) + CALLS));
+    private static void awaitMoreCalls(List<Caller> callers) {
+        Map<Caller, Integer> initialCalls = callers.stream().collect(Collectors.toMap(caller -> caller, Caller::calls));
+        await().pollDelay(MIN_PHASE_DURATION)
+                .atMost(PROCESS_TIMEOUT)
+                .until(() -> callers.stream()
+                        .allMatch(caller -> caller.calls() >= initialCalls.getOrDefault(caller, 0) + CALLS));
     }
 
     /** Makes consecutive calls on its own thread. */
@@ -108,7 +109,7 @@ class KilledInstancesTest {
         private final Thread thread = new Thread(this::run);
         private final String name;
         private final TestedClient client;
-        private final Map<String, Integer> answers = new ConcurrentHashMap<>();
+        private final Map<String, Integer> responseCounts = new ConcurrentHashMap<>();
         private final List<String> failures = new CopyOnWriteArrayList<>();
         private final CountDownLatch stopped = new CountDownLatch(1);
         private volatile int calls;
@@ -133,7 +134,8 @@ class KilledInstancesTest {
 
         @Override
         public String toString() {
-            return name + ": " + answers + ", " + failures.stream().distinct().toList();
+            return name + ": " + responseCounts + ", "
+                    + failures.stream().distinct().toList();
         }
 
         void start() {
@@ -151,7 +153,7 @@ class KilledInstancesTest {
         @SuppressWarnings("NonAtomicVolatileUpdate") // Only the caller's thread writes.
         private void run() {
             try {
-                while (!stopped.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+                while (!stopped.await(CALL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
                     call();
                     calls++;
                 }
@@ -164,7 +166,7 @@ class KilledInstancesTest {
             try {
                 Reply reply = client.get(SERVICE);
                 if (reply.status() == 200) {
-                    answers.merge(reply.body(), 1, Integer::sum);
+                    responseCounts.merge(reply.body(), 1, Integer::sum);
                 } else {
                     failures.add(reply.toString());
                 }
@@ -173,7 +175,7 @@ class KilledInstancesTest {
             }
         }
 
-        void end() {
+        void stop() {
             stopped.countDown();
         }
     }

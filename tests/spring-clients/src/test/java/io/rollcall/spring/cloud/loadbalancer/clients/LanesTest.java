@@ -1,12 +1,12 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.HttpInstance;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +23,11 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Sends requests in lanes through all Spring clients while lanes are added and removed. */
-@ExtendWith(BalancedApps.Started.class)
+@ExtendWith(BalancedApps.Resolver.class)
 class LanesTest {
     private static final String SERVICE = "users-in-lanes";
     private static final String COMMON = "common";
     private static final String HEADER = "x-lane";
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int LANES = 20;
     /** Calls per client. {@code -Drollcall.lanes.calls=3000} makes more than 100,000 calls in total. */
     private static final int CALLS = Integer.getInteger("rollcall.lanes.calls", 200);
@@ -47,10 +46,10 @@ class LanesTest {
     }
 
     private void register(int number) {
-        ServiceInstance own = instances.get(number).instance().build();
-        RegistrationRequest.Builder request =
-                RegistrationRequest.of(SERVICE, own.host(), own.port()).id(own.id());
-        apps.registry().register((number == 0 ? request : request.metadata("lane", own.id())).build());
+        ServiceInstance instance = instances.get(number).instance().build();
+        RegistrationRequest.Builder request = RegistrationRequest.of(SERVICE, instance.host(), instance.port())
+                .id(instance.id());
+        apps.registry().register((number == 0 ? request : request.metadata("lane", instance.id())).build());
     }
 
     @Test
@@ -59,25 +58,25 @@ class LanesTest {
         IntStream.rangeClosed(1, LANES).forEach(i -> instances.add(HttpInstance.start(SERVICE, "pr-" + i)));
         IntStream.rangeClosed(0, LANES).forEach(this::register);
         for (ClientKind kind : ClientKind.values()) {
-            apps.rollcall(kind).service(SERVICE).awaitInstances(LANES + 1, SOON);
+            apps.rollcall(kind).service(SERVICE).awaitInstances(LANES + 1, AWAIT_TIMEOUT);
         }
 
         for (int i = 0; i < CALLS; i++) {
-            int changing = LANES / 2 + 1 + i / 10 % (LANES / 2); // The first half of the lanes never changes.
+            int changingLane = LANES / 2 + 1 + i / 10 % (LANES / 2); // The first half of the lanes never changes.
             if (i % 20 == 0) {
-                apps.registry().deregister(SERVICE, "pr-" + changing);
+                apps.registry().deregister(SERVICE, "pr-" + changingLane);
             } else if (i % 20 == 10) {
-                register(changing - 1);
+                register(changingLane - 1);
             }
             for (ClientKind kind : ClientKind.values()) {
-                String staying = "pr-" + (1 + i % (LANES / 2));
-                assertThat(apps.client(kind).get(SERVICE, HEADER, staying).body())
-                        .isEqualTo(staying);
+                String stableLane = "pr-" + (1 + i % (LANES / 2));
+                assertThat(apps.client(kind).get(SERVICE, HEADER, stableLane).body())
+                        .isEqualTo(stableLane);
                 assertThat(apps.client(kind).get(SERVICE).body()).isEqualTo(COMMON);
                 assertThat(apps.client(kind)
-                                .get(SERVICE, HEADER, "pr-" + changing)
+                                .get(SERVICE, HEADER, "pr-" + changingLane)
                                 .body())
-                        .isIn("pr-" + changing, COMMON);
+                        .isIn("pr-" + changingLane, COMMON);
             }
         }
     }
@@ -89,8 +88,8 @@ class LanesTest {
         register(0);
         register(1);
         for (ClientKind kind : ClientKind.values()) {
-            apps.rollcall(kind).service(SERVICE).awaitInstances(2, SOON);
-            await().atMost(SOON)
+            apps.rollcall(kind).service(SERVICE).awaitInstances(2, AWAIT_TIMEOUT);
+            await().atMost(AWAIT_TIMEOUT)
                     .until(() -> apps.client(kind)
                             .get(SERVICE, HEADER, "pr-1")
                             .body()
@@ -109,27 +108,27 @@ class LanesTest {
 
     @Test
     void propagatesLaneThroughCallChain() throws Exception {
-        try (ConfigurableApplicationContext common = chain(COMMON);
-                ConfigurableApplicationContext lane = chain("pr-1")) {
+        try (ConfigurableApplicationContext commonApp = startChainApp(COMMON);
+                ConfigurableApplicationContext laneApp = startChainApp("pr-1")) {
             for (int i = 1; i <= Chain.LENGTH; i++) {
-                register(Chain.SERVICE + i, common);
+                register(Chain.SERVICE + i, commonApp);
             }
-            register(Chain.SERVICE + 2, lane);
-            register(Chain.SERVICE + 5, lane);
+            register(Chain.SERVICE + 2, laneApp);
+            register(Chain.SERVICE + 5, laneApp);
             for (ClientKind kind : ClientKind.values()) {
-                assertThat(enter(kind, Map.of(HEADER, "pr-1"))).isEqualTo("common pr-1 common common pr-1");
-                assertThat(enter(kind, Map.of())).isEqualTo("common common common common common");
+                assertThat(callChain(kind, Map.of(HEADER, "pr-1"))).isEqualTo("common pr-1 common common pr-1");
+                assertThat(callChain(kind, Map.of())).isEqualTo("common common common common common");
             }
         }
     }
 
-    private String enter(ClientKind kind, Map<String, String> headers) throws Exception {
+    private String callChain(ClientKind kind, Map<String, String> headers) throws Exception {
         return apps.client(kind)
                 .send("GET", Chain.SERVICE + 1, "/chain/1", headers, null)
                 .body();
     }
 
-    private ConfigurableApplicationContext chain(String name) {
+    private ConfigurableApplicationContext startChainApp(String name) {
         return new SpringApplicationBuilder(ClientsApplication.class, Chain.class)
                 .web(WebApplicationType.SERVLET)
                 .properties(

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests calls to a service whose instances come from a custom supplier. */
-@ExtendWith(BalancedApps.Started.class)
+@ExtendWith(BalancedApps.Resolver.class)
 class OwnSupplierTest {
     static final String SERVICE = "users-by-colour";
 
@@ -21,13 +21,13 @@ class OwnSupplierTest {
     @Test
     @Tag("F76")
     void onlyListedInstancesAreCalled() throws Exception {
-        try (Fleet colours = Fleet.start(apps.registry(), SERVICE, "1.0.0", "2.0.0", "1.0.0")) {
+        try (Fleet fleet = Fleet.start(apps.registry(), SERVICE, "1.0.0", "2.0.0", "1.0.0")) {
             for (ClientKind kind : ClientKind.values()) {
                 for (int i = 0; i < 6; i++) {
                     assertThat(apps.client(kind).get(SERVICE)).as("%s", kind).isEqualTo(new Reply(200, "u-2"));
                 }
             }
-            assertThat(colours.requests()).isEqualTo(6 * ClientKind.values().length);
+            assertThat(fleet.requests()).isEqualTo(6 * ClientKind.values().length);
         }
     }
 }

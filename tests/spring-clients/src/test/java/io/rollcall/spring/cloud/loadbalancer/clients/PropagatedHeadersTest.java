@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.Rollcall;
@@ -49,22 +50,22 @@ import reactor.core.publisher.Mono;
  * {@code user-service}, where a route sends the request to version 2.
  */
 class PropagatedHeadersTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final HttpClient ANY = HttpClient.newHttpClient();
+    private static final HttpClient PLAIN_CLIENT = HttpClient.newHttpClient();
     private static final String USERS = "user-service";
 
     private static MockRegistry registry;
     private static Fleet users;
-    private static ConfigurableApplicationContext servlets;
-    private static ConfigurableApplicationContext webFlux;
+    private static ConfigurableApplicationContext servletApp;
+    private static ConfigurableApplicationContext webFluxApp;
 
     @BeforeAll
     static void start() {
         registry = Fleet.registry();
         users = Fleet.start(registry, USERS, "1.0.0", "2.0.0");
-        servlets = start(
+        servletApp = start(
                 WebApplicationType.SERVLET, "relay", ClientsApplication.class, ServletRelay.class, Propagating.class);
-        webFlux = start(WebApplicationType.REACTIVE, "reactive-relay", ClientsApplication.class, ReactiveRelay.class);
+        webFluxApp =
+                start(WebApplicationType.REACTIVE, "reactive-relay", ClientsApplication.class, ReactiveRelay.class);
     }
 
     private static ConfigurableApplicationContext start(WebApplicationType type, String name, Class<?>... sources) {
@@ -85,15 +86,15 @@ class PropagatedHeadersTest {
                         "server.address=127.0.0.1",
                         "server.port=0")
                 .run();
-        app.getBean(Rollcall.class).service(name).awaitInstances(1, SOON);
-        app.getBean(Rollcall.class).service(USERS).awaitInstances(2, SOON);
+        app.getBean(Rollcall.class).service(name).awaitInstances(1, AWAIT_TIMEOUT);
+        app.getBean(Rollcall.class).service(USERS).awaitInstances(2, AWAIT_TIMEOUT);
         return app;
     }
 
     @AfterAll
     static void stop() {
-        servlets.close();
-        webFlux.close();
+        servletApp.close();
+        webFluxApp.close();
         users.close();
         registry.close();
     }
@@ -103,36 +104,36 @@ class PropagatedHeadersTest {
             mode = Mode.EXCLUDE,
             names = {"GATEWAY", "GATEWAY_MVC"})
     void propagatesCanaryHeaderThroughSpringClients(ClientKind kind) throws Exception {
-        assertTravels(servlets, "/relay/" + kind);
+        assertPropagates(servletApp, "/relay/" + kind);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"okhttp", "okhttp-async", "rest-client", "web-client"})
     void propagatesCanaryHeaderThroughRollcallClients(String client) throws Exception {
-        assertTravels(servlets, "/balanced/relay/" + client);
+        assertPropagates(servletApp, "/balanced/relay/" + client);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"web-client", "http-exchange", "balanced"})
     void propagatesCanaryHeaderThroughReactiveContexts(String client) throws Exception {
-        assertTravels(webFlux, "/reactive/reactive-relay/" + client);
+        assertPropagates(webFluxApp, "/reactive/reactive-relay/" + client);
     }
 
     @Test
     void propagatesCanaryHeaderThroughContextAwareExecutor() throws Exception {
-        assertTravels(servlets, "/async/relay/any");
+        assertPropagates(servletApp, "/async/relay/any");
     }
 
     @Test
     void skipsUnlistedHeadersAndKeepsExplicitHeader() throws Exception {
-        int before = users.instance(1).requests().size();
+        int initialRequests = users.instance(1).requests().size();
 
-        assertThat(get(servlets, "/relay/REST_CLIENT_OVER_JDK/last", Map.of("X-Secret", "1")))
+        assertThat(get(servletApp, "/relay/REST_CLIENT_OVER_JDK/last", Map.of("X-Secret", "1")))
                 .isEqualTo("u-1");
-        assertThat(get(servlets, "/stating", Map.of("X-Canary", "true"))).isEqualTo("u-1");
+        assertThat(get(servletApp, "/stating", Map.of("X-Canary", "true"))).isEqualTo("u-1");
 
         assertThat(users.instance(1).requests())
-                .hasSize(before + 2)
+                .hasSize(initialRequests + 2)
                 .allSatisfy(request -> assertThat(request.getRequestHeaders()).doesNotContainKey("X-secret"))
                 .last()
                 .satisfies(request ->
@@ -143,7 +144,7 @@ class PropagatedHeadersTest {
      * Asserts that a request with the header reaches the canary, along with the header and the remaining deadline.
      * Requests without the header must reach the other instances, even on the same threads.
      */
-    private static void assertTravels(ConfigurableApplicationContext app, String path) throws Exception {
+    private static void assertPropagates(ConfigurableApplicationContext app, String path) throws Exception {
         for (int i = 0; i < 3; i++) {
             assertThat(get(app, path, Map.of("X-Canary", "true", Deadline.HEADER, "20000")))
                     .isEqualTo("u-2");
@@ -162,7 +163,7 @@ class PropagatedHeadersTest {
         String url = "http://127.0.0.1:" + app.getEnvironment().getRequiredProperty("local.server.port") + path;
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url));
         headers.forEach(request::setHeader);
-        return ANY.send(request.build(), BodyHandlers.ofString()).body();
+        return PLAIN_CLIENT.send(request.build(), BodyHandlers.ofString()).body();
     }
 
     /** Calls its own service on the first hop, and {@code user-service} on the second hop. */
@@ -188,26 +189,26 @@ class PropagatedHeadersTest {
         }
 
         @GetMapping("/relay/{kind}")
-        String first(@PathVariable ClientKind kind) throws Exception {
+        String firstHop(@PathVariable ClientKind kind) throws Exception {
             return ClientsApplication.client(kind, app)
                     .send("GET", "relay", "/relay/" + kind + "/last", Map.of(), null)
                     .body();
         }
 
         @GetMapping("/relay/{kind}/last")
-        String last(@PathVariable ClientKind kind) throws Exception {
+        String lastHop(@PathVariable ClientKind kind) throws Exception {
             return ClientsApplication.client(kind, app).get(USERS).body();
         }
 
         @GetMapping("/stating")
-        String stating() throws Exception {
+        String callWithExplicitHeader() throws Exception {
             return ClientsApplication.client(ClientKind.REST_CLIENT_OVER_JDK, app)
                     .get(USERS, "X-Canary", "false")
                     .body();
         }
 
         @GetMapping("/balanced/{service}/{client}")
-        String balanced(@PathVariable String service, @PathVariable String client) throws Exception {
+        String callBalanced(@PathVariable String service, @PathVariable String client) throws Exception {
             String url = service.equals(USERS)
                     ? "http://" + USERS + "/"
                     : "http://" + service + "/balanced/" + USERS + "/" + client;
@@ -219,7 +220,7 @@ class PropagatedHeadersTest {
                         yield response.body().string();
                     }
                 }
-                case "okhttp-async" -> enqueued(url);
+                case "okhttp-async" -> getAsync(url);
                 case "rest-client" ->
                     Objects.requireNonNull(restClient.get().uri(url).retrieve().body(String.class));
                 default ->
@@ -228,11 +229,11 @@ class PropagatedHeadersTest {
                             .uri(url)
                             .retrieve()
                             .bodyToMono(String.class)
-                            .block(SOON));
+                            .block(AWAIT_TIMEOUT));
             };
         }
 
-        private String enqueued(String url) {
+        private String getAsync(String url) {
             CompletableFuture<String> body = new CompletableFuture<>();
             okHttp.newCall(new Request.Builder().url(url).build()).enqueue(new okhttp3.Callback() {
                 @Override
@@ -250,7 +251,7 @@ class PropagatedHeadersTest {
 
         @GetMapping("/async/{service}/{client}")
         CompletableFuture<String> async(@PathVariable String service, @PathVariable String client) {
-            return executor.submitCompletable(() -> balanced(service, "rest-client"));
+            return executor.submitCompletable(() -> callBalanced(service, "rest-client"));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,15 +41,14 @@ import reactor.netty.http.HttpProtocol;
  * is compared with its unbalanced version. The balanced client must not send a POST more often, or fail a call that
  * otherwise succeeds.
  */
-@ExtendWith(BalancedApps.Started.class)
+@ExtendWith(BalancedApps.Resolver.class)
 class SpringConnectionEndsTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
     /** The timeout of a request on an unresponsive connection. */
-    private static final Duration BOUND = Duration.ofSeconds(1);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
     /** The time that a client's threads need to notice that the server has closed a connection. */
-    private static final Duration NOTICED = Duration.ofMillis(100);
+    private static final Duration CLOSE_DETECTION_DELAY = Duration.ofMillis(100);
 
-    private static final AtomicInteger SERVICES = new AtomicInteger();
+    private static final AtomicInteger SERVICE_COUNTER = new AtomicInteger();
 
     private static Certificate certificate;
 
@@ -72,25 +72,27 @@ class SpringConnectionEndsTest {
         }
 
         /** Creates a client with its own connections. */
-        Sender over(RestClient.Builder blocking, WebClient.Builder reactive, Duration bound) {
+        Sender createSender(RestClient.Builder restBuilder, WebClient.Builder webBuilder, Duration timeout) {
             return switch (this) {
-                case REST_CLIENT_OVER_JDK -> blocking(blocking, jdk(HttpClient.newHttpClient(), bound));
-                case REST_CLIENT_OVER_APACHE -> blocking(blocking, apache(bound));
-                case REST_CLIENT_OVER_NETTY -> blocking(blocking, new ReactorClientHttpRequestFactory(netty(bound, 1)));
-                case REST_CLIENT_OVER_URL_CONNECTION -> blocking(blocking, urlConnection(bound));
-                case WEB_CLIENT_OVER_NETTY -> reactive(reactive, new ReactorClientHttpConnector(netty(bound, 1)));
+                case REST_CLIENT_OVER_JDK -> blockingSender(restBuilder, jdk(HttpClient.newHttpClient(), timeout));
+                case REST_CLIENT_OVER_APACHE -> blockingSender(restBuilder, apache(timeout));
+                case REST_CLIENT_OVER_NETTY ->
+                    blockingSender(restBuilder, new ReactorClientHttpRequestFactory(netty(timeout, 1)));
+                case REST_CLIENT_OVER_URL_CONNECTION -> blockingSender(restBuilder, urlConnection(timeout));
+                case WEB_CLIENT_OVER_NETTY ->
+                    reactiveSender(webBuilder, new ReactorClientHttpConnector(netty(timeout, 1)));
                 case HTTP_2_REST_CLIENT_OVER_JDK ->
-                    blocking(
-                            blocking,
+                    blockingSender(
+                            restBuilder,
                             jdk(
                                     HttpClient.newBuilder()
                                             .sslContext(certificate.context())
                                             .build(),
-                                    bound));
+                                    timeout));
                 case HTTP_2_WEB_CLIENT_OVER_NETTY ->
-                    reactive(
-                            reactive,
-                            new ReactorClientHttpConnector(netty(bound, 2)
+                    reactiveSender(
+                            webBuilder,
+                            new ReactorClientHttpConnector(netty(timeout, 2)
                                     .protocol(HttpProtocol.H2)
                                     .secure(tls -> tls.sslContext(Http2SslContextSpec.forClient()
                                             .configure(context -> context.trustManager(certificate.trust()))))));
@@ -103,33 +105,33 @@ class SpringConnectionEndsTest {
         int send(HttpMethod method, URI uri);
     }
 
-    private static ClientHttpRequestFactory jdk(HttpClient client, Duration bound) {
+    private static ClientHttpRequestFactory jdk(HttpClient client, Duration timeout) {
         JdkClientHttpRequestFactory factory = new JdkClientHttpRequestFactory(client);
-        factory.setReadTimeout(bound);
+        factory.setReadTimeout(timeout);
         return factory;
     }
 
-    private static ClientHttpRequestFactory apache(Duration bound) {
+    private static ClientHttpRequestFactory apache(Duration timeout) {
         HttpComponentsClientHttpRequestFactory factory =
                 new HttpComponentsClientHttpRequestFactory(HttpClients.createDefault());
-        factory.setReadTimeout(bound);
+        factory.setReadTimeout(timeout);
         return factory;
     }
 
-    private static ClientHttpRequestFactory urlConnection(Duration bound) {
+    private static ClientHttpRequestFactory urlConnection(Duration timeout) {
         SimpleClientHttpRequestFactory factory = new SimpleClientHttpRequestFactory();
-        factory.setReadTimeout(bound);
+        factory.setReadTimeout(timeout);
         return factory;
     }
 
     /** @param connections the pool size; with 1, the second request waits for the first request's connection */
-    private static reactor.netty.http.client.HttpClient netty(Duration bound, int connections) {
+    private static reactor.netty.http.client.HttpClient netty(Duration timeout, int connections) {
         return reactor.netty.http.client.HttpClient.create(
                         reactor.netty.resources.ConnectionProvider.create("ends", connections))
-                .responseTimeout(bound);
+                .responseTimeout(timeout);
     }
 
-    private static Sender blocking(RestClient.Builder builder, ClientHttpRequestFactory factory) {
+    private static Sender blockingSender(RestClient.Builder builder, ClientHttpRequestFactory factory) {
         RestClient client = builder.clone().requestFactory(factory).build();
         return (method, uri) -> {
             RestClient.RequestBodySpec request = client.method(method).uri(uri);
@@ -137,11 +139,11 @@ class SpringConnectionEndsTest {
                 request.body("order");
             }
             return Objects.requireNonNull(request.exchange(
-                    (sent, response) -> response.getStatusCode().value()));
+                    (sentRequest, response) -> response.getStatusCode().value()));
         };
     }
 
-    private static Sender reactive(WebClient.Builder builder, ClientHttpConnector connector) {
+    private static Sender reactiveSender(WebClient.Builder builder, ClientHttpConnector connector) {
         WebClient client = builder.clone().clientConnector(connector).build();
         return (method, uri) -> {
             WebClient.RequestBodySpec request = client.method(method).uri(uri);
@@ -150,13 +152,13 @@ class SpringConnectionEndsTest {
             }
             Mono<Integer> status = request.exchangeToMono(response ->
                     response.releaseBody().thenReturn(response.statusCode().value()));
-            return Objects.requireNonNull(status.block(SOON));
+            return Objects.requireNonNull(status.block(AWAIT_TIMEOUT));
         };
     }
 
     record Cell(Client client, End end, HttpMethod method) {
-        Duration bound() {
-            return end == End.SILENT ? BOUND : SOON;
+        Duration timeout() {
+            return end == End.SILENT ? READ_TIMEOUT : AWAIT_TIMEOUT;
         }
     }
 
@@ -164,12 +166,12 @@ class SpringConnectionEndsTest {
      * The result of a request.
      *
      * @param status the response status, or 0 if there was no response
-     * @param read how often the server read the request
+     * @param requestsRead how often the server read the request
      */
-    private record Result(int status, int read) {}
+    private record Result(int status, int requestsRead) {}
 
     @BeforeAll
-    static void certify() throws Exception {
+    static void createCertificate() throws Exception {
         certificate = Certificate.of("127.0.0.1");
     }
 
@@ -190,37 +192,40 @@ class SpringConnectionEndsTest {
     @MethodSource("cells")
     @Tag("F60")
     void isAtLeastAsGoodAsWithoutRollcall(Cell cell) throws Exception {
-        Result plain = plain(cell);
-        Result balanced = balanced(cell);
+        Result plainResult = runPlain(cell);
+        Result balancedResult = runBalanced(cell);
 
-        if (plain.status() == 200) {
-            assertThat(balanced.status()).isEqualTo(200);
+        if (plainResult.status() == 200) {
+            assertThat(balancedResult.status()).isEqualTo(200);
         }
         if (cell.method() == HttpMethod.POST) {
-            assertThat(balanced.read()).isLessThanOrEqualTo(Math.max(1, plain.read()));
+            assertThat(balancedResult.requestsRead()).isLessThanOrEqualTo(Math.max(1, plainResult.requestsRead()));
         }
     }
 
-    private static Result plain(Cell cell) throws Exception {
+    private static Result runPlain(Cell cell) throws Exception {
         try (EndingServer server = start(cell)) {
-            ServiceInstance at = server.instance("plain").build();
-            URI uri = URI.create((at.secure() ? "https://" : "http://") + at.authority() + "/");
-            return result(
-                    cell, server, cell.client().over(RestClient.builder(), WebClient.builder(), cell.bound()), uri);
+            ServiceInstance instance = server.instance("plain").build();
+            URI uri = URI.create((instance.secure() ? "https://" : "http://") + instance.authority() + "/");
+            return sendTwoRequests(
+                    cell,
+                    server,
+                    cell.client().createSender(RestClient.builder(), WebClient.builder(), cell.timeout()),
+                    uri);
         }
     }
 
-    private Result balanced(Cell cell) throws Exception {
+    private Result runBalanced(Cell cell) throws Exception {
         try (EndingServer server = start(cell)) {
-            ServiceInstance at =
-                    server.instance("ending-" + SERVICES.incrementAndGet()).build();
+            ServiceInstance instance = server.instance("ending-" + SERVICE_COUNTER.incrementAndGet())
+                    .build();
             apps.registry()
-                    .register(RegistrationRequest.of(at.service(), at.host(), at.port())
-                            .secure(at.secure())
+                    .register(RegistrationRequest.of(instance.service(), instance.host(), instance.port())
+                            .secure(instance.secure())
                             .build());
-            apps.rollcall(ClientKind.REST_TEMPLATE).service(at.service()).awaitInstances(1, SOON);
-            Sender client = cell.client().over(apps.restClient(), apps.webClient(), cell.bound());
-            return result(cell, server, client, URI.create("http://" + at.service() + "/"));
+            apps.rollcall(ClientKind.REST_TEMPLATE).service(instance.service()).awaitInstances(1, AWAIT_TIMEOUT);
+            Sender client = cell.client().createSender(apps.restClient(), apps.webClient(), cell.timeout());
+            return sendTwoRequests(cell, server, client, URI.create("http://" + instance.service() + "/"));
         }
     }
 
@@ -232,12 +237,12 @@ class SpringConnectionEndsTest {
     /**
      * Returns the result of the second request on a connection. The first request makes the server end the connection.
      */
-    private static Result result(Cell cell, EndingServer server, Sender client, URI uri) throws Exception {
+    private static Result sendTwoRequests(Cell cell, EndingServer server, Sender client, URI uri) throws Exception {
         assertThat(client.send(HttpMethod.GET, uri)).isEqualTo(200);
         if (cell.end() == End.CLOSED) {
-            assertThat(server.closed().await(SOON.toSeconds(), TimeUnit.SECONDS))
+            assertThat(server.closed().await(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
-            await().pollDelay(NOTICED).until(() -> true);
+            await().pollDelay(CLOSE_DETECTION_DELAY).until(() -> true);
         }
         int status;
         try {
@@ -245,6 +250,6 @@ class SpringConnectionEndsTest {
         } catch (RuntimeException e) {
             status = 0;
         }
-        return new Result(status, server.read() - 1);
+        return new Result(status, server.requestCount() - 1);
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -13,7 +14,6 @@ import io.rollcall.testing.HttpInstance;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -60,36 +60,35 @@ import reactor.core.publisher.Mono;
 /**
  * If the first instance is busy, an upload must either arrive intact at another instance or return the first response.
  */
-@ExtendWith(BalancedApps.Started.class)
+@ExtendWith(BalancedApps.Resolver.class)
 class SpringUploadsTest {
     private static final String CONTENT = "0123456789".repeat(2_000);
-    private static final String WHOLE = "200 whole";
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final AtomicInteger SERVICES = new AtomicInteger();
+    private static final String COMPLETE_UPLOAD = "200 whole";
+    private static final AtomicInteger SERVICE_COUNTER = new AtomicInteger();
 
     private final AtomicBoolean busy = new AtomicBoolean();
-    private final List<Integer> received = new CopyOnWriteArrayList<>();
+    private final List<Integer> receivedLengths = new CopyOnWriteArrayList<>();
     private final BalancedApps apps;
     private final Fleet files;
 
     SpringUploadsTest(BalancedApps apps) {
         this.apps = apps;
-        this.files = Fleet.start(apps.registry(), "users-uploads-" + SERVICES.incrementAndGet());
+        this.files = Fleet.start(apps.registry(), "users-uploads-" + SERVICE_COUNTER.incrementAndGet());
         for (int i = 0; i < 2; i++) {
             files.add("1.0.0", exchange -> {
                 String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-                received.add(body.length());
-                boolean first = busy.getAndSet(false);
-                String found = body.contains(CONTENT) ? "whole" : "only " + body.length() + " bytes";
-                HttpInstance.answer(exchange, first ? 429 : 200, first ? "busy" : found);
+                receivedLengths.add(body.length());
+                boolean reject = busy.getAndSet(false);
+                String summary = body.contains(CONTENT) ? "whole" : "only " + body.length() + " bytes";
+                HttpInstance.sendResponse(exchange, reject ? 429 : 200, reject ? "busy" : summary);
             });
         }
-        follow(ClientKind.REST_CLIENT_OVER_JDK);
+        awaitInstances(ClientKind.REST_CLIENT_OVER_JDK);
     }
 
-    private void follow(ClientKind kind) {
+    private void awaitInstances(ClientKind kind) {
         DiscoveredService service = apps.rollcall(kind).service(files.service());
-        service.awaitInstances(2, SOON);
+        service.awaitInstances(2, AWAIT_TIMEOUT);
         service.setPolicy(ServicePolicy.builder()
                 .strategy(Strategies.roundRobin())
                 .retry(retry -> retry.minPerSecond(1_000))
@@ -122,23 +121,23 @@ class SpringUploadsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("bodies")
     void eachUploadOfARestClientArrives(String name, MediaType type, Supplier<Object> body) {
-        RestClient.Builder balanced = apps.restClient();
+        RestClient.Builder builder = apps.restClient();
         Map.of(
                         "Rollcall's builder",
-                        apps.ownRestClient(),
+                        apps.rollcallRestClient(),
                         "JDK",
-                        balanced.clone().requestFactory(new JdkClientHttpRequestFactory()),
+                        builder.clone().requestFactory(new JdkClientHttpRequestFactory()),
                         "Apache",
-                        balanced.clone()
+                        builder.clone()
                                 .requestFactory(new HttpComponentsClientHttpRequestFactory(HttpClients.custom()
                                         .disableAutomaticRetries()
                                         .build())),
                         "Netty",
-                        balanced.clone().requestFactory(new ReactorClientHttpRequestFactory()),
+                        builder.clone().requestFactory(new ReactorClientHttpRequestFactory()),
                         "URLConnection",
-                        balanced.clone().requestFactory(new SimpleClientHttpRequestFactory()))
+                        builder.clone().requestFactory(new SimpleClientHttpRequestFactory()))
                 .forEach((library, client) ->
-                        assertThat(put(client, type, body.get())).as(library).isEqualTo(WHOLE));
+                        assertThat(put(client, type, body.get())).as(library).isEqualTo(COMPLETE_UPLOAD));
     }
 
     private @Nullable String put(RestClient.Builder client, MediaType type, Object body) {
@@ -149,12 +148,12 @@ class SpringUploadsTest {
         } else {
             request.body(body);
         }
-        return request.exchange((sent, response) -> response.getStatusCode().value() + " "
-                + new String(response.getBody().readAllBytes(), UTF_8));
+        return request.exchange((sentRequest, response) -> response.getStatusCode()
+                        .value() + " " + new String(response.getBody().readAllBytes(), UTF_8));
     }
 
     @Test
-    void streamThatJettyReadBeforeConnectingIsNotSentAgain() throws Exception {
+    void doesNotReplayStreamThatJettyReadBeforeConnecting() throws Exception {
         JettyClientHttpRequestFactory jetty = new JettyClientHttpRequestFactory();
         jetty.afterPropertiesSet();
         try {
@@ -165,7 +164,7 @@ class SpringUploadsTest {
     }
 
     @Test
-    void largeStreamThatWasBufferedIsNotSentAgain() {
+    void doesNotReplayLargeBufferedStream() {
         assertFailsAtDeadInstance(
                 new BufferingClientHttpRequestFactory(new SimpleClientHttpRequestFactory()), 1_100_000);
     }
@@ -179,13 +178,13 @@ class SpringUploadsTest {
             post(library, length);
         });
 
-        assertThat(received).isSubsetOf(length);
+        assertThat(receivedLengths).isSubsetOf(length);
         assertThat(failure).isInstanceOf(ResourceAccessException.class);
     }
 
     private void post(ClientHttpRequestFactory library, int length) {
         InputStream in = new ByteArrayInputStream(new byte[length]);
-        apps.ownRestClient()
+        apps.rollcallRestClient()
                 .clone()
                 .requestFactory(library)
                 .build()
@@ -199,10 +198,10 @@ class SpringUploadsTest {
     /** Filters that log or sign a body wrap it, even if it is empty. */
     @Test
     void webClientRetriesEmptyBodies() {
-        BodyInserter<Object, ClientHttpRequest> wrapped =
+        BodyInserter<Object, ClientHttpRequest> wrappedBody =
                 (request, context) -> BodyInserters.empty().insert(new ClientHttpRequestDecorator(request), context);
 
-        assertThat(put(apps.webClient(), wrapped)).isEqualTo("200 only 0 bytes");
+        assertThat(put(apps.webClient(), wrappedBody)).isEqualTo("200 only 0 bytes");
         assertThat(put(apps.webClient(), BodyInserters.fromPublisher(Mono.empty(), Map.class)))
                 .isEqualTo("200 only 0 bytes");
     }
@@ -214,7 +213,8 @@ class SpringUploadsTest {
         assertThat(put(jdk, BodyInserters.fromValue(""))).isEqualTo("200 only 0 bytes");
         assertThat(files.instance(1).requests())
                 .singleElement()
-                .satisfies(sent -> assertThat(sent.getRequestHeaders().get("Transfer-Encoding"))
+                .satisfies(sentRequest -> assertThat(
+                                sentRequest.getRequestHeaders().get("Transfer-Encoding"))
                         .isNull());
     }
 
@@ -236,23 +236,24 @@ class SpringUploadsTest {
     }
 
     private static Arguments inserter(
-            String name, boolean kept, Supplier<BodyInserter<?, ? super ClientHttpRequest>> body) {
-        return Arguments.of(name, kept, body);
+            String name, boolean replayable, Supplier<BodyInserter<?, ? super ClientHttpRequest>> body) {
+        return Arguments.of(name, replayable, body);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("inserters")
     void webClientUploadArrivesOrReturnsFirstResponse(
-            String name, boolean kept, Supplier<BodyInserter<?, ? super ClientHttpRequest>> body) {
+            String name, boolean replayable, Supplier<BodyInserter<?, ? super ClientHttpRequest>> body) {
         Map.of(
                         "Netty",
                         apps.webClient().clone().clientConnector(new ReactorClientHttpConnector()),
                         "JDK",
                         apps.webClient().clone().clientConnector(new JdkClientHttpConnector()),
                         "Rollcall's builder",
-                        apps.ownWebClient())
-                .forEach((library, client) ->
-                        assertThat(put(client, body.get())).as(library).isEqualTo(kept ? WHOLE : "429 busy"));
+                        apps.rollcallWebClient())
+                .forEach((library, client) -> assertThat(put(client, body.get()))
+                        .as(library)
+                        .isEqualTo(replayable ? COMPLETE_UPLOAD : "429 busy"));
     }
 
     private @Nullable String put(WebClient.Builder client, BodyInserter<?, ? super ClientHttpRequest> body) {
@@ -263,7 +264,7 @@ class SpringUploadsTest {
                 .body(body)
                 .exchangeToMono(response -> response.bodyToMono(String.class)
                         .map(text -> response.statusCode().value() + " " + text))
-                .block(SOON);
+                .block(AWAIT_TIMEOUT);
     }
 
     @ParameterizedTest
@@ -275,7 +276,7 @@ class SpringUploadsTest {
         "GATEWAY_MVC, multipart/form-data; boundary=x"
     })
     void gatewayDoesNotReplayForwardedUpload(ClientKind kind, String type) throws Exception {
-        follow(kind);
+        awaitInstances(kind);
         TestedClient client = apps.client(kind);
 
         busy.set(true);

@@ -4,7 +4,7 @@ import io.rollcall.registry.test.ForeignResponsesContract;
 import java.net.URI;
 
 /** Tests what happens if a different server responds at the registry's address. */
-class HttpForeignAnswersTest extends ForeignResponsesContract {
+class HttpForeignResponsesTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {
         return URI.create("http://" + authority);

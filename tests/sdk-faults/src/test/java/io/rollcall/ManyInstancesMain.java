@@ -17,34 +17,34 @@ import java.util.stream.IntStream;
  * registry URL and the number of instances. Prints {@code threads …} for the threads that an empty JVM does not have.
  * Then closes Rollcall and prints {@code closed …} with the duration in milliseconds and the registration states.
  */
-final class ChildCrowd {
-    private static final Duration SOON = Duration.ofMinutes(2);
+final class ManyInstancesMain {
+    private static final Duration REGISTRATION_TIMEOUT = Duration.ofMinutes(2);
 
-    private ChildCrowd() {}
+    private ManyInstancesMain() {}
 
     /** Registers the instances, prints the results and exits. */
     public static void main(String[] args) {
         PrintStream out = System.out;
         TimeSource time = TimeSource.system();
-        Set<Thread> before = Set.copyOf(Thread.getAllStackTraces().keySet());
+        Set<Thread> initialThreads = Set.copyOf(Thread.getAllStackTraces().keySet());
         Rollcall rollcall =
                 Rollcall.builder().registry(args[0]).host("127.0.0.1").build();
-        List<Registration> all = IntStream.rangeClosed(1, Integer.parseInt(args[1]))
+        List<Registration> registrations = IntStream.rangeClosed(1, Integer.parseInt(args[1]))
                 .mapToObj(port -> rollcall.register(
                         ServiceInstance.named("service-" + port % 20).port(port).build()))
                 .toList();
-        all.forEach(registration -> registration.awaitUp(SOON));
-        out.println("threads " + added(before));
-        long begun = time.nanoTime();
+        registrations.forEach(registration -> registration.awaitUp(REGISTRATION_TIMEOUT));
+        out.println("threads " + newThreadNames(initialThreads));
+        long startNanos = time.nanoTime();
         rollcall.close();
-        long millis = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - begun);
+        long millis = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - startNanos);
         out.println("closed " + millis + " "
-                + all.stream().collect(Collectors.groupingBy(Registration::state, Collectors.counting())));
+                + registrations.stream().collect(Collectors.groupingBy(Registration::state, Collectors.counting())));
     }
 
-    private static List<String> added(Set<Thread> before) {
+    private static List<String> newThreadNames(Set<Thread> initialThreads) {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> !before.contains(thread))
+                .filter(thread -> !initialThreads.contains(thread))
                 .map(Thread::getName)
                 .sorted()
                 .toList();

@@ -11,18 +11,18 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.stream.Stream;
 
 /** Checks that supertypes and public or protected members use no internal type, not even as a type argument. */
-final class NameNothingInternal extends ArchCondition<JavaClass> {
+final class ExposeNoInternalType extends ArchCondition<JavaClass> {
 
-    NameNothingInternal() {
+    ExposeNoInternalType() {
         super("name nothing internal in their signature");
     }
 
     @Override
-    public void check(JavaClass exported, ConditionEvents events) {
-        Stream.concat(exported.getInterfaces().stream(), exported.getSuperclass().stream())
-                .forEach(type -> check(exported.getName(), type, events));
-        exported.getTypeParameters().forEach(type -> check(exported.getName(), type, events));
-        exported.getMembers().stream()
+    public void check(JavaClass exportedClass, ConditionEvents events) {
+        Stream.concat(exportedClass.getInterfaces().stream(), exportedClass.getSuperclass().stream())
+                .forEach(type -> check(exportedClass.getName(), type, events));
+        exportedClass.getTypeParameters().forEach(type -> check(exportedClass.getName(), type, events));
+        exportedClass.getMembers().stream()
                 .filter(member -> isVisible(member) && !isExperimental(member))
                 .forEach(member -> types(member).forEach(type -> check(member.getFullName(), type, events)));
     }
@@ -30,7 +30,7 @@ final class NameNothingInternal extends ArchCondition<JavaClass> {
     /** A hook for another module of Rollcall may name an internal type. */
     private static boolean isExperimental(JavaMember member) {
         return member.getAnnotations().stream()
-                .anyMatch(one -> one.getRawType().getSimpleName().equals("Experimental"));
+                .anyMatch(annotation -> annotation.getRawType().getSimpleName().equals("Experimental"));
     }
 
     private static boolean isVisible(JavaMember member) {
@@ -44,16 +44,16 @@ final class NameNothingInternal extends ArchCondition<JavaClass> {
                             Stream.of(unit.getReturnType()),
                             unit.getParameterTypes().stream(),
                             unit.getExceptionTypes().stream().map(JavaType.class::cast))
-                    .flatMap(each -> each);
+                    .flatMap(stream -> stream);
         }
         return member.getAllInvolvedRawTypes().stream().map(JavaType.class::cast);
     }
 
-    private static void check(String where, JavaType type, ConditionEvents events) {
+    private static void check(String location, JavaType type, ConditionEvents events) {
         type.getAllInvolvedRawTypes().stream()
-                .filter(involved -> involved.getPackageName().startsWith("io.rollcall.")
-                        && involved.getPackageName().contains(".internal"))
-                .forEach(involved ->
-                        events.add(SimpleConditionEvent.violated(involved, where + " names " + involved.getName())));
+                .filter(rawType -> rawType.getPackageName().startsWith("io.rollcall.")
+                        && rawType.getPackageName().contains(".internal"))
+                .forEach(rawType ->
+                        events.add(SimpleConditionEvent.violated(rawType, location + " names " + rawType.getName())));
     }
 }

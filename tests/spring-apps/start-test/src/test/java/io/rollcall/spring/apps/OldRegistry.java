@@ -8,7 +8,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 
 /** A registry that applications migrate away from, for use with that registry's Spring starter. */
-interface Neighbour extends AutoCloseable {
+interface OldRegistry extends AutoCloseable {
 
     /** Returns the options that enable the registry's starter. */
     List<String> options(boolean registers);
@@ -20,7 +20,7 @@ interface Neighbour extends AutoCloseable {
     int instances(String service) throws Exception;
 
     /** Starts the registry for the given starter. */
-    static Neighbour start(String starter) throws Exception {
+    static OldRegistry start(String starter) throws Exception {
         return switch (starter) {
             case "eureka" -> new Eureka(MockRegistry.start());
             case "consul" -> new Consul(MockRegistry.start());
@@ -30,7 +30,7 @@ interface Neighbour extends AutoCloseable {
         };
     }
 
-    record Eureka(MockRegistry registry) implements Neighbour {
+    record Eureka(MockRegistry registry) implements OldRegistry {
         @Override
         public List<String> options(boolean registers) {
             return List.of(
@@ -55,7 +55,7 @@ interface Neighbour extends AutoCloseable {
         }
     }
 
-    record Consul(MockRegistry registry) implements Neighbour {
+    record Consul(MockRegistry registry) implements OldRegistry {
         @Override
         public List<String> options(boolean registers) {
             return List.of(
@@ -81,7 +81,7 @@ interface Neighbour extends AutoCloseable {
     }
 
     /** A real ZooKeeper server. */
-    record Zookeeper(TestingServer server, ZooKeeper client) implements Neighbour {
+    record Zookeeper(TestingServer server, ZooKeeper client) implements OldRegistry {
         static Zookeeper start() throws Exception {
             TestingServer server = new TestingServer();
             return new Zookeeper(server, new ZooKeeper(server.getConnectString(), 60_000, event -> {}));
@@ -116,7 +116,7 @@ interface Neighbour extends AutoCloseable {
     }
 
     /** A real Nacos server. */
-    record Nacos(NacosProcess server) implements Neighbour {
+    record Nacos(NacosProcess server) implements OldRegistry {
         @Override
         public List<String> options(boolean registers) {
             return List.of(

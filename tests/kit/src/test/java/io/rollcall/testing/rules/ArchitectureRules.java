@@ -20,9 +20,9 @@ import java.time.Instant;
 import java.util.Set;
 
 /** Architecture rules for every module that is built on the SDK. Include them with {@code ArchTests.in}. */
-public final class HouseRules {
+public final class ArchitectureRules {
     @ArchTest
-    public static final ArchRule timeComesFromOutside = noClasses()
+    public static final ArchRule timeIsInjected = noClasses()
             .that(not(resideInAPackage("io.rollcall.mock..")))
             .and()
             .doNotHaveFullyQualifiedName("io.rollcall.time.SystemTime")
@@ -42,13 +42,13 @@ public final class HouseRules {
 
     @ArchTest
     public static final ArchRule packagesHaveNoCycles =
-            slices().assignedFrom(new EachPackage()).should().beFreeOfCycles();
+            slices().assignedFrom(new PackageSlices()).should().beFreeOfCycles();
 
     @ArchTest
-    public static final ArchRule exportedSignaturesNameNothingInternal = classes()
+    public static final ArchRule publicSignaturesExposeNoInternalType = classes()
             .that(modifier(JavaModifier.PUBLIC))
             .and(not(resideInAPackage("..internal..")))
-            .should(new NameNothingInternal())
+            .should(new ExposeNoInternalType())
             .because("what is in a package named internal may change with every version");
 
     @ArchTest
@@ -74,16 +74,16 @@ public final class HouseRules {
     @ArchTest
     public static final ArchTests threads = ArchTests.in(ThreadRules.class);
 
-    private HouseRules() {}
+    private ArchitectureRules() {}
 
     /** Makes each package a slice, including the root package, which an ArchUnit package pattern would skip. */
-    private static final class EachPackage implements SliceAssignment {
+    private static final class PackageSlices implements SliceAssignment {
 
         @Override
-        public SliceIdentifier getIdentifierOf(JavaClass of) {
-            return of.getPackageName().startsWith("io.rollcall.mock")
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            return type.getPackageName().startsWith("io.rollcall.mock")
                     ? SliceIdentifier.ignore()
-                    : SliceIdentifier.of(of.getPackageName());
+                    : SliceIdentifier.of(type.getPackageName());
         }
 
         @Override
