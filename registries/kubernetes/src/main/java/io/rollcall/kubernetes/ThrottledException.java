@@ -2,7 +2,7 @@ package io.rollcall.kubernetes;
 
 import java.time.Duration;
 
-/** The cause of a failure with status 429. */
+/** The cause of a failure whose status is a sign of overload, such as 429. */
 final class ThrottledException extends Exception {
     private static final long serialVersionUID = 1L;
     private static final long MAX_DELAY_SECONDS = 8;

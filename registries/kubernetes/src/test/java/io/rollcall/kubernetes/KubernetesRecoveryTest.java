@@ -92,9 +92,10 @@ class KubernetesRecoveryTest {
                 .hasSize(4);
     }
 
-    @Test
-    void resumesStreamFromItsVersionAfter429() {
-        server.reject("watch", 429);
+    @ParameterizedTest
+    @CsvSource({"429", "503"})
+    void resumesStreamFromItsVersionAfterRejection(int status) {
+        server.reject("watch", status);
         backend.watch(Set.of("orders"), listener);
         listener.awaitKeepAlives(4); // Each stream has received a list and a rejection.
 
