@@ -147,7 +147,7 @@ record Check(
                 .toString();
     }
 
-    /** Parses a check that {@link #readString()} serialized. Returns null if the string is not a valid check. */
+    /** Parses a check that {@link #serialize()} serialized. Returns null if the string is not a valid check. */
     static @Nullable Check parse(String text) {
         try {
             JsonNode json = DialectJson.parseObject(text.getBytes(StandardCharsets.UTF_8));
