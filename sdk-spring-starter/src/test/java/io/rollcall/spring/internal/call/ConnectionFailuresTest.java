@@ -68,7 +68,7 @@ class ConnectionFailuresTest {
         channel.finishAndReleaseAll();
 
         assertThat(failure).isInstanceOf(TooLongHttpHeaderException.class);
-        assertThat(ConnectionFailures.of(ofWebClient(failure))).isEqualTo(AttemptFailure.CANCELLED);
+        assertThat(ConnectionFailures.of(wrapLikeWebClient(failure))).isEqualTo(AttemptFailure.CANCELLED);
     }
 
     @Test
@@ -79,7 +79,7 @@ class ConnectionFailuresTest {
         Throwable failure = channel.<HttpResponse>readInbound().decoderResult().cause();
         channel.finishAndReleaseAll();
 
-        assertThat(ConnectionFailures.of(ofWebClient(failure))).isEqualTo(AttemptFailure.PROTOCOL_ERROR);
+        assertThat(ConnectionFailures.of(wrapLikeWebClient(failure))).isEqualTo(AttemptFailure.PROTOCOL_ERROR);
         assertThat(ConnectionFailures.of(new IOException(failure))).isEqualTo(AttemptFailure.CONNECTION_LOST);
     }
 
