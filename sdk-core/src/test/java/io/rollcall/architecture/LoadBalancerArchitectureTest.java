@@ -33,6 +33,7 @@ class LoadBalancerArchitectureTest {
     static final ArchRule strategiesDoNotDependOnPlans = restrictDependencies(
             BALANCER + ".strategy",
             BALANCER + ".internal.algorithm",
+            BALANCER + ".internal.text",
             "io.rollcall.model",
             "io.rollcall.random",
             "io.rollcall.time");
