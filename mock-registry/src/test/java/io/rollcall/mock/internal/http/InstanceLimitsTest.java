@@ -14,6 +14,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import tools.jackson.core.exc.StreamReadException;
 
 /** Checks the registry's limits and openapi.yaml against the test cases that are shared with the SDK. */
 @Tag("extended")
@@ -43,6 +44,11 @@ class InstanceLimitsTest {
                     .as(reason)
                     .isInstanceOfAny(RejectedRequestException.class, ProblemException.class)
                     .hasMessageContaining("(expected: ");
+            if ("parser".equals(schema)) {
+                assertThatThrownBy(() -> contract.faultsBySchema("Registration", json))
+                        .isInstanceOf(StreamReadException.class);
+                return;
+            }
             assertThat(contract.faultsBySchema("Registration", json).isEmpty())
                     .as("the schema accepts it: %s", reason)
                     .isEqualTo("weaker".equals(schema));
