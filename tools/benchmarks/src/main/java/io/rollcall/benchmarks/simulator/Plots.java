@@ -23,9 +23,9 @@ final class Plots {
      *
      * @throws IOException if a file cannot be written
      */
-    static List<Path> write(List<Played> runs, Path folder) throws IOException {
+    static List<Path> write(List<ScenarioResult> runs, Path folder) throws IOException {
         Map<Axes, Map<String, List<Double>>> charts = new LinkedHashMap<>();
-        for (Played run : runs) {
+        for (ScenarioResult run : runs) {
             for (Report.Curve curve : run.report().curves()) {
                 charts.computeIfAbsent(
                                 new Axes(run.scenario().name() + ": " + curve.chart(), curve.axis()),

@@ -69,8 +69,9 @@ public final class SimulateCommand extends MeasuringCommand {
             return replay(replay);
         }
         Machine machine = Machine.startMonitoring();
-        List<Played> runs = planRuns().parallelStream().map(Supplier::get).toList();
-        List<Result> results = runs.stream().flatMap(Played::results).toList();
+        List<ScenarioResult> runs =
+                planRuns().parallelStream().map(Supplier::get).toList();
+        List<Result> results = runs.stream().flatMap(ScenarioResult::results).toList();
         out().print(Result.header());
         results.forEach(out()::print);
         if (plots != null) {
@@ -90,7 +91,7 @@ public final class SimulateCommand extends MeasuringCommand {
         return 0;
     }
 
-    private List<Supplier<Played>> planRuns() {
+    private List<Supplier<ScenarioResult>> planRuns() {
         List<String> validStrategies = new ArrayList<>(Strategies.names());
         validStrategies.add(Cluster.ORACLE);
         selectScenarios().forEach(scenario -> validStrategies.addAll(scenario.strategies()));
@@ -99,12 +100,12 @@ public final class SimulateCommand extends MeasuringCommand {
                 throw usageError("strategy", strategy, validStrategies);
             }
         }
-        List<Supplier<Played>> runs = new ArrayList<>();
+        List<Supplier<ScenarioResult>> runs = new ArrayList<>();
         for (Scenario scenario : selectScenarios()) {
             (strategies.isEmpty() ? scenario.strategies() : strategies)
                     .stream()
                             .filter(scenario::supports)
-                            .forEach(strategy -> runs.add(() -> Played.run(scenario, strategy, seed)));
+                            .forEach(strategy -> runs.add(() -> ScenarioResult.run(scenario, strategy, seed)));
         }
         if (runs.isEmpty()) {
             throw usageError(

@@ -5,10 +5,10 @@ import io.rollcall.benchmarks.simulator.scenario.Scenario;
 import java.util.stream.Stream;
 
 /** The result of running one scenario with one strategy. */
-record Played(Scenario scenario, String strategy, long seed, Report report) {
+record ScenarioResult(Scenario scenario, String strategy, long seed, Report report) {
 
-    static Played run(Scenario scenario, String strategy, long seed) {
-        return new Played(scenario, strategy, seed, scenario.script().simulate(strategy, seed));
+    static ScenarioResult run(Scenario scenario, String strategy, long seed) {
+        return new ScenarioResult(scenario, strategy, seed, scenario.script().simulate(strategy, seed));
     }
 
     /** Returns one result row for each metric. */
