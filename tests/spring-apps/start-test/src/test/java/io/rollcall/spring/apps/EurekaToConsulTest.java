@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the steps of docs/guides/migrating.md with real servers, while all applications call each other. */
+/** Runs the steps of docs/guides/changing-the-registry.md with real servers, while all applications make calls. */
 @Tag("slow")
 class EurekaToConsulTest {
     private static final int FLEET_SIZE = 3;
