@@ -16,6 +16,7 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
+import io.rollcall.registry.ServiceView;
 import io.rollcall.testing.VirtualScheduler;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A discovery cache on virtual time over a scripted registry. */
@@ -41,6 +43,9 @@ final class DiscoveryFixture implements AutoCloseable {
 
     /** Runs blocking tasks. Defaults to the virtual-time scheduler. */
     Executor io;
+
+    /** Edits each view before it enters the cache. */
+    UnaryOperator<ServiceView> restriction = UnaryOperator.identity();
 
     final Map<String, ServicePolicy> policies = new HashMap<>();
     final Discovery discovery;
@@ -71,7 +76,7 @@ final class DiscoveryFixture implements AutoCloseable {
                 List.of(new DiscoverySource(
                         registry,
                         task -> io.execute(task),
-                        view -> view,
+                        view -> restriction.apply(view),
                         service -> new SnapshotFile(directory, service, time, time, time),
                         false,
                         false)),
