@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.RegistryException;
+import io.rollcall.registry.ServiceView;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,32 @@ class OverloadedRegistryTest {
     }
 
     @Test
+    void skipsQueuedRefreshIfWatchHasDeliveredList() {
+        ServiceView view = registry.setView("incarnation-1", 1, up("a"));
+        fixture.watchService("users");
+        registry.fetches.clear();
+        List<Runnable> queuedTasks = queueTasksFor(Duration.ofSeconds(30));
+
+        registry.openWatches.get(0).listener.onChange(view);
+        queuedTasks.forEach(Runnable::run);
+        assertThat(registry.fetches).isEmpty();
+
+        fixture.advance(Duration.ofSeconds(31));
+        assertThat(registry.fetches).hasSize(1);
+    }
+
+    @Test
+    void queuesAtMostOneBatchCheck() {
+        registry.checksInBatches = true;
+        watchServices(BatchCheck.MIN_SERVICES);
+        fixture.advance(Duration.ofSeconds(1));
+
+        queueTasksFor(Duration.ofSeconds(25)).forEach(Runnable::run);
+
+        assertThat(registry.batchChecks).isEqualTo(1);
+    }
+
+    @Test
     void passesNewestServiceToWatchFirst() {
         for (String service : List.of("c", "a", "e", "b", "d")) {
             fixture.discovery.getOrCreate(service);
@@ -91,6 +119,16 @@ class OverloadedRegistryTest {
         fixture.advance(Duration.ofSeconds(1));
 
         assertThat(registry.openWatches.get(0).services).containsExactly("d", "b", "e", "a", "c");
+    }
+
+    /** Advances the time while no thread is free, and returns the tasks that wait for a thread. */
+    private List<Runnable> queueTasksFor(Duration duration) {
+        List<Runnable> queuedTasks = new ArrayList<>();
+        fixture.io = queuedTasks::add;
+        fixture.advance(duration);
+        fixture.io = fixture.time;
+        assertThat(queuedTasks).isNotEmpty();
+        return queuedTasks;
     }
 
     private void watchServices(int count) {
