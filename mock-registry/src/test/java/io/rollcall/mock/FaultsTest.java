@@ -197,6 +197,19 @@ class FaultsTest {
     }
 
     @Test
+    void clearReleasesRequestOfExhaustedFault() {
+        Fault fault = faults.on(INSTANCES).hang().once();
+        CompletableFuture<HttpResponse<String>> response =
+                http.sendAsync(request(ORDERS).build(), BodyHandlers.ofString());
+        await().until(() -> fault.hits() == 1);
+        faults.on(SERVICES).respond(503).once();
+
+        faults.clear();
+
+        assertThat(response).succeedsWithin(Duration.ofSeconds(30)); // The client retries on a new connection.
+    }
+
+    @Test
     void truncatesResponseBody() {
         faults.on(INSTANCES).truncate().once();
 

@@ -2,6 +2,7 @@ package io.rollcall.mock.internal.fault;
 
 import io.rollcall.mock.clock.RegistryClock;
 import io.rollcall.mock.fault.Fault;
+import io.rollcall.mock.fault.FaultEffect;
 import io.rollcall.mock.fault.FaultSpec;
 import io.rollcall.mock.request.RegistryRequest;
 import java.time.Duration;
@@ -50,6 +51,11 @@ public final class ActiveFault implements Fault {
     private Duration nextDelay() {
         long rangeNanos = spec.maxDelay().minus(spec.minDelay()).toNanos();
         return spec.minDelay().plusNanos(random.nextLong(rangeNanos + 1));
+    }
+
+    /** Returns whether requests may still hang, which they do even after the fault has been used up. */
+    boolean mayHoldRequests() {
+        return spec.effect().kind() == FaultEffect.Kind.HANG && !cleared.get();
     }
 
     /** Registers a hanging request, whose connection is closed when the fault is cleared. */

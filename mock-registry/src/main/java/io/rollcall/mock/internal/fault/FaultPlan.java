@@ -77,7 +77,9 @@ public final class FaultPlan implements Faults {
         ActiveFault fault = new ActiveFault(spec, clock, seeds.split());
         List<ActiveFault> newFaults = new ArrayList<>();
         newFaults.add(fault);
-        faults.stream().filter(ActiveFault::active).forEach(newFaults::add);
+        faults.stream()
+                .filter(oldFault -> oldFault.active() || oldFault.mayHoldRequests())
+                .forEach(newFaults::add);
         faults = List.copyOf(newFaults);
         return fault;
     }
