@@ -38,6 +38,25 @@ class EncryptedSettingsTest {
     }
 
     @Test
+    void decryptsNumbersAndBooleans() {
+        try (var app = startApplication(
+                "spring.cloud.consul.port=1",
+                "spring.cloud.consul.discovery.register=false",
+                "spring.cloud.consul.discovery.port=" + encryptValue("8443"),
+                "spring.cloud.consul.discovery.prefer-ip-address=" + encryptValue("true"))) {
+            assertThat(app.getBean(RollcallProperties.class).instance().port()).isEqualTo(8443);
+            assertThat(app.getBean(RollcallProperties.class).registration().enabled())
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void rejectsInvalidNumberAfterDecryption() {
+        assertThatThrownBy(() -> startApplication("spring.cloud.consul.discovery.port=" + encryptValue("https")))
+                .hasStackTraceContaining("'spring.cloud.consul.discovery.port'");
+    }
+
+    @Test
     void rejectsUnsupportedKeyInWrappedSource() {
         assertThatThrownBy(() -> startApplication("eureka.instance.initial-status=OUT_OF_SERVICE"))
                 .rootCause()
