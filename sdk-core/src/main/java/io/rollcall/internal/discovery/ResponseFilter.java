@@ -24,6 +24,7 @@ final class ResponseFilter {
     }
 
     private @Nullable ServiceView currentView;
+    private @Nullable ServiceView unrestrictedView;
     /** The last view that a watch delivered, even if it was discarded. */
     private @Nullable ServiceView lastPushedView;
 
@@ -36,18 +37,27 @@ final class ResponseFilter {
         return currentView;
     }
 
+    /** Returns the current view as the backend returned it. Backends detect changes by comparing with this view. */
+    @Nullable
+    ServiceView unrestrictedView() {
+        return unrestrictedView;
+    }
+
     /**
      * Makes {@code view} the current view, unless it is outdated.
      *
+     * @param view the result of {@link ServiceUpdater#restrictView} for {@code receivedView}
      * @param requestStartNanos the start time of the request or watch that delivered the view
      */
-    Verdict offerView(ServiceView view, Source source, long requestStartNanos, long nowNanos) {
+    Verdict offerView(
+            ServiceView view, ServiceView receivedView, Source source, long requestStartNanos, long nowNanos) {
         if (source == Source.PUSH) {
             lastPushedView = view;
         }
-        if (isCurrent(view)) {
+        if (isRepetition(view, currentView)) {
             if (view.validator() != null) {
                 currentView = view; // With a validator, such as an ETag, the next fetch can be conditional.
+                unrestrictedView = receivedView;
             }
             return Verdict.SAME;
         }
@@ -63,21 +73,28 @@ final class ResponseFilter {
             incarnationChangeNanos = nowNanos;
         }
         currentView = view;
+        unrestrictedView = receivedView;
         return Verdict.NEWER;
     }
 
+    /** Returns whether {@code receivedView}, which has not been restricted, repeats the current view. */
+    boolean isCurrent(ServiceView receivedView) {
+        return isRepetition(receivedView, unrestrictedView);
+    }
+
     /**
-     * Returns whether {@code view} repeats the current view. An equal revision is not enough, because a registry that
+     * Returns whether {@code view} repeats {@code cachedView}. An equal revision is not enough, because a registry that
      * restarts empty can reach its former revision with other instances. An empty list is no evidence of that, because
      * Consul sends one with the same index if the token has lost its permission.
      */
-    boolean isCurrent(ServiceView view) {
-        boolean hasSameRevision = currentView != null && !view.supersedes(currentView) && !currentView.supersedes(view);
-        return hasSameRevision && (view.instances().isEmpty() || !view.differsFrom(currentView));
+    private static boolean isRepetition(ServiceView view, @Nullable ServiceView cachedView) {
+        boolean hasSameRevision = cachedView != null && !view.supersedes(cachedView) && !cachedView.supersedes(view);
+        return hasSameRevision && (view.instances().isEmpty() || !view.differsFrom(cachedView));
     }
 
     /** Returns whether the watch last delivered the current view. A watch cannot confirm any other view. */
     boolean agreesWithWatch() {
-        return lastPushedView != null && (isCurrent(lastPushedView) || !lastPushedView.differsFrom(currentView));
+        return lastPushedView != null
+                && (isRepetition(lastPushedView, currentView) || !lastPushedView.differsFrom(currentView));
     }
 }

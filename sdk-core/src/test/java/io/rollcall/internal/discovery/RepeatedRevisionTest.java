@@ -40,9 +40,11 @@ class RepeatedRevisionTest {
     @Test
     void watchDoesNotConfirmOtherInstancesFromLateFetch() {
         ResponseFilter filter = new ResponseFilter();
+        ServiceView pushedView = viewOf(up("new"));
+        ServiceView polledView = viewOf(up("old"));
 
-        filter.offerView(viewOf(up("new")), Source.PUSH, 1, 2);
-        filter.offerView(viewOf(up("old")), Source.POLL, 0, 3);
+        filter.offerView(pushedView, pushedView, Source.PUSH, 1, 2);
+        filter.offerView(polledView, polledView, Source.POLL, 0, 3);
 
         assertThat(filter.agreesWithWatch()).isFalse();
     }
