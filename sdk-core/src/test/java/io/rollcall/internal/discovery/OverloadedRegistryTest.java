@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the requests that the cache sends to a registry that is slow or rejects requests. */
 class OverloadedRegistryTest {
@@ -97,6 +99,29 @@ class OverloadedRegistryTest {
 
         fixture.advance(Duration.ofSeconds(31));
         assertThat(registry.fetches).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"watch ends", "watch fails", "TTL ends"})
+    void runsQueuedRefreshIfItIsDueAgainAfterPush(String event) {
+        registry.setView("incarnation-1", 1, up("a"));
+        CachedService users = fixture.watchService("users");
+        List<Runnable> queuedTasks = queueTasksFor(Duration.ofSeconds(30));
+        registry.push(registry.setView("incarnation-1", 2, up("b")));
+        registry.setView("incarnation-1", 3, up("c"));
+
+        fixture.io = queuedTasks::add;
+        switch (event) {
+            case "watch ends" -> registry.endWatches();
+            case "watch fails" -> registry.openWatches.get(0).listener.onServiceFailure("users", REJECTION);
+            default -> fixture.advance(Duration.ofSeconds(20));
+        }
+        fixture.advance(Duration.ofSeconds(10));
+        registry.fetches.clear();
+        List.copyOf(queuedTasks).forEach(Runnable::run);
+
+        assertThat(registry.fetches).hasSize(1);
+        assertThat(ids(users)).containsExactly("c");
     }
 
     @Test
