@@ -50,6 +50,18 @@ class EncryptedSettingsTest {
         }
     }
 
+    /** Spring evaluates conditions before Jasypt decrypts anything, so the application would silently not register. */
+    @ParameterizedTest
+    @CsvSource({"spring.cloud.service-registry.auto-registration.enabled, true", "eureka.client.enabled, false"})
+    void rejectsEncryptedValueOfCondition(String property, String value) {
+        assertThatThrownBy(() -> startApplication(
+                                "spring.cloud.consul.port=1",
+                                "eureka.client.register-with-eureka=" + value,
+                                property + "=" + encryptValue(value))
+                        .close())
+                .hasStackTraceContaining("'" + property + "'");
+    }
+
     @Test
     void rejectsInvalidNumberAfterDecryption() {
         assertThatThrownBy(() -> startApplication("spring.cloud.consul.discovery.port=" + encryptValue("https")))
