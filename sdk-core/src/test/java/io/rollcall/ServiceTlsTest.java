@@ -112,6 +112,18 @@ class ServiceTlsTest {
                 .hasMessageContaining("users-*");
     }
 
+    @ParameterizedTest
+    @CsvSource({"users, false", "billing, true"})
+    void givesAdviceIfCertificateIsRejected(String certifiedName, boolean trusted) {
+        Certificate certificate = Certificate.of(certifiedName);
+        Rollcall rollcall = connect(
+                entry(startSecureInstance(certificate), "secure=true"),
+                builder -> trusted ? builder.serviceTls(tls(certificate)) : builder);
+
+        assertThatThrownBy(() -> call(rollcall.httpClient(), "https://users/"))
+                .hasMessageContaining("Next: check the trusted authorities and the expected name");
+    }
+
     @Test
     void otherHostsDoNotTrustAuthorityOfServices() {
         Certificate certificate = Certificate.of("127.0.0.1");
