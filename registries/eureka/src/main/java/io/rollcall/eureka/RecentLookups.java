@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
@@ -21,6 +23,7 @@ final class RecentLookups {
 
     private final TimeSource clock;
     private final Map<String, Lookup> lookups = new RecentlyUsed<>();
+    private final Set<String> runningLookups = ConcurrentHashMap.newKeySet();
 
     private record Lookup(Set<Listing> listings, Timestamp time) {}
 
@@ -41,7 +44,23 @@ final class RecentLookups {
         this.clock = clock;
     }
 
-    synchronized void recordFirstLookup(String service, List<JsonNode> instances) {
+    /** Runs the request of a first lookup, and records and returns its instances. */
+    List<JsonNode> runFirstLookup(String service, Supplier<List<JsonNode>> request) {
+        runningLookups.add(service);
+        try {
+            List<JsonNode> instances = request.get();
+            recordFirstLookup(service, instances);
+            return instances;
+        } finally {
+            runningLookups.remove(service);
+        }
+    }
+
+    boolean isRunning(String service) {
+        return runningLookups.contains(service);
+    }
+
+    private synchronized void recordFirstLookup(String service, List<JsonNode> instances) {
         lookups.put(service, new Lookup(toListings(instances), Timestamp.now(clock)));
     }
 

@@ -1,10 +1,14 @@
 package io.rollcall.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.ServiceView;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +58,41 @@ class EurekaFirstLookupTest extends EurekaListsFixture {
 
         assertThat(ids(firstView)).containsExactly("new");
         assertThat(firstView.supersedes(watch.latest("orders"))).isTrue();
+    }
+
+    @Test
+    void withholdsCopyIfDownloadOvertakesFirstLookup() {
+        CompletableFuture<ManualWatch> openedWatch = new CompletableFuture<>();
+        proxy.beforeNextResponse(ORDERS, () -> openedWatch.complete(new ManualWatch(lists, "orders", "users")));
+
+        lists.fetch("orders", null);
+
+        ManualWatch watch = openedWatch.join();
+        assertThat(watch.views()).map(ServiceView::service).containsExactly("users");
+        watch.poll();
+        assertThat(ids(watch.latest("orders"))).containsExactly("new");
+    }
+
+    @Test
+    void publishesCopyIfFirstLookupOutlastsSecondPoll() {
+        CompletableFuture<List<ServiceView>> publishedViews = new CompletableFuture<>();
+        proxy.beforeNextResponse(ORDERS, () -> {
+            ManualWatch watch = new ManualWatch(lists, "orders");
+            watch.poll();
+            publishedViews.complete(List.copyOf(watch.views()));
+        });
+
+        lists.fetch("orders", null);
+
+        assertThat(publishedViews.join()).map(EurekaListsFixture::ids).containsExactly(List.of("old"));
+    }
+
+    @Test
+    void publishesCopyIfFirstLookupHasFailed() {
+        proxy.reject(ORDERS, 503);
+        assertThatThrownBy(() -> lists.fetch("orders", null)).isInstanceOf(RegistryException.class);
+
+        assertThat(ids(new ManualWatch(lists, "orders").latest("orders"))).containsExactly("old");
     }
 
     @Test
