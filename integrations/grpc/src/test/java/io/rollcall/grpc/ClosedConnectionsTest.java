@@ -40,6 +40,7 @@ class ClosedConnectionsTest {
         }
         fleet.rollcall.service("greeter").awaitInstances(2, Duration.ofMinutes(1));
         ManagedChannel channel = fleet.channel();
+        GreeterFleet.callAll(channel, "a", "b");
 
         await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))

@@ -34,6 +34,7 @@ class PropagationTest {
         startServer("common", Map.of());
         startServer("preview", Map.of("lane", "pr-417"));
         fleet.rollcall.service("greeter").awaitInstances(2, Duration.ofMinutes(1));
+        GreeterFleet.callAll(preview, "preview");
     }
 
     private void startServer(String name, Map<String, String> metadata) throws Exception {

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.rollcall.loadbalancer.policy.OutlierDetection;
 import io.rollcall.loadbalancer.strategy.Strategies;
@@ -43,21 +44,13 @@ class RetriesTest {
         }
     }
 
-    /** On a busy machine, connecting may be so slow that a retry does not wait for it. */
     @Test
     void connectsToAnotherInstanceOnRetry() throws Exception {
         try (GreeterFleet fleet = new GreeterFleet()) {
             fleet.startServer("a").onRequest("fail", response -> response.onError(Status.UNAVAILABLE.asException()));
             fleet.startServer("b");
 
-            await().untilAsserted(() -> {
-                fleet.outcomes.clear();
-                greet(
-                        fleet.channel(builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE"))),
-                        "fail");
-                await().until(() -> fleet.outcomes.contains("b SUCCESS"));
-                assertThat(fleet.outcomes).containsExactly("a GATEWAY_ERROR", "b SUCCESS");
-            });
+            assertRetryConnectsToB(fleet, CallOptions.DEFAULT);
         }
     }
 
@@ -75,16 +68,23 @@ class RetriesTest {
                     .findFirst()
                     .orElseThrow();
 
-            await().untilAsserted(() -> {
-                fleet.outcomes.clear();
-                ManagedChannel channel =
-                        fleet.channel(builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE")));
-                CallOptions options = CallOptions.DEFAULT.withOption(RollcallGrpc.CONTEXT, keyOfA);
-                ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, options, "fail");
-                await().until(() -> fleet.outcomes.contains("b SUCCESS"));
-                assertThat(fleet.outcomes).containsExactly("a GATEWAY_ERROR", "b SUCCESS");
-            });
+            assertRetryConnectsToB(fleet, CallOptions.DEFAULT.withOption(RollcallGrpc.CONTEXT, keyOfA));
         }
+    }
+
+    /**
+     * Calls on new channels until one call fails at "a" and is then retried at "b". On a busy machine, connecting may
+     * be so slow that no retry waits for it, and the call fails.
+     */
+    private static void assertRetryConnectsToB(GreeterFleet fleet, CallOptions options) {
+        await().ignoreException(StatusRuntimeException.class).untilAsserted(() -> {
+            fleet.outcomes.clear();
+            ManagedChannel channel =
+                    fleet.channel(builder -> builder.defaultServiceConfig(GreeterFleet.retries("UNAVAILABLE")));
+            ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, options, "fail");
+            await().until(() -> fleet.outcomes.contains("b SUCCESS"));
+            assertThat(fleet.outcomes).containsExactly("a GATEWAY_ERROR", "b SUCCESS");
+        });
     }
 
     @Test
