@@ -50,7 +50,7 @@ final class ResponseFilter {
      * @param requestStartNanos the start time of the request or watch that delivered the view
      */
     Verdict offerView(
-            ServiceView view, ServiceView receivedView, Source source, long requestStartNanos, long nowNanos) {
+            ServiceView receivedView, ServiceView view, Source source, long requestStartNanos, long nowNanos) {
         if (source == Source.PUSH) {
             lastPushedView = view;
         }
