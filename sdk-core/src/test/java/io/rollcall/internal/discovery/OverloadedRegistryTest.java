@@ -125,6 +125,20 @@ class OverloadedRegistryTest {
     }
 
     @Test
+    void fetchesOnceIfWatchFailsWhileRefreshIsQueued() {
+        registry.setView("incarnation-1", 1, up("a"));
+        fixture.watchService("users");
+        List<Runnable> queuedTasks = queueTasksFor(Duration.ofSeconds(30));
+        registry.openWatches.get(0).listener.onServiceFailure("users", REJECTION);
+        registry.fetches.clear();
+
+        queuedTasks.forEach(Runnable::run);
+        fixture.advance(Duration.ofSeconds(5));
+
+        assertThat(registry.fetches).hasSize(1);
+    }
+
+    @Test
     void queuesAtMostOneBatchCheck() {
         registry.checksInBatches = true;
         watchServices(BatchCheck.MIN_SERVICES);
