@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
@@ -20,6 +21,8 @@ import tools.jackson.databind.JsonNode;
 final class RecentLookups {
     /** By default, Eureka renews its response cache every 30 seconds, and a watch polls every 5 seconds. */
     private static final Duration MAX_CACHE_DELAY = Duration.ofSeconds(35);
+    /** Less than one second, after which the SDK treats a registry that has delivered no list as unreachable. */
+    private static final Duration MAX_LOOKUP_WAIT = Duration.ofMillis(500);
 
     private final TimeSource clock;
     private final Map<String, Lookup> lookups = new RecentlyUsed<>();
@@ -52,20 +55,48 @@ final class RecentLookups {
             recordFirstLookup(service, instances);
             return instances;
         } finally {
-            runningLookups.remove(service);
+            endFirstLookup(service);
         }
     }
 
-    boolean isRunning(String service) {
-        return runningLookups.contains(service);
+    /**
+     * Runs a later request for the service's URL, and returns its instances. Removed instances are no longer expected.
+     */
+    List<JsonNode> runLaterLookup(String service, Supplier<List<JsonNode>> request) {
+        List<JsonNode> instances = request.get();
+        recordLaterLookup(service, instances);
+        return instances;
+    }
+
+    /**
+     * Waits until the running first lookups of {@code services} have ended, because their responses are newer than the
+     * copy. Returns earlier after {@link #MAX_LOOKUP_WAIT}, or if the thread is interrupted.
+     */
+    synchronized void awaitFirstLookups(Set<String> services) {
+        List<String> awaitedServices =
+                runningLookups.stream().filter(services::contains).toList();
+        long deadlineNanos = clock.nanoTime() + MAX_LOOKUP_WAIT.toNanos();
+        long remainingNanos = MAX_LOOKUP_WAIT.toNanos();
+        try {
+            while (remainingNanos > 0 && awaitedServices.stream().anyMatch(runningLookups::contains)) {
+                TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
+                remainingNanos = deadlineNanos - clock.nanoTime();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void endFirstLookup(String service) {
+        runningLookups.remove(service);
+        notifyAll();
     }
 
     private synchronized void recordFirstLookup(String service, List<JsonNode> instances) {
         lookups.put(service, new Lookup(toListings(instances), Timestamp.now(clock)));
     }
 
-    /** Records a later response for the service's URL, so that removed instances are no longer expected. */
-    synchronized void recordLaterLookup(String service, List<JsonNode> instances) {
+    private synchronized void recordLaterLookup(String service, List<JsonNode> instances) {
         lookups.computeIfPresent(service, (name, lookup) -> new Lookup(toListings(instances), lookup.time()));
     }
 

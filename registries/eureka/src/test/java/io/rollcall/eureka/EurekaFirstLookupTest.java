@@ -1,14 +1,21 @@
 package io.rollcall.eureka;
 
+import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.ServiceView;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests first lookups while the server's cached registry still shows a replaced instance. */
 class EurekaFirstLookupTest extends EurekaListsFixture {
+    @AutoClose("shutdownNow")
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
     @BeforeEach
     void replaceInstanceBehindCache() {
         register("orders", "old");
@@ -61,30 +71,50 @@ class EurekaFirstLookupTest extends EurekaListsFixture {
     }
 
     @Test
-    void withholdsCopyIfDownloadOvertakesFirstLookup() {
-        CompletableFuture<ManualWatch> openedWatch = new CompletableFuture<>();
-        proxy.beforeNextResponse(ORDERS, () -> openedWatch.complete(new ManualWatch(lists, "orders", "users")));
+    void waitsForFirstLookupIfDownloadOvertakesIt() {
+        CompletableFuture<Void> lookupRelease = startBlockedLookup();
+        CompletableFuture<ManualWatch> watch = supplyAsync(() -> new ManualWatch(lists, "orders"), threads);
+        await().during(Duration.ofMillis(100))
+                .until(() -> lists.findStoredView("orders").isPresent());
 
-        lists.fetch("orders", null);
+        lookupRelease.complete(null);
 
-        ManualWatch watch = openedWatch.join();
-        assertThat(watch.views()).map(ServiceView::service).containsExactly("users");
-        watch.poll();
-        assertThat(ids(watch.latest("orders"))).containsExactly("new");
+        assertThat(watch.join().views()).map(EurekaListsFixture::ids).containsExactly(List.of("new"));
+    }
+
+    /** Otherwise callers would use the fallback registry, although Eureka works. */
+    @Test
+    void publishesCopyIfFirstLookupIsSlow() {
+        CompletableFuture<Void> lookupRelease = startBlockedLookup();
+        CompletableFuture<ManualWatch> watch = supplyAsync(() -> new ManualWatch(lists, "orders"), threads);
+
+        await().until(() -> {
+            clocks.advanceSeconds(1);
+            return watch.isDone();
+        });
+        lookupRelease.complete(null);
+
+        assertThat(watch.join().views()).map(EurekaListsFixture::ids).containsExactly(List.of("old"));
     }
 
     @Test
-    void publishesCopyIfFirstLookupOutlastsSecondPoll() {
-        CompletableFuture<List<ServiceView>> publishedViews = new CompletableFuture<>();
-        proxy.beforeNextResponse(ORDERS, () -> {
-            ManualWatch watch = new ManualWatch(lists, "orders");
-            watch.poll();
-            publishedViews.complete(List.copyOf(watch.views()));
-        });
+    void ignoresFirstLookupOfUnwatchedService() {
+        CompletableFuture<Void> lookupRelease = startBlockedLookup();
 
-        lists.fetch("orders", null);
+        CompletableFuture<ManualWatch> watch = supplyAsync(() -> new ManualWatch(lists, "users"), threads);
 
-        assertThat(publishedViews.join()).map(EurekaListsFixture::ids).containsExactly(List.of("old"));
+        await().until(watch::isDone);
+        lookupRelease.complete(null);
+        assertThat(watch.join().views()).map(ServiceView::service).containsExactly("users");
+    }
+
+    /** Starts a first lookup of orders. The proxy responds when the returned future is completed. */
+    private CompletableFuture<Void> startBlockedLookup() {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        proxy.beforeNextResponse(ORDERS, release::join);
+        threads.execute(new FutureTask<>(() -> lists.fetch("orders", null)));
+        await().until(() -> proxy.count(ORDERS) == 1);
+        return release;
     }
 
     @Test
