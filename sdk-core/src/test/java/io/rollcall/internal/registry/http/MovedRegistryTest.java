@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThatCode;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
 import io.rollcall.internal.Pause;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.internal.registry.guard.GuardedRegistry;
@@ -20,6 +19,7 @@ import io.rollcall.registry.test.RecordingListener;
 import io.rollcall.testing.VirtualScheduler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -48,7 +48,7 @@ class MovedRegistryTest {
 
     @BeforeAll
     static void checkLoopback() {
-        assumeThatCode(() -> HttpServer.create(new InetSocketAddress(NEW_ADDRESS, 0), 0))
+        assumeThatCode(() -> new ServerSocket(0, 1, InetAddress.getByName(NEW_ADDRESS)).close())
                 .as("this machine's loopback has one address only")
                 .doesNotThrowAnyException();
     }

@@ -17,6 +17,7 @@ import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ class RegistryAddressTest {
 
     @BeforeEach
     void start() throws IOException {
-        assumeThatCode(() -> HttpServer.create(new InetSocketAddress(NEW_ADDRESS, 0), 0))
+        assumeThatCode(() -> new ServerSocket(0, 1, InetAddress.getByName(NEW_ADDRESS)).close())
                 .as("this machine's loopback has one address only")
                 .doesNotThrowAnyException();
         port = serve(OLD_ADDRESS, 0);
@@ -105,7 +106,7 @@ class RegistryAddressTest {
     @Test
     @Tag("F22")
     void supportsIpv6Addresses() {
-        assumeThatCode(() -> HttpServer.create(new InetSocketAddress("::1", 0), 0))
+        assumeThatCode(() -> new ServerSocket(0, 1, InetAddress.getByName("::1")).close())
                 .as("this machine has no IPv6")
                 .doesNotThrowAnyException();
         ServiceInstance orders =
