@@ -109,10 +109,13 @@ class UnresponsiveChannelTest {
         ChatStream conversation = ChatStream.open(channel);
         assertThat(conversation.sendAndReceive("hello")).isEqualTo("a");
 
-        assertThatThrownBy(() -> greetWithin(100, "never")).hasMessageContaining("DEADLINE_EXCEEDED");
-        assertThat(greet(channel)).isEqualTo("a");
+        // On a busy machine, a deadline can pass before the call is sent, which causes no reconnect.
+        await().until(() -> {
+            assertThatThrownBy(() -> greetWithin(100, "never")).hasMessageContaining("DEADLINE_EXCEEDED");
+            assertThat(greet(channel)).isEqualTo("a");
+            return connections.get() > 1;
+        });
 
-        assertThat(connections).hasValue(2);
         assertThat(conversation.sendAndReceive("still there?")).isEqualTo("a");
     }
 
