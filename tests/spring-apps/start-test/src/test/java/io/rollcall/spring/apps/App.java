@@ -12,11 +12,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** A running application that is configured only by {@code rollcall.registry}. */
 abstract class App implements AutoCloseable {
-    /** Startup and shutdown take seconds, and longer on a busy machine. */
-    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(2);
+    /** The tests start several applications at once. On two cores, a start can then take more than a minute. */
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(4);
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -41,9 +42,13 @@ abstract class App implements AutoCloseable {
     public abstract void close();
 
     void awaitRegistered() {
-        await().atMost(STARTUP_TIMEOUT)
-                .failFast(() -> assertThat(isRunning()).as(this::output).isTrue())
-                .until(() -> registry.instances(service).size() == 1);
+        try {
+            await().atMost(STARTUP_TIMEOUT)
+                    .failFast(() -> assertThat(isRunning()).as(this::output).isTrue())
+                    .until(() -> registry.instances(service).size() == 1);
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(service + " did not register. Its output:\n" + output(), e);
+        }
     }
 
     void awaitDeregistered() {
