@@ -29,6 +29,7 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
     private static final JsonMapper JSON = new JsonMapper();
 
     private static final Path JAR = Prerequisite.fromRoot("registries/eureka/test-server/target/app.jar");
+    private static final String SHORT_CACHE_EXPIRY = "--eureka.server.response-cache-auto-expiration-in-seconds=5";
 
     private static final EurekaProcess SHARED = new EurekaProcess();
 
@@ -58,12 +59,17 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         return start("--spring.profiles.active=eureka-defaults");
     }
 
-    /** Starts two servers that replicate to each other. */
+    /**
+     * Starts two servers that replicate to each other. Their cached responses expire after 5 s instead of three
+     * minutes, because Eureka can cache an outdated response while a restarted peer receives the instances.
+     */
     public static List<EurekaProcess> startPeers() {
         EurekaProcess first = new EurekaProcess();
         EurekaProcess second = new EurekaProcess();
         first.addPeer(second);
         second.addPeer(first);
+        first.process.with(SHORT_CACHE_EXPIRY);
+        second.process.with(SHORT_CACHE_EXPIRY);
         first.restart();
         second.restart();
         return List.of(first, second);
