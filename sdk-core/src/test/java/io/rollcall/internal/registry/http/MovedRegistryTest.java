@@ -2,7 +2,6 @@ package io.rollcall.internal.registry.http;
 
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.internal.Pause;
@@ -16,10 +15,10 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.Watch;
 import io.rollcall.registry.test.RecordingListener;
+import io.rollcall.testing.SecondLoopback;
 import io.rollcall.testing.VirtualScheduler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -48,9 +47,7 @@ class MovedRegistryTest {
 
     @BeforeAll
     static void checkLoopback() {
-        assumeThatCode(() -> new ServerSocket(0, 1, InetAddress.getByName(NEW_ADDRESS)).close())
-                .as("this machine's loopback has one address only")
-                .doesNotThrowAnyException();
+        SecondLoopback.assumeAvailable(NEW_ADDRESS);
     }
 
     @BeforeEach

@@ -3,7 +3,6 @@ package io.rollcall.internal.registry.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThatCode;
 
 import com.sun.net.httpserver.HttpServer;
 import io.rollcall.mock.MockRegistry;
@@ -12,12 +11,12 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.Lease;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
+import io.rollcall.testing.SecondLoopback;
 import io.rollcall.testing.VirtualScheduler;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,9 +39,7 @@ class RegistryAddressTest {
 
     @BeforeEach
     void start() throws IOException {
-        assumeThatCode(() -> new ServerSocket(0, 1, InetAddress.getByName(NEW_ADDRESS)).close())
-                .as("this machine's loopback has one address only")
-                .doesNotThrowAnyException();
+        SecondLoopback.assumeAvailable(NEW_ADDRESS);
         port = serve(OLD_ADDRESS, 0);
         serve(NEW_ADDRESS, port);
     }
@@ -106,9 +103,7 @@ class RegistryAddressTest {
     @Test
     @Tag("F22")
     void supportsIpv6Addresses() {
-        assumeThatCode(() -> new ServerSocket(0, 1, InetAddress.getByName("::1")).close())
-                .as("this machine has no IPv6")
-                .doesNotThrowAnyException();
+        SecondLoopback.assumeAvailable("::1");
         ServiceInstance orders =
                 ServiceInstance.named("orders").id("o-1").host("::1").port(80).build();
         try (MockRegistry registry = MockRegistry.builder().host("::1").start();

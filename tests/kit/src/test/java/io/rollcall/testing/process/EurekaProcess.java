@@ -29,7 +29,6 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
     private static final JsonMapper JSON = new JsonMapper();
 
     private static final Path JAR = Prerequisite.fromRoot("registries/eureka/test-server/target/app.jar");
-    private static final String SHORT_CACHE_EXPIRY = "--eureka.server.response-cache-auto-expiration-in-seconds=5";
 
     private static final EurekaProcess SHARED = new EurekaProcess();
 
@@ -68,11 +67,12 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         EurekaProcess second = new EurekaProcess();
         first.addPeer(second);
         second.addPeer(first);
-        first.process.with(SHORT_CACHE_EXPIRY);
-        second.process.with(SHORT_CACHE_EXPIRY);
-        first.restart();
-        second.restart();
-        return List.of(first, second);
+        List<EurekaProcess> peers = List.of(first, second);
+        for (EurekaProcess peer : peers) {
+            peer.process.with("--eureka.server.response-cache-auto-expiration-in-seconds=5");
+            peer.restart();
+        }
+        return peers;
     }
 
     /** Starts a Spring Cloud Netflix application that registers as {@code name} and polls for changes every second. */
