@@ -27,8 +27,8 @@ public final class ServiceSnapshot {
         /** The client polled for the snapshot, because the registry does not push changes. */
         POLL,
         /**
-         * The snapshot was read from a cache file that an earlier run wrote, or from the client's copy of a Eureka
-         * registry that is not responding.
+         * The snapshot was read from a cache file that an earlier run wrote. While a registry is slow or unavailable,
+         * the snapshot can also come from the client's copy of Eureka, or from a Kubernetes API server's cache.
          */
         DISK,
         /** The application supplied the instances, for example in a {@code static:} URL. */

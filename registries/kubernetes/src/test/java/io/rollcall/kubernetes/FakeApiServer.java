@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,8 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
     private volatile StreamMode streamMode = StreamMode.NORMAL;
     private volatile boolean reportsGoneInStream = true;
     private volatile boolean hasEtcd = true;
+    private volatile Duration cachedListDelay = Duration.ZERO;
+    private volatile int acceptedLists;
 
     private FakeApiServer(HttpServer http) {
         this.http = http;
@@ -133,6 +136,17 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         rejections.put(verbOrNamespace, status);
     }
 
+    /** Serves {@code count} more lists, and then rejects lists with {@code status}. */
+    void rejectListsAfter(int count, int status) {
+        acceptedLists = requests("list").size() + count;
+        reject("list", status);
+    }
+
+    /** Delays the responses to lists with {@code resourceVersion=0}. */
+    void delayCachedLists(Duration delay) {
+        cachedListDelay = delay;
+    }
+
     /** Sets the only token that the server accepts. */
     void authenticate(String validToken) {
         token = validToken;
@@ -172,7 +186,9 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         if (!hasEtcd && url.queryParameter("resourceVersion") == null) {
             return;
         }
-        int errorStatus = rejections.getOrDefault(verbOf(url), rejections.getOrDefault(namespaceOf(url), 0));
+        boolean isAccepted = verbOf(url).equals("list") && requests("list").size() <= acceptedLists;
+        int errorStatus =
+                isAccepted ? 0 : rejections.getOrDefault(verbOf(url), rejections.getOrDefault(namespaceOf(url), 0));
         String authorization = exchange.getRequestHeaders().getFirst("Authorization");
         try (exchange) {
             if (token != null && !("Bearer " + token).equals(authorization)) {
@@ -233,7 +249,10 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         return value == null ? defaultValue : Long.parseLong(value);
     }
 
-    private void list(HttpExchange exchange, HttpUrl url) throws IOException {
+    private void list(HttpExchange exchange, HttpUrl url) throws IOException, InterruptedException {
+        if (url.queryParameter("resourceVersion") != null) {
+            Thread.sleep(cachedListDelay.toMillis());
+        }
         SliceStore.Snapshot snapshot = store.list(selector(url));
         int from = (int) number(url, "continue", 0);
         int limit = (int) number(url, "limit", 100_000);
@@ -325,6 +344,8 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         streamMode = StreamMode.NORMAL;
         reportsGoneInStream = true;
         hasEtcd = true;
+        cachedListDelay = Duration.ZERO;
+        acceptedLists = 0;
     }
 
     @Override

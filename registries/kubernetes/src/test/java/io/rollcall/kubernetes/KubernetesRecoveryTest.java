@@ -76,6 +76,30 @@ class KubernetesRecoveryTest {
         assertThat(listener.ends()).isZero();
     }
 
+    /** A fetch can overtake the watch of an overloaded server, which then also rejects the new lists. */
+    @ParameterizedTest
+    @CsvSource({"429", "500"})
+    void resumesStreamsIfListsFailAfterMissedChange(int status) {
+        server.setStreamMode(FakeApiServer.StreamMode.WITHOUT_EVENTS);
+        backend.watch(Set.of("orders"), listener);
+        ServiceView watchedView = awaitHosts("10.0.0.1");
+        awaitStreams(2);
+        server.put(Slice.ready("orders", "a", "10.0.0.2"));
+
+        server.rejectListsAfter(2, status);
+        backend.fetch("orders", watchedView);
+        awaitStreams(4);
+        server.setStreamMode(FakeApiServer.StreamMode.NORMAL);
+        server.put(Slice.ready("orders", "a", "10.0.0.3"));
+
+        awaitHosts("10.0.0.3");
+        assertThat(listener.views())
+                .as("the list from before the fetch is not published again")
+                .filteredOn(view -> !view.differsFrom(watchedView))
+                .hasSize(1);
+        assertThat(listener.ends()).isZero();
+    }
+
     @Test
     void keepsStreamsIfFetchFindsPushedChange() {
         backend.watch(Set.of("orders"), listener);
@@ -151,6 +175,22 @@ class KubernetesRecoveryTest {
     }
 
     @Test
+    void leavesFrozenServerAfterOneTimeout() {
+        BackendContext context =
+                BackendContext.of(TimeSource.system(), Duration.ofSeconds(3)).withScope(new RegistryScope());
+        server.setEtcdReachable(false);
+        server.delayCachedLists(Duration.ofSeconds(2));
+        try (KubernetesRegistry firstEndpoint = connect(context);
+                KubernetesRegistry lastEndpoint = connect(context)) {
+            assertThatThrownBy(() -> firstEndpoint.fetch("orders", null)).isInstanceOf(RegistryException.class);
+
+            assertThat(server.requests("list"))
+                    .as("the fetch does not wait for the first cached list, and so requests no second list")
+                    .hasSizeLessThanOrEqualTo(2);
+        }
+    }
+
+    @Test
     void skipsTimeoutOfFurtherFirstFetchesUntilEtcdReturns() {
         ServiceView consistentView = backend.fetch("orders", null).orElseThrow();
         server.setEtcdReachable(false);
@@ -169,7 +209,7 @@ class KubernetesRecoveryTest {
     }
 
     @Test
-    void readsServerCacheOnlyIfFirstFetchTimesOut() {
+    void readsServerCacheOnlyWithoutConsistentView() {
         ServiceView consistentView = backend.fetch("orders", null).orElseThrow();
         server.setEtcdReachable(false);
         try (KubernetesRegistry shortTimeoutBackend = connect(Duration.ofSeconds(1))) {
@@ -177,8 +217,14 @@ class KubernetesRecoveryTest {
 
             assertThat(cachedView.instances()).isEqualTo(consistentView.instances());
             assertThat(consistentView.supersedes(cachedView)).isTrue();
-            assertThatThrownBy(() -> shortTimeoutBackend.fetch("orders", cachedView))
+            assertThat(shortTimeoutBackend.fetch("orders", cachedView)).contains(cachedView);
+            assertThatThrownBy(() -> shortTimeoutBackend.fetch("orders", consistentView))
                     .isInstanceOf(RegistryException.class);
+
+            server.setEtcdReachable(true);
+            assertThat(backend.fetch("orders", cachedView))
+                    .as("an equal list still replaces the cached list")
+                    .isPresent();
         }
     }
 }

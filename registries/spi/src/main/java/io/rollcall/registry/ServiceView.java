@@ -41,6 +41,13 @@ public record ServiceView(
         @Nullable String validator,
         List<InvalidEntry> invalidEntries) {
 
+    /**
+     * The revision of a list of unknown age, such as the cache of a server that has lost its storage. A fetch may
+     * return such a list only if its known view is null or has this revision too. The SDK counts that fetch as failed,
+     * and uses the list only if it has no snapshot file.
+     */
+    public static final long UNKNOWN_REVISION = Long.MIN_VALUE;
+
     public ServiceView {
         instances = List.copyOf(instances);
         departures = Map.copyOf(departures);

@@ -19,7 +19,7 @@
  * <tr><td>The watch ends or receives invalid data</td><td>no</td><td>no, a fetch is due soon</td></tr>
  * <tr><td>A fetch fails</td><td>no</td><td>no, it is retried with backoff</td></tr>
  * <tr><td>A batch check is slow or rejected</td><td>no</td><td>by up to half the TTL, with the old age</td></tr>
- * <tr><td>The snapshot file is used</td><td>until the registry responds</td><td>no</td></tr>
+ * <tr><td>A snapshot file or a list of unknown age is used</td><td>until the registry responds</td><td>no</td></tr>
  * </table>
  */
 @NullMarked

@@ -63,7 +63,7 @@ final class RegistrationWaits {
                         Kind.TIMEOUT,
                         registration,
                         problem,
-                        "check that the registry is running. Rollcall keeps retrying")
+                        "check that the registry is running, or wait longer if it is slow. Rollcall keeps retrying")
                 : new RegistryException(Kind.TIMEOUT, registration + ": " + problem + "; " + healthProblem);
     }
 
