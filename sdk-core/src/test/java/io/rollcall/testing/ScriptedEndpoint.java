@@ -25,6 +25,7 @@ public final class ScriptedEndpoint implements RegistryBackend {
     private final Set<String> unreadableServices = new HashSet<>();
     private @Nullable Kind failure;
     private boolean healsAfterFailure;
+    private boolean servesOnlyCache;
     private int calls;
     private int watches;
     private @Nullable WatchListener listener;
@@ -51,8 +52,14 @@ public final class ScriptedEndpoint implements RegistryBackend {
         unreadableServices.add(service);
     }
 
+    /** Makes fetches return lists of unknown age. */
+    public void serveOnlyCache() {
+        servesOnlyCache = true;
+    }
+
     /** Makes every call succeed. */
     public void heal() {
+        servesOnlyCache = false;
         failure = null;
     }
 
@@ -109,8 +116,10 @@ public final class ScriptedEndpoint implements RegistryBackend {
             throw new RegistryException(
                     Kind.UNAVAILABLE, name + ": " + service + " is unreadable", new UnreadableException("too large"));
         }
-        return Optional.of(
-                ServiceView.builder(service).incarnation(name).revision(calls).build());
+        return Optional.of(ServiceView.builder(service)
+                .incarnation(name)
+                .revision(servesOnlyCache ? ServiceView.UNKNOWN_REVISION : calls)
+                .build());
     }
 
     @Override

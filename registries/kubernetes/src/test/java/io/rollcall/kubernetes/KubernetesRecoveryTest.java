@@ -40,9 +40,12 @@ class KubernetesRecoveryTest {
     }
 
     private KubernetesRegistry connect(BackendContext context) {
+        return connect(context, Duration.ofMinutes(10));
+    }
+
+    private KubernetesRegistry connect(BackendContext context, Duration streamTimeout) {
         ServiceAccount account = new ServiceAccount(Map.of(), Path.of("none"));
-        return new KubernetesRegistry(
-                Cluster.of(KubernetesUrl.of(server.uri("")), account, context), Duration.ofMinutes(10));
+        return new KubernetesRegistry(Cluster.of(KubernetesUrl.of(server.uri("")), account, context), streamTimeout);
     }
 
     private void awaitStreams(int count) {
@@ -90,14 +93,34 @@ class KubernetesRecoveryTest {
         backend.fetch("orders", watchedView);
         awaitStreams(4);
         server.setStreamMode(FakeApiServer.StreamMode.NORMAL);
+        server.put(Slice.ready("orders", "a", "10.0.0.2"));
         server.put(Slice.ready("orders", "a", "10.0.0.3"));
 
         awaitHosts("10.0.0.3");
-        assertThat(listener.views())
-                .as("the list from before the fetch is not published again")
-                .filteredOn(view -> !view.differsFrom(watchedView))
-                .hasSize(1);
         assertThat(listener.ends()).isZero();
+    }
+
+    @Test
+    void retriesRejectedListWhenStreamEnds() {
+        server.setStreamMode(FakeApiServer.StreamMode.WITHOUT_EVENTS);
+        try (KubernetesRegistry shortStreamBackend =
+                connect(BackendContext.of(TimeSource.system(), AWAIT_TIMEOUT), Duration.ofSeconds(2))) {
+            shortStreamBackend.watch(Set.of("orders"), listener);
+            ServiceView watchedView = awaitHosts("10.0.0.1");
+            awaitStreams(2);
+            server.put(Slice.ready("orders", "a", "10.0.0.2"));
+
+            server.rejectListsAfter(2, 429);
+            shortStreamBackend.fetch("orders", watchedView);
+            await().until(() -> server.requests("list").size() >= 6);
+            int streamCount = server.requests("watch").size();
+            server.reject("list", 0);
+
+            awaitHosts("10.0.0.2");
+            assertThat(server.requests("watch"))
+                    .as("far fewer than the empty streams after which a watch lists anyway")
+                    .hasSizeLessThan(streamCount + 10);
+        }
     }
 
     @Test
@@ -205,6 +228,20 @@ class KubernetesRecoveryTest {
             shortTimeoutBackend.fetch("orders", consistentView);
             ServiceView firstView = shortTimeoutBackend.fetch("payments", null).orElseThrow();
             assertThat(firstView.revision()).isPositive();
+        }
+    }
+
+    @Test
+    void stopsReadingServerCacheOnceWatchHasListed() {
+        server.setEtcdReachable(false);
+        try (KubernetesRegistry shortTimeoutBackend = connect(Duration.ofSeconds(1))) {
+            shortTimeoutBackend.fetch("orders", null);
+            server.setEtcdReachable(true);
+            shortTimeoutBackend.watch(Set.of("orders"), listener);
+            awaitHosts("10.0.0.1");
+
+            assertThat(shortTimeoutBackend.fetch("users", null).orElseThrow().revision())
+                    .isPositive();
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -57,5 +58,27 @@ class NamespaceSlicesTest {
         }
 
         assertThat(instances).containsEntry("orders", 0).containsEntry("orders-pr-417", 1);
+    }
+
+    @Test
+    void withholdsServiceUntilBothStreamsHaveListedAgain() {
+        JsonNode firstSlice = Slice.ready("orders", "a", "10.0.0.1").json();
+        JsonNode secondSlice = Slice.ready("orders", "b", "10.0.0.2").json();
+        JsonNode deletedSlice = Slice.ready("orders", "c", "10.0.0.3").json();
+        publish(slices.replaceSlices(false, List.of(deletedSlice), revisions.next()));
+        publish(slices.replaceSlices(true, List.of(), revisions.next()));
+        slices.recordFetch(
+                ServiceView.builder("orders").revision(revisions.next()).build());
+
+        assertThat(slices.updateSlice(firstSlice)).isEmpty();
+        assertThat(slices.updateSlice(STANDALONE_SLICE))
+                .map(ServiceView::service)
+                .containsExactly("orders-pr-417");
+        assertThat(slices.replaceSlices(true, List.of(), revisions.next())).isEmpty();
+        assertThat(slices.isOutdated(false)).isTrue();
+
+        publish(slices.replaceSlices(false, List.of(firstSlice, secondSlice), revisions.next()));
+        assertThat(instances).containsEntry("orders", 2);
+        assertThat(slices.isOutdated(false)).isFalse();
     }
 }

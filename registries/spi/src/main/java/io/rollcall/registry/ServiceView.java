@@ -43,8 +43,9 @@ public record ServiceView(
 
     /**
      * The revision of a list of unknown age, such as the cache of a server that has lost its storage. A fetch may
-     * return such a list only if its known view is null or has this revision too. The SDK counts that fetch as failed,
-     * and uses the list only if it has no snapshot file.
+     * return such a list only if its known view is null or has this revision too. The SDK uses the list only if it has
+     * instances and there is no snapshot file. The list confirms nothing, so the SDK also uses its fallback registry,
+     * and retries with backoff.
      */
     public static final long UNKNOWN_REVISION = Long.MIN_VALUE;
 
