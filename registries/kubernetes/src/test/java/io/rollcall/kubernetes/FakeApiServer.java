@@ -14,7 +14,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +65,7 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
     private volatile StreamMode streamMode = StreamMode.NORMAL;
     private volatile boolean reportsGoneInStream = true;
     private volatile boolean hasEtcd = true;
-    private volatile Duration cachedListDelay = Duration.ZERO;
+    private volatile boolean isCacheFrozen;
     private volatile int acceptedLists;
 
     private FakeApiServer(HttpServer http) {
@@ -142,9 +141,9 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         reject("list", status);
     }
 
-    /** Delays the responses to lists with {@code resourceVersion=0}. */
-    void delayCachedLists(Duration delay) {
-        cachedListDelay = delay;
+    /** Stops responding to lists with {@code resourceVersion=0}. */
+    void freezeCache() {
+        isCacheFrozen = true;
     }
 
     /** Sets the only token that the server accepts. */
@@ -184,6 +183,9 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         HttpUrl url = HttpUrl.get("http://localhost" + exchange.getRequestURI());
         requests.add(url);
         if (!hasEtcd && url.queryParameter("resourceVersion") == null) {
+            return;
+        }
+        if (isCacheFrozen && verbOf(url).equals("list") && url.queryParameter("resourceVersion") != null) {
             return;
         }
         boolean isAccepted = verbOf(url).equals("list") && requests("list").size() <= acceptedLists;
@@ -249,10 +251,7 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         return value == null ? defaultValue : Long.parseLong(value);
     }
 
-    private void list(HttpExchange exchange, HttpUrl url) throws IOException, InterruptedException {
-        if (url.queryParameter("resourceVersion") != null) {
-            Thread.sleep(cachedListDelay.toMillis());
-        }
+    private void list(HttpExchange exchange, HttpUrl url) throws IOException {
         SliceStore.Snapshot snapshot = store.list(selector(url));
         int from = (int) number(url, "continue", 0);
         int limit = (int) number(url, "limit", 100_000);
@@ -344,7 +343,7 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         streamMode = StreamMode.NORMAL;
         reportsGoneInStream = true;
         hasEtcd = true;
-        cachedListDelay = Duration.ZERO;
+        isCacheFrozen = false;
         acceptedLists = 0;
     }
 

@@ -4,6 +4,7 @@ import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
@@ -200,12 +201,15 @@ class KubernetesRecoveryTest {
     @Test
     void leavesFrozenServerAfterOneTimeout() {
         BackendContext context =
-                BackendContext.of(TimeSource.system(), Duration.ofSeconds(3)).withScope(new RegistryScope());
-        server.setEtcdReachable(false);
-        server.delayCachedLists(Duration.ofSeconds(2));
+                BackendContext.of(TimeSource.system(), Duration.ofMinutes(10)).withScope(new RegistryScope());
+        server.reject("list", 504); // This status counts as a timeout.
+        server.freezeCache();
         try (KubernetesRegistry firstEndpoint = connect(context);
                 KubernetesRegistry lastEndpoint = connect(context)) {
-            assertThatThrownBy(() -> firstEndpoint.fetch("orders", null)).isInstanceOf(RegistryException.class);
+            assertTimeoutPreemptively(
+                    AWAIT_TIMEOUT,
+                    () -> assertThatThrownBy(() -> firstEndpoint.fetch("orders", null))
+                            .isInstanceOf(RegistryException.class));
 
             assertThat(server.requests("list"))
                     .as("the fetch does not wait for the first cached list, and so requests no second list")
