@@ -11,8 +11,11 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -33,16 +36,22 @@ import tools.jackson.databind.json.JsonMapper;
 final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private static final OkHttpClient HTTP = new OkHttpClient();
     private static final JsonMapper JSON = new JsonMapper();
+    private static final String INSTALL_SCRIPT = "registries/etcd/install-etcd.sh";
 
-    private final ServerProcess process = new ServerProcess(
-            () -> Prerequisite.program("etcd", "ROLLCALL_ETCD_DIR", "etcd-3.4", "registries/etcd/install-etcd.sh"));
+    private final ServerProcess process;
     private final String name;
     private final int port = ServerProcess.freePort();
     private final int peerPort = ServerProcess.freePort();
     private int dataDirNumber;
 
     private EtcdServer(String name) {
+        this(name, () -> Prerequisite.program("etcd", "ROLLCALL_ETCD_DIR", "etcd-3.4", INSTALL_SCRIPT));
+        process.with("--heartbeat-interval", "50", "--election-timeout", "500");
+    }
+
+    private EtcdServer(String name, Supplier<Path> program) {
         this.name = name;
+        this.process = new ServerProcess(program);
     }
 
     /** Starts a single server. */
@@ -91,8 +100,18 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
 
     /** Starts a cluster of three members. */
     static List<EtcdServer> cluster() {
+        return startCluster(EtcdServer::new);
+    }
+
+    /** Starts three members of the newest etcd that Debian has released, with the default settings. */
+    static List<EtcdServer> startNewestCluster() {
+        Path program = Prerequisite.program("etcd", "ROLLCALL_ETCD_DIR", "etcd-3.5", INSTALL_SCRIPT + " trixie");
+        return startCluster(name -> new EtcdServer(name, () -> program));
+    }
+
+    private static List<EtcdServer> startCluster(Function<String, EtcdServer> factory) {
         List<EtcdServer> members =
-                IntStream.range(0, 3).mapToObj(i -> new EtcdServer("n" + i)).toList();
+                IntStream.range(0, 3).mapToObj(i -> factory.apply("n" + i)).toList();
         members.forEach(member -> member.configure(members));
         members.forEach(member -> member.process.launch());
         members.forEach(EtcdServer::awaitReady);
@@ -105,8 +124,7 @@ final class EtcdServer implements RegistryServer, BeforeAllCallback, AfterEachCa
         process.with("--name", name, "--data-dir", process.folder() + "/data")
                 .with("--listen-client-urls", url(), "--advertise-client-urls", url())
                 .with("--listen-peer-urls", peerUrl(), "--initial-advertise-peer-urls", peerUrl())
-                .with("--initial-cluster", initialCluster, "--logger", "zap", "--log-level", "warn")
-                .with("--heartbeat-interval", "50", "--election-timeout", "500");
+                .with("--initial-cluster", initialCluster, "--logger", "zap", "--log-level", "warn");
     }
 
     private String url() {

@@ -7,38 +7,48 @@ import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
 import io.rollcall.testing.Fleet;
 import io.rollcall.testing.process.NacosCluster;
+import io.rollcall.testing.process.NacosProcess;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests callers and instances on a real cluster of three nodes, with default settings. */
 @Tag("slow")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@ParameterizedClass
+@EnumSource(NacosProcess.Version.class)
 class NacosClusterTest {
     private static final int INSTANCES = 6;
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
-    private static final NacosCluster CLUSTER = new NacosCluster();
 
-    @BeforeAll
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    static void startCluster() {
-        CLUSTER.start();
+    private static NacosCluster cluster;
+
+    @Parameter
+    NacosProcess.Version version;
+
+    @BeforeParameterizedClassInvocation
+    static void startCluster(NacosProcess.Version version) {
+        cluster = new NacosCluster(version);
+        cluster.start();
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     static void stopCluster() {
-        CLUSTER.close();
+        cluster.close();
     }
 
     /** Returns a builder that tries the nodes in the given order. */
     private static RollcallBuilder connect(int... nodes) {
         String[] urls = IntStream.of(nodes)
-                .mapToObj(node -> CLUSTER.node(node).uri("push=true").toString())
+                .mapToObj(node -> cluster.node(node).uri("push=true").toString())
                 .toArray(String[]::new);
         return Rollcall.builder().registry(urls).randomness(() -> -1L).drainDelay(Duration.ZERO);
     }
@@ -49,11 +59,11 @@ class NacosClusterTest {
             fleet.register();
             fleet.startCalls();
 
-            CLUSTER.node(0).kill();
+            cluster.node(0).kill();
             try {
                 assertCallerFollowsChanges(fleet);
             } finally {
-                CLUSTER.startNode(0);
+                cluster.startNode(0);
             }
         }
     }
@@ -64,16 +74,16 @@ class NacosClusterTest {
             fleet.register();
             fleet.startCalls();
 
-            CLUSTER.cutOffNode(0);
+            cluster.cutOffNode(0);
             try {
                 await().atMost(TIMEOUT)
-                        .until(() -> CLUSTER.node(0).list("serviceName=cut").contains("\"hosts\":[]"));
+                        .until(() -> cluster.node(0).list("serviceName=cut").contains("\"hosts\":[]"));
                 assertCallerFollowsChanges(fleet);
             } finally {
-                CLUSTER.reconnectNode(0);
+                cluster.reconnectNode(0);
             }
             await().atMost(TIMEOUT)
-                    .until(() -> CLUSTER.node(0).list("serviceName=cut").contains("\"healthy\":true"));
+                    .until(() -> cluster.node(0).list("serviceName=cut").contains("\"healthy\":true"));
         }
     }
 
@@ -84,8 +94,8 @@ class NacosClusterTest {
             fleet.startCalls();
 
             for (int node = 0; node < 3; node++) {
-                CLUSTER.node(node).kill();
-                CLUSTER.startNode(node);
+                cluster.node(node).kill();
+                cluster.startNode(node);
                 await().atMost(TIMEOUT).until(fleet::isRegistered);
             }
 

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -66,10 +67,10 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
         return server;
     }
 
-    /** Starts an ensemble of three servers. */
-    static List<ZookeeperServer> cluster() {
+    /** Starts an ensemble of three servers with additional configuration lines. */
+    static List<ZookeeperServer> cluster(String... settings) {
         List<ZookeeperServer> servers = IntStream.rangeClosed(1, 3)
-                .mapToObj(number -> new ZookeeperServer(number))
+                .mapToObj(number -> new ZookeeperServer(number, settings))
                 .toList();
         servers.forEach(server -> server.configure(servers));
         servers.forEach(server -> server.process.launch());
@@ -199,6 +200,19 @@ final class ZookeeperServer implements RegistryServer, BeforeAllCallback, AfterE
             create(client, path, data);
             return client.setData(path, data.getBytes(UTF_8), -1);
         });
+    }
+
+    /** Writes a persistent node in Curator's format for each host, in one transaction. The host is the node's name. */
+    void putInstances(String service, List<String> hosts) {
+        String path = "/services/" + service;
+        put(path, "");
+        call(client -> client.multi(hosts.stream()
+                .map(host -> Op.create(
+                        path + "/" + host,
+                        ("{\"address\":\"" + host + "\",\"port\":80}").getBytes(UTF_8),
+                        ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                        CreateMode.PERSISTENT))
+                .toList()));
     }
 
     private static void create(ZooKeeper client, String path, String data)

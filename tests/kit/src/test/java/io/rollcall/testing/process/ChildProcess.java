@@ -122,6 +122,15 @@ public final class ChildProcess implements AutoCloseable {
         return lines.stream().filter(line -> line.startsWith(prefix));
     }
 
+    /** Writes a line to the standard input of the process. */
+    public void writeLine(String line) {
+        try {
+            process.outputWriter().append(line).append('\n').flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Returns the lines that the process has printed so far. */
     public List<String> lines() {
         return List.copyOf(lines);

@@ -120,15 +120,20 @@ public final class ConsulAgent implements RegistryServer {
         return this;
     }
 
-    /** Starts a cluster of three servers, each with its own data folder. */
+    /** Starts a cluster of three servers, which elect a new leader quickly. */
     public static List<ConsulAgent> cluster() {
+        return startCluster("-hcl=performance { raft_multiplier = 1 }");
+    }
+
+    /** Starts a cluster of three servers, with Consul's default settings except for {@code options}. */
+    public static List<ConsulAgent> startCluster(String... options) {
         List<ConsulAgent> servers = Stream.generate(
                         () -> new ConsulAgent(true, "-server", "-bootstrap-expect=3", "-retry-interval=200ms"))
                 .limit(3)
                 .toList();
         for (ConsulAgent server : servers) {
             server.process.with("-data-dir=" + server.process.folder());
-            server.process.with("-hcl=performance { raft_multiplier = 1 }");
+            server.process.with(options);
             servers.forEach(other -> server.process.with("-retry-join=127.0.0.1:" + other.serfPort));
             server.launch();
         }

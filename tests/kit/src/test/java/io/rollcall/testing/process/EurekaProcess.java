@@ -27,6 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class EurekaProcess implements RegistryServer, BeforeAllCallback, AfterEachCallback {
     private static final OkHttpClient HTTP = new OkHttpClient();
     private static final JsonMapper JSON = new JsonMapper();
+    private static final String DEFAULT_SETTINGS = "--spring.profiles.active=eureka-defaults";
 
     private static final Path JAR = Prerequisite.fromRoot("registries/eureka/test-server/target/app.jar");
 
@@ -55,7 +56,7 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
 
     /** Starts a server without the test settings, so its responses can be 30 seconds old. */
     public static EurekaProcess startWithDefaultSettings() {
-        return start("--spring.profiles.active=eureka-defaults");
+        return start(DEFAULT_SETTINGS);
     }
 
     /**
@@ -63,13 +64,22 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
      * minutes, because Eureka can cache an outdated response while a restarted peer receives the instances.
      */
     public static List<EurekaProcess> startPeers() {
+        return startPeers("--eureka.server.response-cache-auto-expiration-in-seconds=5");
+    }
+
+    /** Starts two servers that replicate to each other, without the test settings. */
+    public static List<EurekaProcess> startPeersWithDefaultSettings() {
+        return startPeers(DEFAULT_SETTINGS);
+    }
+
+    private static List<EurekaProcess> startPeers(String option) {
         EurekaProcess first = new EurekaProcess();
         EurekaProcess second = new EurekaProcess();
         first.addPeer(second);
         second.addPeer(first);
         List<EurekaProcess> peers = List.of(first, second);
         for (EurekaProcess peer : peers) {
-            peer.process.with("--eureka.server.response-cache-auto-expiration-in-seconds=5");
+            peer.process.with(option);
             peer.restart();
         }
         return peers;
@@ -132,9 +142,14 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
     /** Eureka accepts any string as an address. */
     @Override
     public void addIllegalEntry(String service) {
-        String json = "{\"instance\":{\"instanceId\":\"broken\",\"app\":\"" + service.toUpperCase(Locale.ROOT)
+        registerForeign(service, "broken", "no host!");
+    }
+
+    /** Registers an instance with the default lease, as a third-party tool would. */
+    public void registerForeign(String service, String id, String host) {
+        String json = "{\"instance\":{\"instanceId\":\"" + id + "\",\"app\":\"" + service.toUpperCase(Locale.ROOT)
                 + "\",\"vipAddress\":\"" + service
-                + "\",\"hostName\":\"no host!\",\"ipAddr\":\"no host!\",\"status\":\"UP\","
+                + "\",\"hostName\":\"" + host + "\",\"ipAddr\":\"" + host + "\",\"status\":\"UP\","
                 + "\"port\":{\"$\":80,\"@enabled\":\"true\"},\"dataCenterInfo\":{\"@class\":"
                 + "\"com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo\",\"name\":\"MyOwn\"}}}";
         call(request("/" + service.toUpperCase(Locale.ROOT))
@@ -150,6 +165,20 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
     /** Returns the server's URL with the given query. */
     public URI uri(String query) {
         return URI.create("eureka://127.0.0.1:" + port + "?" + query);
+    }
+
+    /** Sends a heartbeat for an instance. */
+    public void renewLease(String service, String id) {
+        call(request("/" + service.toUpperCase(Locale.ROOT) + "/" + id)
+                .put(RequestBody.EMPTY)
+                .build());
+    }
+
+    /** Returns the number of instances in the server's response for a service. */
+    public int countInstances(String service) {
+        return call(request("/" + service.toUpperCase(Locale.ROOT)).build())
+                .findParents("instanceId")
+                .size();
     }
 
     /** Overrides the status of an instance, as an operator would. */

@@ -7,18 +7,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs three real Nacos 2.3 nodes. Each node has its own network namespace, and a bridge in a fourth namespace connects
+ * Runs three real Nacos nodes. Each node has its own network namespace, and a bridge in a fourth namespace connects
  * them. Tests reach the nodes through tunnels, which a partition does not affect. Needs root and iproute2. Not
  * thread-safe.
  */
 public final class NacosCluster implements AutoCloseable {
     private static final List<String> ADDRESSES = List.of("10.77.0.1", "10.77.0.2", "10.77.0.3");
+    private static final AtomicInteger CLUSTERS = new AtomicInteger();
 
-    private final String bridge = "rollcall-nacos-" + ProcessHandle.current().pid();
+    private final NacosProcess.Version version;
+    private final String bridge = "rollcall-nacos-" + ProcessHandle.current().pid() + "-" + CLUSTERS.incrementAndGet();
     private final List<String> namespaces = new ArrayList<>();
     private final List<NacosProcess> nodes = new ArrayList<>();
+
+    /** Creates a cluster without starting it. */
+    public NacosCluster(NacosProcess.Version version) {
+        this.version = version;
+    }
 
     /** Starts the nodes, and waits until all of them respond. */
     public void start() {
@@ -44,6 +52,7 @@ public final class NacosCluster implements AutoCloseable {
                 "-DembeddedStorage=true",
                 "-Dnacos.standalone=false",
                 "-Dnacos.functionMode=naming",
+                "-Dnacos.core.auth.admin.enabled=true", // the default of Nacos 3
                 "-Dserver.address=0.0.0.0",
                 "-Dnacos.inetutils.ip-address=" + address,
                 "-Dnacos.member.list="
@@ -52,8 +61,7 @@ public final class NacosCluster implements AutoCloseable {
                                 ADDRESSES.stream()
                                         .map(member -> member + ":8848")
                                         .toList()));
-        nodes.add(
-                new NacosProcess(NacosProcess.Version.V2_3, false, List.of("ip", "netns", "exec", namespace), options));
+        nodes.add(new NacosProcess(version, false, List.of("ip", "netns", "exec", namespace), options));
     }
 
     private void addNamespace(String name) {

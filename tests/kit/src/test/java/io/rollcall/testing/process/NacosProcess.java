@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
@@ -52,12 +53,15 @@ public final class NacosProcess implements RegistryServer {
         }
     }
 
-    private NacosProcess(Version version, boolean hasUsers) {
+    private NacosProcess(Version version, boolean hasUsers, String... options) {
         this(
                 version,
                 hasUsers,
                 List.of("unshare", "root".equals(System.getProperty("user.name")) ? "-n" : "-rn"),
-                List.of("-Dnacos.standalone=true", "-Dnacos.inetutils.ip-address=127.0.0.1"));
+                Stream.concat(
+                                Stream.of("-Dnacos.standalone=true", "-Dnacos.inetutils.ip-address=127.0.0.1"),
+                                Stream.of(options))
+                        .toList());
     }
 
     /**
@@ -133,9 +137,9 @@ public final class NacosProcess implements RegistryServer {
         return ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     }
 
-    /** Starts a server without users. */
-    public static NacosProcess start(Version version) {
-        NacosProcess server = new NacosProcess(version, false);
+    /** Starts a server without users, with additional JVM options. */
+    public static NacosProcess start(Version version, String... options) {
+        NacosProcess server = new NacosProcess(version, false, options);
         server.launch();
         return server;
     }
@@ -235,7 +239,10 @@ public final class NacosProcess implements RegistryServer {
     }
 
     private Request.Builder request(String path) {
-        return new Request.Builder().url("http://127.0.0.1:" + port + "/nacos" + path);
+        // The header is the configured server identity, with which the admin API needs no login.
+        return new Request.Builder()
+                .url("http://127.0.0.1:" + port + "/nacos" + path)
+                .header("test", "test");
     }
 
     /** Sends a POST request as a third-party tool would. {@code path} includes the parameters. */

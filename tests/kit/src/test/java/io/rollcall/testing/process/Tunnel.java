@@ -2,29 +2,48 @@ package io.rollcall.testing.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 
 /**
- * Forwards connections from one address to another. Either address may be a Unix domain socket, which works across
- * network namespaces.
+ * Forwards connections from one address to other addresses in turn. Any address may be a Unix domain socket, which
+ * works across network namespaces.
  */
-final class Tunnel implements AutoCloseable {
+public final class Tunnel implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final ServerSocketChannel listener;
-    private final SocketAddress target;
+    private final List<? extends SocketAddress> targets;
+    private int connectionCount;
 
-    private Tunnel(ServerSocketChannel listener, SocketAddress target) {
+    private Tunnel(ServerSocketChannel listener, List<? extends SocketAddress> targets) {
         this.listener = listener;
-        this.target = target;
+        this.targets = targets;
     }
 
     /** @param listener a bound channel, which the tunnel closes when it is closed */
     static Tunnel open(ServerSocketChannel listener, SocketAddress target) {
-        Tunnel tunnel = new Tunnel(listener, target);
+        return open(listener, List.of(target));
+    }
+
+    /** Starts a TCP load balancer on the loopback address, which gives each connection to the next target. */
+    public static Tunnel openRoundRobin(int port, List<Integer> targetPorts) throws IOException {
+        return open(
+                ServerSocketChannel.open().bind(loopback(port)),
+                targetPorts.stream().map(Tunnel::loopback).toList());
+    }
+
+    private static InetSocketAddress loopback(int port) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    }
+
+    private static Tunnel open(ServerSocketChannel listener, List<? extends SocketAddress> targets) {
+        Tunnel tunnel = new Tunnel(listener, targets);
         start(tunnel::accept);
         return tunnel;
     }
@@ -47,7 +66,7 @@ final class Tunnel implements AutoCloseable {
 
     private void connect(SocketChannel client) throws IOException {
         try {
-            SocketChannel server = SocketChannel.open(target);
+            SocketChannel server = SocketChannel.open(targets.get(connectionCount++ % targets.size()));
             start(() -> copy(client, server));
             start(() -> copy(server, client));
         } catch (IOException e) {
