@@ -1,5 +1,6 @@
 package io.rollcall.nacos;
 
+import okhttp3.FormBody;
 import okhttp3.HttpUrl;
 import okhttp3.Request;
 import okhttp3.RequestBody;
@@ -17,6 +18,27 @@ enum Api {
         @Override
         HttpUrl.Builder list(NacosUrl url, String service) {
             return super.list(url, service).addQueryParameter("clusterName", ",");
+        }
+
+        /**
+         * Sends the fields in the query, because the filter that forwards writes since Nacos 3.2.2 consumes a form
+         * body. A field that would make the URL too long stays in the body, which older versions read.
+         */
+        @Override
+        Request.Builder register(HttpUrl instanceUrl, FormBody fields) {
+            HttpUrl url = instanceUrl;
+            FormBody.Builder body = new FormBody.Builder();
+            for (int i = 0; i < fields.size(); i++) {
+                HttpUrl longerUrl = url.newBuilder()
+                        .addQueryParameter(fields.name(i), fields.value(i))
+                        .build();
+                if (longerUrl.toString().length() <= MAX_URL_LENGTH) {
+                    url = longerUrl;
+                } else {
+                    body.add(fields.name(i), fields.value(i));
+                }
+            }
+            return new Request.Builder().url(url).post(body.build());
         }
 
         @Override
@@ -45,8 +67,13 @@ enum Api {
         }
     },
 
-    /** The API of Nacos 1 and 2. Nacos 3 also supports this API, unless an operator has disabled it. */
+    /** The API of Nacos 1 and 2. Nacos 3.0 and 3.1 also support this API, unless an operator has disabled it. */
     V1("v1/ns/instance", "v1/auth/users/login", 20_404) {
+        @Override
+        Request.Builder register(HttpUrl instanceUrl, FormBody fields) {
+            return new Request.Builder().url(instanceUrl).post(fields);
+        }
+
         @Override
         Request.Builder heartbeat(HttpUrl.Builder instanceUrl) {
             HttpUrl url = instanceUrl.addPathSegment("beat").build();
@@ -70,6 +97,8 @@ enum Api {
     };
 
     private static final RequestBody EMPTY_BODY = RequestBody.create(new byte[0]);
+    /** Nacos allows 8 KB for the URL and the headers together, including the token and the headers of proxies. */
+    private static final int MAX_URL_LENGTH = 7_000;
 
     private final String instancePath;
     private final String loginPath;
@@ -95,6 +124,9 @@ enum Api {
     HttpUrl.Builder list(NacosUrl url, String service) {
         return url.service(instancePath + "/list", service);
     }
+
+    /** Returns a request that registers the instance with the given URL and fields. */
+    abstract Request.Builder register(HttpUrl instanceUrl, FormBody fields);
 
     /** Returns a heartbeat request for the instance with the given URL. */
     abstract Request.Builder heartbeat(HttpUrl.Builder instanceUrl);

@@ -6,11 +6,14 @@ import io.rollcall.registry.internal.json.Untrusted;
 import io.rollcall.registry.support.RegistryFailures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import okhttp3.Response;
 import tools.jackson.databind.JsonNode;
 
 /** A fully read response from a Nacos server. */
 record NacosResponse(Api api, int status, byte[] body) {
+    /** An error message can quote the request's query, whose metadata may hold secrets. */
+    private static final Pattern QUOTED_QUERY = Pattern.compile("(\\?\\w+|metadata)=.*", Pattern.DOTALL);
 
     static NacosResponse of(Api api, Response response) throws IOException {
         return new NacosResponse(
@@ -40,7 +43,9 @@ record NacosResponse(Api api, int status, byte[] body) {
         String message = data.isEmpty() ? Json.firstText(body, "message") : data;
         String text = new String(body, 0, Math.min(body.length, 1_000), StandardCharsets.UTF_8).strip();
         boolean isText = !text.isEmpty() && "<{[".indexOf(text.charAt(0)) < 0;
-        String detail = message.isEmpty() && isText ? text : message;
+        String detail = QUOTED_QUERY
+                .matcher(message.isEmpty() && isText ? text : message)
+                .replaceFirst("");
         return "status " + status + (detail.isEmpty() ? "" : ", " + Untrusted.line(detail));
     }
 }

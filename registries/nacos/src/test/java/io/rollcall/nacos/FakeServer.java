@@ -25,15 +25,12 @@ final class FakeServer implements AutoCloseable {
         return fakeServer;
     }
 
-    /**
-     * Returns a proxy for {@code registry} that lacks the API under {@code /nacos/VERSION}, which is {@code v1} or
-     * {@code v3}.
-     */
-    static FakeServer withoutApi(String version, MockRegistry registry) {
+    /** Returns a proxy for {@code registry} that lacks the V1 API, except for the list of services. */
+    static FakeServer withoutV1Instances(MockRegistry registry) {
         FakeServer fakeServer = start();
         fakeServer.server.stubFor(
                 any(anyUrl()).willReturn(aResponse().proxiedFrom(registry.uri().toString())));
-        fakeServer.stub("/nacos/" + version + "/.*", aResponse().withStatus(404));
+        fakeServer.stub("/nacos/v1/ns/instance.*", aResponse().withStatus(404));
         return fakeServer;
     }
 

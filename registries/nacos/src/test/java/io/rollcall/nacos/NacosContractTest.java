@@ -9,7 +9,7 @@ import java.net.URI;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 
-/** Runs the backend contract over the API of Nacos 3. */
+/** Runs the backend contract over the V1 API, which the backend prefers. */
 class NacosContractTest extends RegistryBackendContract {
     private final MockRegistry registry = MockRegistry.start();
 

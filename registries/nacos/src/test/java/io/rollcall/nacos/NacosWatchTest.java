@@ -159,4 +159,23 @@ class NacosWatchTest {
             assertThat(node.httpRequests).hasValue(5);
         }
     }
+
+    @Test
+    void listsServicesOverOpenStreamIfHttpIsDenied() {
+        subscribeToOrders();
+        node.httpStatus = number -> 403;
+
+        assertThat(backend.services()).containsExactly("orders", "users");
+        assertThat(node.streams).hasValue(1);
+    }
+
+    @Test
+    void failsToListServicesIfGrpcIsDeniedToo() {
+        node.httpStatus = number -> 403;
+        assertThat(backend.services()).containsExactly("orders", "users");
+
+        node.serviceListResponse = "{\"errorCode\": 403}";
+
+        assertThatThrownBy(backend::services).hasMessageContaining("Check the user and password");
+    }
 }

@@ -29,12 +29,14 @@ import okio.Socket;
 /** A Nacos node whose single HTTP requests and subscriptions can be rejected or held back, unlike a real node's. */
 final class ScriptedNode implements AutoCloseable {
     final List<String> subscriptions = new CopyOnWriteArrayList<>();
+    final AtomicInteger streams = new AtomicInteger();
     final AtomicInteger httpRequests = new AtomicInteger();
     /** Maps the number of an HTTP request, from 1, to its status. May block. */
     volatile IntUnaryOperator httpStatus = number -> 200;
     /** Maps a service to the response to its subscription. May block. */
     volatile UnaryOperator<String> subscriptionResponse = service -> formatList(service, 2);
 
+    volatile String serviceListResponse = "{\"serviceNames\": [\"users\", \"orders\"]}";
     volatile int httpInstanceCount = 2;
 
     private final MockWebServer http = new MockWebServer();
@@ -47,7 +49,7 @@ final class ScriptedNode implements AutoCloseable {
             public MockResponse dispatch(RecordedRequest request) {
                 return new MockResponse.Builder()
                         .code(httpStatus.applyAsInt(httpRequests.incrementAndGet()))
-                        .body("{\"code\": 0, \"data\": " + formatHosts(httpInstanceCount) + "}")
+                        .body("{\"hosts\": " + formatHosts(httpInstanceCount) + "}")
                         .build();
             }
         });
@@ -80,6 +82,7 @@ final class ScriptedNode implements AutoCloseable {
             GrpcMessage request = GrpcMessage.readFrom(source);
             switch (request.type()) {
                 case "ConnectionSetupRequest" -> {
+                    streams.incrementAndGet();
                     writeMessage(sink, "SetupAckRequest", "{}");
                     firstStream.complete(sink);
                 }
@@ -89,6 +92,7 @@ final class ScriptedNode implements AutoCloseable {
                     subscriptions.add(service);
                     writeMessage(sink, "SubscribeServiceResponse", subscriptionResponse.apply(service));
                 }
+                case "ServiceListRequest" -> writeMessage(sink, "ServiceListResponse", serviceListResponse);
                 default -> writeMessage(sink, "HealthCheckResponse", "{}");
             }
             source.readAll(Okio.blackhole());

@@ -9,10 +9,10 @@ import io.rollcall.registry.test.RegistryBackendContract;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the backend contract over the API of Nacos 1 and 2, which the backend detects once. */
-class FirstApiContractTest extends RegistryBackendContract {
+/** Runs the backend contract over the client API of Nacos 3, which the backend detects once. */
+class ClientApiContractTest extends RegistryBackendContract {
     private final MockRegistry registry = MockRegistry.start();
-    private final FakeServer server = FakeServer.withoutApi("v3", registry);
+    private final FakeServer server = FakeServer.withoutV1Instances(registry);
 
     @Override
     protected RegistryBackend connect(BackendContext context) {
@@ -20,12 +20,12 @@ class FirstApiContractTest extends RegistryBackendContract {
     }
 
     @Test
-    void triesNewerApiOnlyOnce() {
+    void triesOlderApiOnlyOnce() {
         backend().register(orders());
         backend().renew(orders());
         backend().fetch("orders", null);
 
-        assertThat(server.requests("/nacos/v3/.*")).isOne();
+        assertThat(server.requests("/nacos/v1/.*")).isOne();
     }
 
     @AfterEach
