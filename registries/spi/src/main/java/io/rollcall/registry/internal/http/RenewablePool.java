@@ -20,11 +20,25 @@ import okhttp3.Response;
  */
 public final class RenewablePool {
     private final Supplier<ConnectionPool> poolFactory;
+    private final boolean retiresOnServerError;
     private volatile ConnectionPool currentPool;
 
     public RenewablePool(Supplier<ConnectionPool> poolFactory) {
+        this(poolFactory, true);
+    }
+
+    private RenewablePool(Supplier<ConnectionPool> poolFactory, boolean retiresOnServerError) {
         this.poolFactory = poolFactory;
+        this.retiresOnServerError = retiresOnServerError;
         this.currentPool = poolFactory.get();
+    }
+
+    /**
+     * Creates a pool for requests whose normal response can have a 5xx status. If a response shows a broken node, the
+     * caller must call {@link #retireConnections}.
+     */
+    public static RenewablePool ignoringStatus(Supplier<ConnectionPool> poolFactory) {
+        return new RenewablePool(poolFactory, false);
     }
 
     /** Creates a call with the settings of {@code client} and a connection of this pool. */
@@ -60,7 +74,7 @@ public final class RenewablePool {
 
         @Override
         public void responseHeadersEnd(Call call, Response response) {
-            if (response.code() >= HttpURLConnection.HTTP_INTERNAL_ERROR) {
+            if (retiresOnServerError && response.code() >= HttpURLConnection.HTTP_INTERNAL_ERROR) {
                 retirePool(pool);
             }
         }
