@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.request.Operation;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import java.time.Duration;
@@ -15,9 +16,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
@@ -183,5 +187,19 @@ class CatalogWatchTest {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().equals("rollcall-catalog"))
                 .toList();
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void warnsOnceIfListingServicesIsDenied(CapturedOutput output) {
+        registry.faults().on(Operation.SERVICES).respond(403).untilCleared();
+        app.withPropertyValues("rollcall.discovery.catalog-interval=0").run(context -> {
+            DiscoveryClient client = context.getBean(DiscoveryClient.class);
+
+            assertThat(client.getServices()).isEmpty();
+            assertThat(client.getServices()).isEmpty();
+
+            assertThat(output.getAll()).containsOnlyOnce("may not list the registry's services");
+        });
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
+import io.rollcall.mock.request.Operation;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +47,24 @@ class RegisterCommandTest {
 
             assertThat(terminal.lastJson().get("instance").get("host").asString())
                     .isEqualTo(registry.instances("a").get(0).ip());
+        }
+    }
+
+    @Test
+    void needsNoPermissionToListServices() {
+        try (MockRegistry registry = MockRegistry.start()) {
+            registry.faults().on(Operation.SERVICES).respond(403).untilCleared();
+            try (Terminal.Running register = terminal.start(
+                    "register",
+                    "a",
+                    "--port",
+                    "81",
+                    "--registry",
+                    registry.uri().toString())) {
+                terminal.awaitOut("registered");
+
+                assertThat(register.stop()).isZero();
+            }
         }
     }
 }
