@@ -24,6 +24,6 @@ class ZookeeperCostTest extends RegistryCostContract {
 
     @Override
     protected int maxIdleKilobytes() {
-        return 420;
+        return 8;
     }
 }
