@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,6 +62,7 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
     private final SliceStore store = new SliceStore();
     private final List<HttpUrl> requests = new CopyOnWriteArrayList<>();
     private final Map<String, Integer> rejections = new ConcurrentHashMap<>();
+    private final AtomicInteger fullLists = new AtomicInteger();
     private volatile @Nullable String token;
     private volatile StreamMode streamMode = StreamMode.NORMAL;
     private volatile boolean reportsGoneInStream = true;
@@ -170,6 +172,11 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         return requests.stream().filter(url -> verbOf(url).equals(verb)).toList();
     }
 
+    /** Returns how many lists with endpoints the server has sent since it started. */
+    int fullLists() {
+        return fullLists.get();
+    }
+
     private static String verbOf(HttpUrl url) {
         return url.queryParameter("watch") == null ? "list" : "watch";
     }
@@ -262,7 +269,14 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
             metadata.put("continue", Integer.toString(to));
         }
         ArrayNode items = page.putArray("items");
-        snapshot.slices().subList(from, to).forEach(items::add);
+        List<ObjectNode> slices = snapshot.slices().subList(from, to);
+        if (String.valueOf(exchange.getRequestHeaders().getFirst("Accept")).contains("as=PartialObjectMetadataList")) {
+            page.put("kind", "PartialObjectMetadataList").put("apiVersion", "meta.k8s.io/v1");
+            slices.forEach(slice -> items.addObject().set("metadata", slice.path("metadata")));
+        } else {
+            items.addAll(slices);
+            fullLists.incrementAndGet();
+        }
         respond(exchange, 200, page);
     }
 

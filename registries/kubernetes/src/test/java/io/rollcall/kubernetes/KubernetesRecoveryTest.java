@@ -268,4 +268,25 @@ class KubernetesRecoveryTest {
                     .isPresent();
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"modified", "added", "deleted", "canary"})
+    void batchCheckFindsMissedChangeWithoutReadingEndpoints(String change) {
+        server.put(Slice.ready("orders", "b", "10.0.0.2"), Slice.ready("users", "a", "10.0.1.1"));
+        server.setStreamMode(FakeApiServer.StreamMode.WITHOUT_EVENTS);
+        backend.watch(Set.of("orders", "users"), listener);
+        List<ServiceView> views = List.of(awaitHosts("10.0.0.1", "10.0.0.2"), awaitHosts("10.0.1.1"));
+        int initialLists = server.fullLists();
+        assertThat(backend.findUnchanged(views)).containsOnly("orders", "users");
+
+        switch (change) {
+            case "modified" -> server.put(Slice.ready("orders", "b", "10.0.0.3"));
+            case "added" -> server.put(Slice.ready("orders", "c", "10.0.0.3"));
+            case "deleted" -> server.store().delete("orders-b");
+            default -> server.put(Slice.ready("canary", "a", "10.0.0.3").label("rollcall.io/service", "orders"));
+        }
+
+        assertThat(backend.findUnchanged(views)).containsOnly("users");
+        assertThat(server.fullLists()).isEqualTo(initialLists);
+    }
 }

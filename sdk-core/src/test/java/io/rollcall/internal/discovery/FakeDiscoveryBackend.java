@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A fake registry that returns scripted responses and records the time of each request. Not thread-safe. */
 final class FakeDiscoveryBackend implements RegistryBackend {
+    static final int MIN_BATCH_CHECK_SIZE = 10;
 
     /** A request for a service, and when it was received. */
     record FetchRequest(String service, Duration time) {}
@@ -175,8 +177,8 @@ final class FakeDiscoveryBackend implements RegistryBackend {
     }
 
     @Override
-    public boolean supportsBatchCheck() {
-        return checksInBatches;
+    public OptionalInt minBatchCheckSize() {
+        return checksInBatches ? OptionalInt.of(MIN_BATCH_CHECK_SIZE) : OptionalInt.empty();
     }
 
     @Override

@@ -62,7 +62,7 @@ class OverloadedRegistryTest {
     @Test
     void checksInBatchAfterFailedFetches() {
         registry.checksInBatches = true;
-        watchServices(BatchCheck.MIN_SERVICES);
+        watchServices(FakeDiscoveryBackend.MIN_BATCH_CHECK_SIZE);
         fixture.advance(Duration.ofSeconds(1));
         registry.startOutage();
         fixture.advance(Duration.ofSeconds(20));
@@ -141,7 +141,7 @@ class OverloadedRegistryTest {
     @Test
     void queuesAtMostOneBatchCheck() {
         registry.checksInBatches = true;
-        watchServices(BatchCheck.MIN_SERVICES);
+        watchServices(FakeDiscoveryBackend.MIN_BATCH_CHECK_SIZE);
         fixture.advance(Duration.ofSeconds(1));
 
         queueTasksFor(Duration.ofSeconds(25)).forEach(Runnable::run);

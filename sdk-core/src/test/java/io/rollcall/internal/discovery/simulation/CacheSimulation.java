@@ -32,7 +32,7 @@ final class CacheSimulation {
     /** Prepares a run. Some seeds store snapshots in {@code folder}, which must not exist yet. */
     CacheSimulation(long seed, Path folder) {
         this.random = new SplittableRandom(seed);
-        int count = random.nextInt(20) == 0 ? 10 : random.nextInt(1, 4); // Batch checks need ten services.
+        int count = random.nextInt(20) == 0 ? 10 : random.nextInt(1, 4);
         this.services = IntStream.range(0, count).mapToObj(i -> "service" + i).toList();
         this.folder = count < 3 && random.nextInt(10) == 0 ? folder : null;
         for (String name : random.nextInt(6) == 0 ? List.of("a", "b") : List.of("a")) {
