@@ -60,6 +60,10 @@ public abstract class RegistryCostContract {
         Cost minus(Cost other) {
             return new Cost(requests - other.requests, bytes - other.bytes);
         }
+
+        Cost dividedBy(double divisor) {
+            return new Cost(Math.round(requests / divisor), Math.round(bytes / divisor));
+        }
     }
 
     protected abstract RegistryBackendProvider provider();
@@ -131,11 +135,11 @@ public abstract class RegistryCostContract {
     /** Returns the cost of late lookups, a registration and a reconnect. No step waits for a time. */
     private Cost measureClient(List<String> usedServices, Runnable whileWatching) {
         expireRecentChanges();
-        URI uri = proxiedUri();
+        URI uri = uriOf(proxies);
         String separator = uri.getQuery() == null ? "?" : "&";
         try (RegistryBackend client = createBackend(polls() ? URI.create(uri + separator + "poll=60m") : uri)) {
             openWatch(client, usedServices.subList(0, 1)).close();
-            Cost firstWatch = totalCost();
+            Cost firstWatch = costOf(proxies);
 
             usedServices.forEach(service -> client.fetch(service, null));
             openWatch(client, usedServices.subList(0, 4)).close();
@@ -157,33 +161,53 @@ public abstract class RegistryCostContract {
                     .ignoreExceptions()
                     .until(() -> client.fetch(usedServices.get(0), null).isPresent());
             openWatch(client, usedServices).close();
-            return totalCost().minus(firstWatch);
+            return costOf(proxies).minus(firstWatch);
         }
     }
 
-    /** Prints the figures for performance.md. */
+    /** Measures two clients, whose services have 10 and 100 instances. Prints the figures for performance.md. */
     @Test
     @Tag("slow")
     final void idleClientWith20ServicesCostsLittle() {
-        List<String> names = addServices("idle", 20, 10);
+        List<String> smallServices = addServices("small", 20, 10);
+        List<String> largeServices = addServices("large", 20, 100);
         expireRecentChanges();
-        try (Rollcall client = LongTimeouts.builder(proxiedUri()).build()) {
-            List<DiscoveredService> services =
-                    names.stream().map(client::service).toList();
-            services.forEach(service -> service.awaitInstances(10, TIMEOUT));
+        List<TcpProxy> largeProxies = startProxies();
+        try (Rollcall smallClient = LongTimeouts.builder(uriOf(proxies)).build();
+                Rollcall largeClient = LongTimeouts.builder(uriOf(largeProxies)).build()) {
+            List<DiscoveredService> services = new ArrayList<>(lookUpServices(smallClient, smallServices, 10));
+            services.addAll(lookUpServices(largeClient, largeServices, 100));
             stayIdle(services, Duration.ofSeconds(20));
-            Cost startup = totalCost();
-            long start = System.nanoTime();
+            Cost smallStartup = costOf(proxies);
+            Cost largeStartup = costOf(largeProxies);
+            long startNanos = System.nanoTime();
 
-            stayIdle(services, Duration.ofMinutes(2));
+            stayIdle(services, Duration.ofMinutes(3));
 
-            Cost idleCost = totalCost().minus(startup);
-            double minutes = (System.nanoTime() - start) / 60e9;
-            Cost perMinute =
-                    new Cost(Math.round(idleCost.requests() / minutes), Math.round(idleCost.bytes() / minutes));
-            System.out.printf("%s: %s per idle minute%n", getClass().getSimpleName(), perMinute);
-            assertThat(perMinute.bytes()).isLessThan(maxIdleKilobytes() * 1_000L);
+            double minutes = (System.nanoTime() - startNanos) / 60e9;
+            Cost smallCost = costOf(proxies).minus(smallStartup).dividedBy(minutes);
+            Cost largeCost = costOf(largeProxies).minus(largeStartup).dividedBy(minutes);
+            System.out.printf(
+                    "%s: %s per idle minute with 10 instances, %s with 100%n",
+                    getClass().getSimpleName(), smallCost, largeCost);
+            assertThat(smallCost.bytes()).isLessThan(maxIdleKilobytes() * 1_000L);
+            if (confirmsListsByVersion()) {
+                assertThat(largeCost.bytes()).isLessThanOrEqualTo(2 * smallCost.bytes());
+            }
+        } finally {
+            largeProxies.forEach(TcpProxy::close);
         }
+    }
+
+    private static List<DiscoveredService> lookUpServices(Rollcall client, List<String> names, int instanceCount) {
+        List<DiscoveredService> services = names.stream().map(client::service).toList();
+        services.forEach(service -> service.awaitInstances(instanceCount, TIMEOUT));
+        return services;
+    }
+
+    /** Returns false if an idle client is documented to read its instances again. */
+    protected boolean confirmsListsByVersion() {
+        return true;
     }
 
     @Test
@@ -431,7 +455,7 @@ public abstract class RegistryCostContract {
         return provider().create(uri, BackendContext.of(TimeSource.system(), TIMEOUT));
     }
 
-    private URI proxiedUri() {
+    private URI uriOf(List<TcpProxy> proxies) {
         return uriWithPort(proxies.get(0).address().getPort());
     }
 
@@ -439,7 +463,7 @@ public abstract class RegistryCostContract {
         return URI.create(uri().toString().replace(":" + uri().getPort(), ":" + port));
     }
 
-    private Cost totalCost() {
+    private static Cost costOf(List<TcpProxy> proxies) {
         return new Cost(
                 proxies.stream().mapToLong(TcpProxy::requests).sum(),
                 proxies.stream().mapToLong(TcpProxy::bytes).sum());

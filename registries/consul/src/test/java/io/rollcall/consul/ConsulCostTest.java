@@ -31,4 +31,9 @@ class ConsulCostTest extends RegistryCostContract {
     protected boolean addsUpRoundTrips() {
         return true;
     }
+
+    @Override
+    protected boolean confirmsListsByVersion() {
+        return false;
+    }
 }

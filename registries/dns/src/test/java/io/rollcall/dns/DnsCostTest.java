@@ -49,4 +49,9 @@ class DnsCostTest extends RegistryCostContract {
                 .registryTimeout(Duration.ofSeconds(15))
                 .lookupTimeout(Duration.ofSeconds(15));
     }
+
+    @Override
+    protected boolean confirmsListsByVersion() {
+        return false;
+    }
 }

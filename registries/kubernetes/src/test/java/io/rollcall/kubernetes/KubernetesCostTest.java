@@ -26,7 +26,7 @@ class KubernetesCostTest extends RegistryCostContract {
 
     @Override
     protected int maxIdleKilobytes() {
-        return 130;
+        return 25;
     }
 
     @Override

@@ -78,4 +78,9 @@ class Nacos31CostTest extends RegistryCostContract {
                         .size(),
                 () -> assertDoesNotThrow(client::shutDown));
     }
+
+    @Override
+    protected boolean confirmsListsByVersion() {
+        return false;
+    }
 }

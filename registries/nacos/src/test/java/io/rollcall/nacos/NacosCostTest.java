@@ -39,4 +39,9 @@ class NacosCostTest extends RegistryCostContract {
     protected boolean addsUpRoundTrips() {
         return true;
     }
+
+    @Override
+    protected boolean confirmsListsByVersion() {
+        return false;
+    }
 }
