@@ -33,7 +33,7 @@ class KubernetesUrlTest {
     void namesTheServerAndTheNamespace(String url, String server, String namespace) {
         Cluster cluster = cluster(url, NO_ACCOUNT);
 
-        assertThat(cluster.slicesUrl(NamespaceServices.ALL))
+        assertThat(cluster.slicesUrl(SliceSelection.ALL))
                 .hasToString(server + "apis/discovery.k8s.io/v1/namespaces/" + namespace
                         + "/endpointslices?labelSelector=kubernetes.io%2Fservice-name");
         assertThat(cluster.name()).endsWith("?namespace=" + namespace);

@@ -28,7 +28,7 @@ class NamespaceSlicesTest {
             new SliceReader(
                     new InvalidEntries("cluster", (service, count) -> {}),
                     null,
-                    new NamespaceServices(NamespaceServices.LABEL, "", SERVICES)),
+                    new SliceSelection(SliceSelection.SERVICE_NAME_LABEL, "", SERVICES)),
             revisions);
     private final Map<String, Integer> instances = new HashMap<>();
 
