@@ -56,6 +56,12 @@ public abstract class HttpStream implements WatchTask {
         LockSupport.unpark(pausedThread);
     }
 
+    /** Returns whether the latest call was canceled, for example by its call timeout. */
+    protected final boolean isCallCanceled() {
+        Call currentCall = call;
+        return currentCall != null && currentCall.isCanceled();
+    }
+
     /** Cancels the call in progress without closing the watch. Any thread may call this method. */
     protected final void cancelCall() {
         Call currentCall = call;
