@@ -128,7 +128,7 @@ class RulesFileTest {
 
     private static List<Thread> watchThreads() {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().equals("rollcall-rules"))
+                .filter(thread -> thread.getName().startsWith("rollcall-rules"))
                 .toList();
     }
 }

@@ -115,11 +115,16 @@ final class LoadPoller implements Runnable, Callback {
 
     @Override
     public void run() {
-        if (remainingRounds.decrementAndGet() == 0) {
+        if (remainingRounds.updateAndGet(rounds -> Math.max(0, rounds - 1)) == 0) {
             onIdle.run();
             return;
         }
-        CallTimer.schedule(Duration.ofMillis(ROUND_MILLIS), client.dispatcher().executorService(), this);
+        try {
+            CallTimer.schedule(
+                    Duration.ofMillis(ROUND_MILLIS), client.dispatcher().executorService(), this);
+        } catch (OutOfMemoryError e) {
+            remainingRounds.set(0); // The next request restarts the polls.
+        }
         if (load != UNKNOWN_LOAD) { // Reporting an unknown load would overwrite any load from response headers.
             reportLoad();
         }

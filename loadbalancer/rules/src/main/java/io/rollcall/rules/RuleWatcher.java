@@ -1,5 +1,7 @@
 package io.rollcall.rules;
 
+import io.rollcall.loadbalancer.internal.concurrent.DaemonThreads;
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.lang.System.Logger;
@@ -11,7 +13,6 @@ import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -63,16 +64,10 @@ public final class RuleWatcher implements AutoCloseable {
         this.interval = builder.interval;
         this.ownsScheduler = builder.scheduler == null;
         this.scheduler = builder.scheduler == null
-                ? Executors.newSingleThreadScheduledExecutor(RuleWatcher::newThread)
+                ? Executors.newSingleThreadScheduledExecutor(DaemonThreads.newFactory("rollcall-rules"))
                 : builder.scheduler;
         this.onRules = builder.onRules;
         this.onInvalidRules = builder.onInvalidRules;
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "rollcall-rules");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Returns a builder for a watcher of {@code file}. */
@@ -94,8 +89,7 @@ public final class RuleWatcher implements AutoCloseable {
         lastContent = RuleDocument.readRegularFile(file);
         processedContent = lastContent;
         publishDocument(RuleDocument.parse(lastContent, file.toString(), caller, base));
-        long nanos = interval.toNanos();
-        pollTask = scheduler.scheduleWithFixedDelay(this::poll, nanos, nanos, TimeUnit.NANOSECONDS);
+        pollTask = Tasks.repeat(scheduler, interval, interval, this::reloadIfChanged, this::logReadFailure);
         return this;
     }
 
@@ -115,13 +109,8 @@ public final class RuleWatcher implements AutoCloseable {
         }
     }
 
-    /** Polls the file once. This method must not throw, because the scheduler would then stop polling. */
-    private void poll() {
-        try {
-            reloadIfChanged();
-        } catch (RuntimeException | Error e) {
-            LOG.log(Level.ERROR, "reading " + file + " failed; keeping the previous rules", e);
-        }
+    private void logReadFailure(Throwable e) {
+        LOG.log(Level.ERROR, "reading " + file + " failed; keeping the previous rules", e);
     }
 
     private void reloadIfChanged() {
@@ -148,6 +137,9 @@ public final class RuleWatcher implements AutoCloseable {
             publishDocument(RuleDocument.parse(content, file.toString(), caller, base));
         } catch (RuleException e) {
             notifyConsumer(onInvalidRules, e);
+        } catch (OutOfMemoryError e) {
+            processedContent = UNREADABLE; // The next poll parses the file again.
+            throw e;
         }
     }
 
@@ -163,11 +155,8 @@ public final class RuleWatcher implements AutoCloseable {
 
     /** Calls the consumer and logs any exception, so that polling continues. */
     private <T> void notifyConsumer(Consumer<T> consumer, T value) {
-        try {
-            consumer.accept(value);
-        } catch (RuntimeException | Error e) {
-            LOG.log(Level.ERROR, "a consumer of " + file + " failed", e);
-        }
+        Tasks.runSafely(
+                () -> consumer.accept(value), e -> LOG.log(Level.ERROR, "a consumer of " + file + " failed", e));
     }
 
     /**

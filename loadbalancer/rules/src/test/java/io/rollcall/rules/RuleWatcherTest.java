@@ -3,11 +3,13 @@ package io.rollcall.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -194,6 +196,27 @@ class RuleWatcherTest {
 
         assertThatThrownBy(this::startWatcher).isInstanceOf(RuleException.class);
         assertThat(appliedStrategies).isEmpty();
+    }
+
+    @Test
+    void appliesChangeThatArrivedWhileHeapWasFull() throws IOException {
+        AtomicBoolean heapFull = new AtomicBoolean();
+        RuleWatcher watcher = RuleWatcher.builder(file)
+                .scheduler(scheduler)
+                .base(service -> {
+                    if (heapFull.getAndSet(false)) {
+                        throw new OutOfMemoryError("Java heap space");
+                    }
+                    return ServicePolicy.defaults();
+                })
+                .build()
+                .start();
+        heapFull.set(true);
+        Files.writeString(file, ROUND_ROBIN);
+
+        poll(3);
+
+        assertThat(strategy(watcher.current())).isEqualTo("round-robin");
     }
 
     private RuleWatcher startWatcher() {

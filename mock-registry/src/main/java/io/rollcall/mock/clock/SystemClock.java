@@ -104,7 +104,11 @@ final class SystemClock implements RegistryClock {
             try {
                 work.run();
             } catch (RuntimeException | Error failure) {
-                LOG.log(Level.ERROR, name + " failed and will run again at the next interval", failure);
+                try {
+                    LOG.log(Level.ERROR, name + " failed and will run again at the next interval", failure);
+                } catch (OutOfMemoryError ignored) {
+                    // An error that escaped would cancel the task.
+                }
             } finally {
                 dueNanos = nanos() + periodNanos;
             }

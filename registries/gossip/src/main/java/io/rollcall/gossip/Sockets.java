@@ -2,6 +2,8 @@ package io.rollcall.gossip;
 
 import io.rollcall.gossip.Messages.Message;
 import io.rollcall.gossip.StreamExchanges.Exchange;
+import io.rollcall.loadbalancer.internal.concurrent.DaemonThreads;
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.registry.BackendContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Sockets implements Wire, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
+    private static final Consumer<Throwable> LOG_FAILURE = e -> LOG.warn("gossip: a task failed; continuing.", e);
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
     /** The maximum number of packets read per event loop iteration, so that a packet flood cannot starve the timers. */
@@ -105,41 +108,36 @@ final class Sockets implements Wire, AutoCloseable {
      */
     void start(BiConsumer<InetSocketAddress, byte[]> receiver, Function<Message, @Nullable Message> handler) {
         repeat(() -> SECOND, exchanges::closeExpired);
-        Thread thread = new Thread(() -> serve(receiver, handler), "rollcall-gossip " + port());
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("rollcall-gossip " + port(), () -> serve(receiver, handler));
     }
 
     private void serve(BiConsumer<InetSocketAddress, byte[]> receiver, Function<Message, @Nullable Message> handler) {
-        try {
-            while (selector.isOpen()) {
-                selector.select(key -> runAndLogFailure(() -> {
-                    if (key.attachment() instanceof Exchange exchange) {
-                        exchange.proceed();
-                    } else if (key.isValid() && key.isAcceptable()) {
-                        accept(handler);
-                    } else {
-                        receive(receiver);
-                    }
-                }));
-                for (Runnable task = tasks.poll(); task != null && selector.isOpen(); task = tasks.poll()) {
-                    runAndLogFailure(task);
-                }
+        Consumer<SelectionKey> keyHandler =
+                key -> Tasks.runSafely(() -> handleKey(key, receiver, handler), LOG_FAILURE);
+        while (selector.isOpen()) {
+            try {
+                selector.select(keyHandler);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } catch (OutOfMemoryError e) {
+                // The keys stay ready. If the event loop ended, the cluster would declare this member dead.
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            for (Runnable task = tasks.poll(); task != null && selector.isOpen(); task = tasks.poll()) {
+                Tasks.runSafely(task, LOG_FAILURE);
+            }
         }
     }
 
-    /**
-     * Runs a task and logs any failure, including an Error. If the event loop died, the cluster would declare this
-     * member dead.
-     */
-    private static void runAndLogFailure(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException | Error e) {
-            LOG.warn("gossip: a task failed. Next: report this as a bug.", e);
+    private void handleKey(
+            SelectionKey key,
+            BiConsumer<InetSocketAddress, byte[]> receiver,
+            Function<Message, @Nullable Message> handler) {
+        if (key.attachment() instanceof Exchange exchange) {
+            exchange.proceed();
+        } else if (key.isValid() && key.isAcceptable()) {
+            accept(handler);
+        } else {
+            receive(receiver);
         }
     }
 

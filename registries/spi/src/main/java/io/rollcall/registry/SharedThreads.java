@@ -1,14 +1,13 @@
 package io.rollcall.registry;
 
+import io.rollcall.loadbalancer.internal.concurrent.DaemonThreads;
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.model.Experimental;
-import io.rollcall.registry.internal.concurrent.DaemonThreads;
 import io.rollcall.registry.internal.concurrent.JobExecutor;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The timer and the pool that a backend uses instead of creating threads. The SDK shuts both down after it has closed
@@ -35,12 +34,12 @@ public record SharedThreads(ScheduledExecutorService timer, Executor pool) {
         return new JobExecutor(pool, job, limit);
     }
 
-    /** Runs {@code task}, which must not block, on the timer after {@code delay}. Does nothing after shutdown. */
+    /**
+     * Runs {@code task}, which must not block, on the timer after {@code delay}. If the task throws
+     * {@link OutOfMemoryError}, as an executor does at the thread limit, it runs again a second later. Does nothing
+     * after shutdown.
+     */
     public void schedule(Duration delay, Runnable task) {
-        try {
-            timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            // The backend is already closed, so the task is not needed.
-        }
+        Tasks.scheduleWithRetry(timer, delay, task);
     }
 }

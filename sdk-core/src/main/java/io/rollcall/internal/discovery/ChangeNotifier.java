@@ -7,6 +7,7 @@ import io.rollcall.event.ServiceRefreshedEvent;
 import io.rollcall.event.Subscription;
 import io.rollcall.event.UnconfirmedChangedEvent;
 import io.rollcall.internal.event.Listeners;
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.model.ServiceSnapshot;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -119,10 +120,8 @@ final class ChangeNotifier {
     }
 
     private static void notify(Consumer<ServiceChangedEvent> subscriber, ServiceChangedEvent event) {
-        try {
-            subscriber.accept(event);
-        } catch (RuntimeException | Error e) {
-            LOG.warn("A subscriber of {} threw an exception; notifying the remaining subscribers.", event.service(), e);
-        }
+        Tasks.runSafely(
+                () -> subscriber.accept(event),
+                e -> LOG.warn("A subscriber of {} failed; notifying the remaining subscribers.", event.service(), e));
     }
 }

@@ -1,14 +1,14 @@
 package io.rollcall.internal.health;
 
 import io.rollcall.health.HealthCheck;
-import io.rollcall.internal.NextStep;
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +24,7 @@ public final class HealthMonitor implements AutoCloseable {
 
     private final String owner;
     private final List<PeriodicCheck> checks = new ArrayList<>();
-    private final List<ScheduledFuture<?>> timers = new ArrayList<>();
+    private final List<Future<?>> timers = new ArrayList<>();
     private final HealthConfig config;
     private final ScheduledExecutorService scheduler;
     private final Executor logWriter;
@@ -66,20 +66,8 @@ public final class HealthMonitor implements AutoCloseable {
         }
         this.onChange = onChange;
         for (PeriodicCheck check : checks) {
-            timers.add(scheduler.scheduleWithFixedDelay(
-                    () -> startCheck(check), 0, config.interval().toNanos(), TimeUnit.NANOSECONDS));
-        }
-    }
-
-    /**
-     * Starts a run of {@code check}. Exceptions are caught and logged, because an uncaught exception would cancel the
-     * periodic task.
-     */
-    private static void startCheck(PeriodicCheck check) {
-        try {
-            check.runIfIdle();
-        } catch (Throwable e) {
-            LOG.error("{} could not be started; it will be retried. Next: {}.", check, NextStep.forFailure(e), e);
+            timers.add(Tasks.repeat(
+                    scheduler, Duration.ZERO, config.interval(), check::runIfIdle, check::logStartFailure));
         }
     }
 

@@ -1,14 +1,17 @@
 package io.rollcall.internal.lease;
 
+import static io.rollcall.internal.lease.LeaseContext.LOG_FAILURE;
 import static io.rollcall.registry.support.RegistryFailures.describeInstance;
 
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Lease;
 import io.rollcall.registry.RegistryException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +32,7 @@ final class EndedRegistrations {
     private final Predicate<ServiceInstance> isIdInUse;
     private final Queue<LeaseLoop> pendingLoops = new ConcurrentLinkedQueue<>();
     /** The timer of the round that is scheduled or running, or null. */
-    private @Nullable ScheduledFuture<?> timer;
+    private @Nullable Future<?> timer;
 
     private boolean closed;
 
@@ -57,32 +60,29 @@ final class EndedRegistrations {
         Lease lease = Objects.requireNonNullElse(firstLoop.lease(), LeaseRequest.PLACEHOLDER_LEASE);
         synchronized (this) {
             if (timer == null && !closed) {
-                timer = context.schedule(context.timing().heartbeatDelayNanos(lease), this::startRound);
+                Duration delay = Duration.ofNanos(context.timing().heartbeatDelayNanos(lease));
+                timer = Tasks.scheduleWithRetry(context.runtime().scheduler(), delay, this::startRound);
             }
         }
     }
 
     private void startRound() {
-        try {
-            context.runtime().io().execute(LeaseContext.withFailureLogging(this::runRound));
-        } catch (RuntimeException | OutOfMemoryError e) { // The JVM throws this error if it cannot create a thread.
-            endRound();
-            throw e;
-        }
+        context.runtime().io().execute(() -> Tasks.runSafely(this::runRound, LOG_FAILURE));
     }
 
     private void runRound() {
         try {
             for (int remaining = pendingLoops.size(); remaining > 0; remaining--) {
-                LeaseLoop loop = pendingLoops.remove();
+                LeaseLoop loop = pendingLoops.element();
+                pendingLoops.add(loop); // Move the loop to the end now, so that an error cannot lose it.
+                pendingLoops.remove();
                 ServiceInstance instance = loop.instance();
-                if (loop.isSending() || isIdInUse.test(instance)) {
-                    pendingLoops.add(loop);
-                } else if (!loop.needsLateRemoval() || tryDeregister(instance)) {
+                if (!loop.isSending() && !isIdInUse.test(instance)) {
+                    if (loop.needsLateRemoval() && !tryDeregister(instance)) {
+                        return;
+                    }
+                    pendingLoops.remove(loop);
                     context.backend().release(instance);
-                } else {
-                    pendingLoops.add(loop);
-                    return;
                 }
             }
         } finally {

@@ -4,11 +4,13 @@ import io.rollcall.internal.NextStep;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.address.HostAddress;
 import io.rollcall.internal.event.Listeners;
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.time.TimeSource;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,8 @@ record LeaseContext(
         HostAddress ownAddress,
         Listeners listeners) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseContext.class);
+    static final Consumer<Throwable> LOG_FAILURE =
+            e -> LOG.error("A registration task failed and will run again. Next: {}.", NextStep.forFailure(e), e);
 
     TimeSource time() {
         return runtime.time();
@@ -39,22 +43,11 @@ record LeaseContext(
     ScheduledFuture<?> schedule(long delayNanos, Runnable task) {
         try {
             return runtime.scheduler()
-                    .schedule(withFailureLogging(task), Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
+                    .schedule(() -> Tasks.runSafely(task, LOG_FAILURE), Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             LOG.warn(
                     "The scheduler was shut down before the registrations on it were closed. Next: close Rollcall first.");
             return null;
         }
-    }
-
-    /** Wraps {@code task} to catch and log all exceptions, because an exception would cancel a periodic task. */
-    static Runnable withFailureLogging(Runnable task) {
-        return () -> {
-            try {
-                task.run();
-            } catch (Throwable e) {
-                LOG.error("A registration task failed and will run again. Next: {}.", NextStep.forFailure(e), e);
-            }
-        };
     }
 }

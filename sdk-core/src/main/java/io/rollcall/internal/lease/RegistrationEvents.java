@@ -1,10 +1,13 @@
 package io.rollcall.internal.lease;
 
+import static io.rollcall.internal.lease.LeaseContext.LOG_FAILURE;
+
 import io.rollcall.event.RegistrationHealthChangedEvent;
 import io.rollcall.event.RegistrationStateChangedEvent;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.internal.health.Health;
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.registration.Registration;
 import io.rollcall.registration.Registration.State;
 import java.util.ArrayDeque;
@@ -61,7 +64,7 @@ final class RegistrationEvents {
     void publish() {
         completeFutures();
         for (Runnable notification = tryStartPublishing(); notification != null; notification = pollNotification()) {
-            LeaseContext.withFailureLogging(notification).run();
+            Tasks.runSafely(notification, LOG_FAILURE);
         }
     }
 

@@ -1,10 +1,10 @@
 package io.rollcall.internal.probe;
 
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Detects whether the scheduler, which triggers all lease renewals, is still running. A registry outage does not stop
@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * <p><b>Concurrency.</b> The scheduler thread writes one volatile field, which any thread may read.
  */
 final class SchedulerLiveness implements AutoCloseable {
-    private static final long TICK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /**
      * If the scheduler has run no task for this long, it counts as stopped. The value is the typical lease TTL. After
@@ -22,14 +22,13 @@ final class SchedulerLiveness implements AutoCloseable {
     private static final long STALL_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final TimeSource time;
-    private final ScheduledFuture<?> tickTask;
+    private final Future<?> tickTask;
     private volatile long lastTickNanos;
 
     SchedulerLiveness(ScheduledExecutorService scheduler, TimeSource time) {
         this.time = time;
         this.lastTickNanos = time.nanoTime();
-        this.tickTask = scheduler.scheduleWithFixedDelay(
-                () -> lastTickNanos = time.nanoTime(), TICK_INTERVAL_NANOS, TICK_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+        this.tickTask = Tasks.repeat(scheduler, INTERVAL, INTERVAL, () -> lastTickNanos = time.nanoTime(), e -> {});
     }
 
     /** Returns whether the scheduler has run within the last 30 s. */

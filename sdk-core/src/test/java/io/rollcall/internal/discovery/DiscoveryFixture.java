@@ -18,6 +18,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.testing.VirtualScheduler;
+import io.rollcall.time.TimeSource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +44,9 @@ final class DiscoveryFixture implements AutoCloseable {
 
     /** Runs blocking tasks. Defaults to the virtual-time scheduler. */
     Executor io;
+
+    /** Runs whenever the cache reads its clock. */
+    Runnable onClockRead = () -> {};
 
     /** Edits each view before it enters the cache. */
     UnaryOperator<ServiceView> restriction = UnaryOperator.identity();
@@ -80,7 +84,7 @@ final class DiscoveryFixture implements AutoCloseable {
                         service -> new SnapshotFile(directory, service, time, time, time),
                         false,
                         false)),
-                new SdkRuntime(time, Randomness.seeded(seed), time, task -> io.execute(task), time),
+                new SdkRuntime(new Clock(), Randomness.seeded(seed), time, task -> io.execute(task), time),
                 DiscoveryConfig.of(Duration.ofSeconds(30), Duration.ofMillis(50), retention),
                 this::balancer,
                 new Listeners(List.of(new EventRecorder())));
@@ -171,6 +175,19 @@ final class DiscoveryFixture implements AutoCloseable {
         @Override
         public void onWatchChanged(WatchChangedEvent event) {
             events.add(event.connected() ? "watched" : "unwatched");
+        }
+    }
+
+    private final class Clock implements TimeSource {
+        @Override
+        public long nanoTime() {
+            onClockRead.run();
+            return time.nanoTime();
+        }
+
+        @Override
+        public long currentTimeMillis() {
+            return time.currentTimeMillis();
         }
     }
 }

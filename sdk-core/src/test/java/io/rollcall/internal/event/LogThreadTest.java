@@ -2,7 +2,7 @@ package io.rollcall.internal.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.registry.internal.concurrent.DaemonThreads;
+import io.rollcall.loadbalancer.internal.concurrent.DaemonThreads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;

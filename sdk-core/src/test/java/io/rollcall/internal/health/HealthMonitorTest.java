@@ -9,6 +9,7 @@ import io.rollcall.health.HealthCheck;
 import io.rollcall.health.HealthCheck.Result;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.registration.RegistrationOptions;
+import io.rollcall.testing.FullHeapError;
 import io.rollcall.testing.VirtualScheduler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -260,6 +261,40 @@ class HealthMonitorTest {
         });
         time.runDue();
         assertThat(monitor.health().reason()).isEqualTo("db: no thread available");
+
+        time.advance(ofSeconds(10));
+
+        assertThat(monitor.health().isUp()).isTrue();
+    }
+
+    @Test
+    @Tag("F11")
+    void checksAgainAfterHeapWasFullAtStartOfRun() {
+        AtomicBoolean heapFull = new AtomicBoolean(true);
+        setResult("db", Result.up());
+        HealthMonitor monitor = startMonitor(task -> {
+            if (heapFull.getAndSet(false)) {
+                throw new FullHeapError();
+            }
+            task.run();
+        });
+
+        time.advance(ofSeconds(10));
+
+        assertThat(monitor.health().isUp()).isTrue();
+    }
+
+    @Test
+    @Tag("F11")
+    void checksAgainAfterHeapWasFullDuringRun() {
+        AtomicBoolean heapFull = new AtomicBoolean(true);
+        checks.put("db", () -> {
+            if (heapFull.getAndSet(false)) {
+                throw new FullHeapError();
+            }
+            return Result.up();
+        });
+        HealthMonitor monitor = startMonitor(time);
 
         time.advance(ofSeconds(10));
 

@@ -6,11 +6,13 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.internal.health.Health;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
+import io.rollcall.testing.FullHeapError;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -482,5 +484,37 @@ class RegistrationFaultsTest extends RegistrarFixture {
 
         assertThat(events).containsExactly("REGISTERING → REGISTERED", "REGISTERED → DRAINING", "DRAINING → CLOSED");
         assertThat(registry.registered()).isEmpty();
+    }
+
+    @Test
+    @Tag("F11")
+    void renewsAgainAfterHeapWasFull() {
+        register(orders());
+        time.advance(ofSeconds(1));
+        onClockRead = () -> {
+            throw new FullHeapError();
+        };
+        time.advance(ofSeconds(15));
+        onClockRead = () -> {};
+
+        time.advance(ofSeconds(14));
+
+        assertThat(registry.requestKinds()).startsWith(REGISTER, RENEW);
+    }
+
+    @Test
+    @Tag("F11")
+    void appliesHealthChangeThatAnErrorInterrupted() {
+        LeaseLoop loop = register(orders());
+        health = Health.of(InstanceStatus.DOWN, "db");
+        onClockRead = () -> {
+            throw new OutOfMemoryError("Java heap space");
+        };
+        registrar.onHealthChanged();
+        onClockRead = () -> {};
+
+        time.advance(ofSeconds(5));
+
+        assertThat(loop.instance().status()).isEqualTo(InstanceStatus.DOWN);
     }
 }

@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.internal.Pause;
+import io.rollcall.registry.SharedThreads;
+import io.rollcall.testing.VirtualScheduler;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -78,5 +85,51 @@ class SdkThreadsTest {
 
         assertThat(writeInterruption).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(false);
         assertThat(queuedWrite).succeedsWithin(AWAIT_TIMEOUT);
+    }
+
+    @Test
+    void poolThreadInheritsNothingFromRequestThatStartsIt() {
+        ThreadLocal<String> user = new InheritableThreadLocal<>();
+        CompletableFuture<List<Object>> context = new CompletableFuture<>();
+        try (SdkThreads threads = new SdkThreads()) {
+            Thread request = new Thread(() -> {
+                user.set("ann");
+                context.completeAsync(
+                        () -> Arrays.asList(Thread.currentThread().getContextClassLoader(), user.get()),
+                        threads.health());
+            });
+            request.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+            request.start();
+
+            assertThat(context)
+                    .succeedsWithin(AWAIT_TIMEOUT)
+                    .isEqualTo(Arrays.asList(Thread.currentThread().getContextClassLoader(), null));
+        }
+    }
+
+    @Test
+    void keepsIdleThreadsLongerThanEurekasHeartbeatInterval() {
+        try (SdkThreads threads = new SdkThreads()) {
+            ThreadPoolExecutor pool = (ThreadPoolExecutor) threads.shared().pool();
+
+            assertThat(pool.getKeepAliveTime(TimeUnit.SECONDS)).isGreaterThan(30);
+        }
+    }
+
+    @Test
+    @Tag("F11")
+    void retriesDelayedTaskOfBackendUntilThreadIsAvailable() {
+        VirtualScheduler time = new VirtualScheduler();
+        AtomicInteger attempts = new AtomicInteger();
+
+        new SharedThreads(time, time).schedule(Duration.ZERO, () -> {
+            if (attempts.incrementAndGet() < 3) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+        });
+        time.advance(Duration.ofMinutes(1));
+
+        assertThat(attempts).hasValue(3);
+        assertThat(time.pending()).isZero();
     }
 }

@@ -185,7 +185,7 @@ class CatalogWatchTest {
 
     private static List<Thread> watchThreads() {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().equals("rollcall-catalog"))
+                .filter(thread -> thread.getName().startsWith("rollcall-catalog"))
                 .toList();
     }
 

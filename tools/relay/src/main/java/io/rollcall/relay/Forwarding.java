@@ -2,6 +2,7 @@ package io.rollcall.relay;
 
 import io.rollcall.Rollcall;
 import io.rollcall.internal.lease.ManagedRegistration;
+import io.rollcall.loadbalancer.internal.concurrent.DaemonThreads;
 import io.rollcall.model.ServiceInstance;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,11 +28,8 @@ final class Forwarding implements AutoCloseable {
     private final Rollcall registry;
     private final Predicate<String> serviceFilter;
     private final Map<String, Map<String, ManagedRegistration>> registrationsByService = new HashMap<>();
-    private final ExecutorService removalExecutor = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "rollcall-relay-removals");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService removalExecutor =
+            Executors.newSingleThreadExecutor(DaemonThreads.newFactory("rollcall-relay-removals"));
 
     /** Creates a forwarder that registers only the services that match {@code serviceFilter}. */
     Forwarding(Rollcall registry, Predicate<String> serviceFilter) {

@@ -5,6 +5,8 @@ import io.modelcontextprotocol.spec.McpSchema.InitializeResult;
 import io.modelcontextprotocol.spec.McpSchema.ListToolsResult;
 import io.modelcontextprotocol.spec.McpSchema.Tool;
 import io.rollcall.internal.call.CallTimer;
+import io.rollcall.loadbalancer.internal.concurrent.DaemonThreads;
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.model.ServiceInstance;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -14,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -25,7 +26,6 @@ import org.springframework.ai.mcp.SyncMcpToolCallbackProvider;
 import org.springframework.ai.tool.ToolCallback;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Provides the latest known tools of all MCP servers. Each server is queried independently, so an unavailable or faulty
@@ -41,7 +41,7 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
      * How often each MCP server is checked for changes. A stopping server keeps running for only one more second. This
      * interval must be shorter, so that the client can close its session in time.
      */
-    private static final long REFRESH_INTERVAL_MILLIS = 500;
+    private static final Duration REFRESH_INTERVAL = Duration.ofMillis(500);
     /**
      * The maximum time that requests wait for the first tool lists at startup. After the first server has responded,
      * requests wait at most one more second.
@@ -73,14 +73,13 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
         this.instances = instances;
         this.toolConverter = toolConverter;
         servers = clients.stream().map(Server::new).toList();
-        CustomizableThreadFactory threadFactory = new CustomizableThreadFactory("rollcall-tools-");
-        threadFactory.setDaemon(true);
-        scheduler = Executors.newScheduledThreadPool(clients.size(), threadFactory);
+
+        scheduler = Executors.newScheduledThreadPool(clients.size(), DaemonThreads.newFactory("rollcall-tools"));
         startup = CompletableFuture.allOf(
                 servers.stream().map(server -> server.firstRefresh).toArray(CompletableFuture[]::new));
         CallTimer.completeAfter(startup, Duration.ofSeconds(STARTUP_TIMEOUT_SECONDS));
-        servers.forEach(
-                server -> scheduler.scheduleWithFixedDelay(server, 0, REFRESH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
+        servers.forEach(server ->
+                Tasks.repeat(scheduler, Duration.ZERO, REFRESH_INTERVAL, server::refreshTools, server::onFailure));
     }
 
     @Override
@@ -109,7 +108,7 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
     }
 
     /** Refreshes the tools of one server whenever its session or its instances change. */
-    private final class Server implements Runnable {
+    private final class Server {
         final McpSyncClient client;
         final CompletableFuture<Void> firstRefresh = new CompletableFuture<>();
         volatile List<ToolCallback> tools = List.of();
@@ -123,26 +122,22 @@ class ServiceTools extends SyncMcpToolCallbackProvider implements AutoCloseable 
             this.client = client;
         }
 
-        @Override
-        public void run() {
-            try {
-                List<ServiceInstance> currentInstances = instances.apply(client);
-                InitializeResult currentSession = client.getCurrentInitializationResult();
-                if (!currentInstances.equals(lastInstances) || currentSession != session) {
-                    lastInstances = currentInstances;
-                    session = currentSession;
-                    tools = listTools();
-                    failures = 0;
-                    CallTimer.completeAfter(startup, Duration.ofSeconds(1));
-                }
-            } catch (RuntimeException | Error e) { // A malformed response can cause a StackOverflowError.
-                lastInstances = null;
-                onListingFailure(e);
+        void refreshTools() {
+            List<ServiceInstance> currentInstances = instances.apply(client);
+            InitializeResult currentSession = client.getCurrentInitializationResult();
+            if (!currentInstances.equals(lastInstances) || currentSession != session) {
+                lastInstances = currentInstances;
+                session = currentSession;
+                tools = listTools();
+                failures = 0;
+                CallTimer.completeAfter(startup, Duration.ofSeconds(1));
             }
             firstRefresh.complete(null);
         }
 
-        private void onListingFailure(Throwable e) {
+        void onFailure(Throwable e) {
+            lastInstances = null;
+            firstRefresh.complete(null);
             if (++failures == 2) { // Ignore the first failure, which may only mean that the session expired.
                 tools = List.of();
                 String cause = NestedExceptionUtils.getMostSpecificCause(e).toString();

@@ -165,8 +165,8 @@ public final class ReadTimeout {
     private void logInBackground(Runnable statement) {
         try {
             logWriter.execute(statement);
-        } catch (RejectedExecutionException e) {
-            // The backend is already closed.
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
+            // The backend is already closed, or the JVM cannot create a thread.
         }
     }
 }

@@ -1,10 +1,11 @@
 package io.rollcall.internal.call.shared;
 
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class CallDrain {
     private static final long QUIET_PERIOD_NANOS = Duration.ofMillis(200).toNanos();
-    private static final long CHECK_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
 
     private final CallEnvironment environment;
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
@@ -73,12 +74,9 @@ public final class CallDrain {
     }
 
     private void scheduleCheck(long deadlineNanos) {
-        try {
-            environment
-                    .runtime()
-                    .scheduler()
-                    .schedule(() -> checkDrained(deadlineNanos), CHECK_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
+        Future<?> check = Tasks.scheduleWithRetry(
+                environment.runtime().scheduler(), CHECK_INTERVAL, () -> checkDrained(deadlineNanos));
+        if (check.isCancelled()) {
             result.complete(false);
         }
     }

@@ -74,9 +74,9 @@ public final class SnapshotFile {
         try {
             diskExecutor.execute(
                     () -> onReadResult(sourceDirectory.read(service).orElse(null), onLateFailure));
-        } catch (RejectedExecutionException e) {
-            LOG.debug("Not reading {} from disk because the executor is shut down.", service, e);
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
             onReadResult(null, onLateFailure);
+            LOG.debug("Not reading {} from disk: no thread is available, or the executor is shut down.", service, e);
         }
     }
 
@@ -128,21 +128,13 @@ public final class SnapshotFile {
             scheduled = true;
             delayNanos = Math.max(0, WRITE_INTERVAL.toNanos() - elapsedNanos);
         }
-        try {
-            if (delayNanos == 0) {
-                submitWrite();
-            } else {
-                scheduler.schedule(this::submitWrite, delayNanos, TimeUnit.NANOSECONDS);
-            }
-        } catch (RejectedExecutionException e) {
-            LOG.debug("Not writing {} to disk because the scheduler is shut down.", service, e);
-        }
+        submitWrite(delayNanos);
     }
 
     /** Starts any scheduled write immediately. */
     public void flush() {
         if (directory != null) {
-            submitWrite();
+            submitWrite(0);
         }
     }
 
@@ -150,14 +142,18 @@ public final class SnapshotFile {
         return other != null && !view.supersedes(other) && !other.supersedes(view) && !view.differsFrom(other);
     }
 
-    private void submitWrite() {
+    private void submitWrite(long delayNanos) {
         try {
-            diskExecutor.execute(this::writePendingView);
+            if (delayNanos == 0) {
+                diskExecutor.execute(this::writePendingView);
+            } else {
+                scheduler.schedule(this::flush, delayNanos, TimeUnit.NANOSECONDS);
+            }
         } catch (RejectedExecutionException | OutOfMemoryError e) {
-            LOG.debug("Not writing {} to disk: no thread is available, or the executor is shut down.", service, e);
             synchronized (this) {
                 scheduled = false;
             }
+            LOG.debug("Not writing {} to disk: no thread is available, or the executor is shut down.", service, e);
         }
     }
 

@@ -78,8 +78,8 @@ public final class InterruptWatcher {
         }
         try {
             scheduler.schedule(this::poll, POLL_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            // Rollcall is closed, so the scheduler has stopped.
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
+            scheduled.set(false); // The next call or read tries again.
         }
     }
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ class NodeComparisonTest {
     private final Node second = new Node();
     private final Node third = new Node();
     private final RecordingListener watch = new RecordingListener();
+    private Executor executor = time;
 
     private GuardedRegistry connect(Node... nodes) {
         Randomness noShuffle = () -> -1L;
@@ -37,7 +39,7 @@ class NodeComparisonTest {
                 time::advance,
                 new ReadRetry(null, null, noShuffle),
                 new Listeners(List.of()));
-        registry.enableNodeComparison(time, time);
+        registry.enableNodeComparison(time, task -> executor.execute(task));
         first.listsUp = false;
         registry.watch(Set.of("orders"), watch);
         return registry;
@@ -55,6 +57,20 @@ class NodeComparisonTest {
 
         assertThat(watch.moves()).isOne();
         assertThat(registry.fetch("orders", null).orElseThrow().instances()).hasSize(1);
+    }
+
+    @Test
+    void comparesNodesAfterThreadsRanOut() {
+        executor = task -> {
+            throw new OutOfMemoryError("unable to create native thread");
+        };
+        connect(first, second, third);
+        time.advance(Duration.ofSeconds(3));
+        executor = time;
+
+        time.advance(Duration.ofSeconds(6));
+
+        assertThat(watch.moves()).isOne();
     }
 
     @Test

@@ -1,4 +1,4 @@
-/** Creates Rollcall's threads, and divides a thread pool among jobs. */
+/** Divides a thread pool among jobs. */
 @NullMarked
 package io.rollcall.registry.internal.concurrent;
 

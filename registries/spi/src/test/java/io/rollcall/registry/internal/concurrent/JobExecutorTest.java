@@ -97,4 +97,20 @@ class JobExecutorTest {
 
         assertThat(results).containsExactly(true, false);
     }
+
+    @Test
+    void continuesIfReportingFailureFails() throws InterruptedException {
+        Runnable allocation = () -> {
+            throw new OutOfMemoryError("Java heap space");
+        };
+        executor.execute(() -> Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> allocation.run()));
+        executor.execute(allocation);
+        executor.execute(() -> results.add("next"));
+        executor.shutdown();
+
+        runWorkers();
+
+        assertThat(results).containsExactly("next");
+        assertThat(executor.isTerminated()).isTrue();
+    }
 }

@@ -16,6 +16,12 @@ final class SimulatedScheduler extends ScheduledThreadPoolExecutor {
         this.simulation = simulation;
     }
 
+    /** Runs {@code task} only once. A call repeats a task only after the JVM has run out of memory or threads. */
+    @Override
+    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long delay, long period, TimeUnit unit) {
+        return schedule(task, delay, unit);
+    }
+
     @Override
     public ScheduledFuture<?> schedule(Runnable action, long delay, TimeUnit unit) {
         Timer timer = new Timer(action, simulation.nanoTime() + unit.toNanos(delay));

@@ -1,4 +1,4 @@
-package io.rollcall.registry.internal.concurrent;
+package io.rollcall.loadbalancer.internal.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
@@ -8,18 +8,37 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 
 /** Creates threads that never keep the JVM alive, and executors whose idle threads exit. */
 public final class DaemonThreads {
     private DaemonThreads() {}
 
+    /** Returns a factory whose threads inherit from the thread that needs them, as the threads of OkHttp do. */
     public static ThreadFactory newFactory(String prefix) {
+        return newFactory(prefix, Thread::new);
+    }
+
+    private static ThreadFactory newFactory(String prefix, BiFunction<Runnable, String, Thread> constructor) {
         AtomicInteger count = new AtomicInteger();
         return task -> {
-            Thread thread = new Thread(task, prefix + "-" + count.incrementAndGet());
+            Thread thread = constructor.apply(task, prefix + "-" + count.incrementAndGet());
             thread.setDaemon(true);
             return thread;
         };
+    }
+
+    /**
+     * Returns a factory for background threads, which must not depend on the request that happens to start them. They
+     * get the context class loader of this method's caller, and inherit no thread-locals.
+     */
+    public static ThreadFactory newIsolatedFactory(String prefix) {
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        return newFactory(prefix, (task, name) -> {
+            Thread thread = new Thread(null, task, name, 0, /* inheritThreadLocals= */ false);
+            thread.setContextClassLoader(loader);
+            return thread;
+        });
     }
 
     public static void start(String prefix, Runnable task) {
