@@ -70,6 +70,12 @@ class OldLoadBalancerSettingsTest {
     }
 
     @Test
+    void doesNotReportCacheThatCustomBalancersUse() {
+        app.withPropertyValues(PREFIX + "cache.enabled=false")
+                .run(context -> assertThat(ignoredSettings(context)).isEmpty());
+    }
+
+    @Test
     void addsZonePreferenceToAllPolicies() {
         app.withPropertyValues(ZONE_PREFERENCE, "rollcall.services.users.require.env=prod")
                 .run(context -> {
