@@ -35,6 +35,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -53,6 +55,9 @@ class CallContractTest {
     private static final String CLIENTS = "clients";
     private static final Duration TIMEOUT = Duration.ofMillis(400);
     private static final AtomicInteger SERVICE_COUNTER = new AtomicInteger();
+
+    /** The loopback network's broadcast address, for which Linux reports "Network is unreachable". */
+    private static final String UNROUTABLE_HOST = "127.255.255.255";
 
     private final BalancedApps apps;
     private final String service = "users-contract-" + SERVICE_COUNTER.incrementAndGet();
@@ -159,6 +164,35 @@ class CallContractTest {
                     .isEqualTo(200);
         }
         assertThat(users.requests()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    @EnabledOnOs(OS.LINUX)
+    void postMovesFromInstanceWithoutRoute(ContractClient client) throws Exception {
+        users.add("1.0.0");
+        apps.registry()
+                .register(RegistrationRequest.of(service, UNROUTABLE_HOST, 8080).build());
+        configure(client, 2, policy -> policy.strategy("round-robin"));
+
+        assertThat(List.of(post(client), post(client)))
+                .extracting(Reply::status)
+                .containsOnly(200);
+        assertThat(users.requests()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    @EnabledOnOs(OS.LINUX)
+    void postIsStoredOnceWhenStoppingInstanceRedirectsToHostWithoutRoute(ContractClient client) throws Exception {
+        AtomicInteger orders = new AtomicInteger();
+        startOneShotInstance(orders, "http://" + UNROUTABLE_HOST + ":8080/receipt");
+        startOneShotInstance(orders, "http://" + UNROUTABLE_HOST + ":8080/receipt");
+        configure(client, 2, policy -> policy);
+
+        Throwable thrown = catchThrowable(() -> post(client));
+
+        assertThat(orders).as("after %s", thrown).hasValue(1);
     }
 
     @ParameterizedTest
