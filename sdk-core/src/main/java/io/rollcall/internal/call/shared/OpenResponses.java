@@ -34,6 +34,15 @@ public final class OpenResponses {
         return entry;
     }
 
+    /** Replaces {@code entry} with an entry that counts as leaked after {@code owner} has been garbage-collected. */
+    public Entry changeOwner(Entry entry, Object owner) {
+        Entry newEntry = new Entry(owner, leakQueue, entry.selection, entry.finite);
+        newEntry.beingRead = entry.beingRead;
+        entries.add(newEntry);
+        untrack(entry);
+        return newEntry;
+    }
+
     /**
      * Returns false for event streams and upgraded connections. Shutdown does not wait for such responses, because they
      * may last indefinitely.
@@ -65,7 +74,8 @@ public final class OpenResponses {
 
     /**
      * A tracked response. The entry holds no strong reference to the attempt, so a leaked attempt can be
-     * garbage-collected.
+     * garbage-collected. The entry does hold the request context of the selection, so that context must not refer to
+     * the attempt or the response.
      */
     public static final class Entry extends PhantomReference<Object> {
         private final Selection selection;

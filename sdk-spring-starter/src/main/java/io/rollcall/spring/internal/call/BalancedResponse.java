@@ -9,17 +9,19 @@ import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * A response whose attempt counts as in flight until the response is closed. A failure while reading the body counts as
- * a failure of the instance.
+ * A response whose attempt counts as in flight until the response is fully read or closed. A failure while reading the
+ * body counts as a failure of the instance.
  */
 final class BalancedResponse implements ClientHttpResponse {
     private final ClientHttpResponse response;
     private final SpringAttempt attempt;
+    private final ResponseProgress progress;
     private @Nullable HttpHeaders headers;
 
-    BalancedResponse(ClientHttpResponse response, SpringAttempt attempt) {
+    BalancedResponse(ClientHttpResponse response, SpringAttempt attempt, ResponseProgress progress) {
         this.response = response;
         this.attempt = attempt;
+        this.progress = progress;
     }
 
     /**
@@ -64,7 +66,7 @@ final class BalancedResponse implements ClientHttpResponse {
      */
     @Override
     public InputStream getBody() throws IOException {
-        return new BalancedStream(response.getBody(), attempt);
+        return new BalancedStream(response.getBody(), progress);
     }
 
     @Override

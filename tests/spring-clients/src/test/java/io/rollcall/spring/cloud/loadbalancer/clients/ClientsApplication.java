@@ -154,7 +154,7 @@ class ClientsApplication {
             case HTTP_EXCHANGE -> httpExchange(app.getBean(BlockingUsers.class));
             case WEB_CLIENT_OVER_NETTY -> webClient(app, new ReactorClientHttpConnector());
             case WEB_CLIENT_OVER_JDK -> webClient(app, new JdkClientHttpConnector());
-            case FEIGN -> feign(app.getBean(FeignUsers.class));
+            case FEIGN -> OpeningClient.of(app.getBean(FeignUsers.class));
             case GATEWAY, GATEWAY_MVC -> gateway(app);
             case REACTIVE_HTTP_EXCHANGE -> reactiveHttpExchange(app.getBean(ReactiveUsers.class));
         };
@@ -245,7 +245,7 @@ class ClientsApplication {
         };
     }
 
-    private static TestedClient feign(FeignUsers users) {
+    static TestedClient feign(FeignUsers users) {
         return (method, service, path, headers, body) -> {
             URI uri = URI.create("http://" + service + path);
             try (Response response = body == null
