@@ -92,6 +92,8 @@ for (ContractClient client : clients()) {
         }
         assertThat(countCallsAfterCollection()).isEqualTo(responses.size());
 
+        // The application records Rollcall's observations, whose parents refer to the responses.
+        apps.observations(ClientKind.FEIGN, service).forEach(context -> context.setParentObservation(null));
         responses.clear();
 
         await().atMost(AWAIT_TIMEOUT)
