@@ -14,14 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks for every client that a call ends although the application never closes its response. The clients share a service, because Spring Cloud creates an application context for each service. */
+/**
+ * Checks for every client that a call ends although the application never closes its response. The clients share a
+ * service, because Spring Cloud creates an application context for each service.
+ */
 @ExtendWith(BalancedApps.Resolver.class)
 class UnclosedResponseContractTest {
     private static final AtomicInteger SERVICE_COUNTER = new AtomicInteger();
@@ -47,41 +47,42 @@ class UnclosedResponseContractTest {
 
     /** Gateways and {@code service.call} end their calls themselves, whatever happens to the response. */
     private static List<ContractClient> clients() {
-        return ContractClient.ALL.stream().filter(client -> !client.name().matches("Gateway.*|`service.*")).toList();
+        return ContractClient.ALL.stream()
+                .filter(client -> !client.name().matches("Gateway.*|`service.*"))
+                .toList();
     }
 
     @Test
-void endsCallAtEndOfChunkedBody() throws Exception {
+    void endsCallAtEndOfChunkedBody() throws Exception {
         startInstance(200, 0, LENGTH);
 
-for (ContractClient client : clients()) {
-        UnclosedResponse response = open(client);
-        assertThat(response.read(Integer.MAX_VALUE)).hasSize(LENGTH);
-        awaitEndOf(client, response);
-}
-}
+        for (ContractClient client : clients()) {
+            UnclosedResponse response = open(client);
+            assertThat(response.read(Integer.MAX_VALUE)).hasSize(LENGTH);
+            awaitEndOf(client, response);
+        }
+    }
 
     @Test
-void endsCallAtContentLength() throws Exception {
+    void endsCallAtContentLength() throws Exception {
         startInstance(200, LENGTH, LENGTH);
 
-for (ContractClient client : clients()) {
-        UnclosedResponse response = open(client);
-        assertThat(response.read(LENGTH)).hasSize(LENGTH);
-        awaitEndOf(client, response);
-}
-}
+        for (ContractClient client : clients()) {
+            UnclosedResponse response = open(client);
+            assertThat(response.read(LENGTH)).hasSize(LENGTH);
+            awaitEndOf(client, response);
+        }
+    }
 
     @Test
-void endsCallWithEmptyBodyThatNobodyReads() throws Exception {
+    void endsCallWithEmptyBodyThatNobodyReads() throws Exception {
         startInstance(403, -1, 0);
 
-for (ContractClient client : clients()) {
-        awaitEndOf(client, open(client));
-}
-}
+        for (ContractClient client : clients()) {
+            awaitEndOf(client, open(client));
+        }
+    }
 
-    
     @Test
     void endsCallsOfDroppedResponsesButNotOfKeptResponses() throws Exception {
         // The body stays incomplete, so each library keeps its connection and the callbacks of the request.
@@ -128,7 +129,9 @@ for (ContractClient client : clients()) {
                 .post(URI.create("http://" + service + "/"), "order");
     }
 
-    private void awaitEndOf(ContractClient client, UnclosedResponse response) { await(client.name()).atMost(AWAIT_TIMEOUT)
+    private void awaitEndOf(ContractClient client, UnclosedResponse response) {
+        await(client.name())
+                .atMost(AWAIT_TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .untilAsserted(() -> assertThat(countCalls()).isZero());
         Reference.reachabilityFence(response);
