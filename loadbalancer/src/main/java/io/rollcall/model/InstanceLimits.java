@@ -89,7 +89,7 @@ final class InstanceLimits {
         if (value.length() > MAX_VALUE_LENGTH || hasInvalidCharacter(value)) {
             throw invalidValue(
                     "metadata." + key,
-                    value,
+                    Metadata.maskSecret(key, value),
                     "at most 1024 characters, none a control character or half a surrogate pair");
         }
     }

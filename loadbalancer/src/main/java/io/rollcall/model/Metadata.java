@@ -1,9 +1,12 @@
 package io.rollcall.model;
 
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
- * The metadata keys that Rollcall itself reads.
+ * The metadata keys that Rollcall itself reads, and the rule for masking secret values. This class is thread-safe.
  *
  * @since 0.1
  */
@@ -37,5 +40,29 @@ public final class Metadata {
      */
     static final Set<String> NAMES = Set.of(VERSION, ENV, ZONE, LANE);
 
+    private static final String MASK = "******";
+    private static final Pattern SECRET_KEY =
+            Pattern.compile("(?i)password|passwd|passphrase|secret|credential|(token|key|pwd|authorization)$");
+    private static final Pattern USER_INFO = Pattern.compile("(?<=://)[^/?#\\s]+(?=@)");
+
     private Metadata() {}
+
+    /**
+     * Returns a metadata value as logs and messages may show it. A secret is replaced by {@code ******}, and so is the
+     * user information in a URL.
+     *
+     * <p>A value is a secret if its key contains {@code password}, {@code passwd}, {@code passphrase}, {@code secret}
+     * or {@code credential}, or ends with {@code token}, {@code key}, {@code pwd} or {@code authorization}. Case is
+     * ignored.
+     */
+    public static String maskSecret(String key, String value) {
+        return SECRET_KEY.matcher(key).find() ? MASK : USER_INFO.matcher(value).replaceAll(MASK);
+    }
+
+    /** Returns a copy of {@code metadata} that is sorted by key, with {@linkplain #maskSecret secrets masked}. */
+    public static Map<String, String> maskSecrets(Map<String, String> metadata) {
+        Map<String, String> copy = new TreeMap<>(metadata);
+        copy.replaceAll(Metadata::maskSecret);
+        return copy;
+    }
 }

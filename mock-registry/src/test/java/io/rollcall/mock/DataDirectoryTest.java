@@ -10,6 +10,7 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,6 +21,8 @@ import java.util.logging.SimpleFormatter;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that registrations survive a restart if the registry has a data directory. */
@@ -225,5 +228,19 @@ class DataDirectoryTest {
         try (MockRegistry registry = start()) {
             assertThat(registry.instances()).hasSize(1);
         }
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void onlyOwnerCanReadFileEvenAfterInterruptedSave() throws IOException {
+        Files.createDirectories(file().getParent());
+        Files.writeString(file().resolveSibling("registrations.json.next"), "{");
+
+        try (MockRegistry registry = start()) {
+            register(registry, "o-1");
+        }
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
+                .isEqualTo("rw-------");
     }
 }

@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import io.rollcall.cli.terminal.Table;
 import io.rollcall.model.InstanceStatus;
+import io.rollcall.model.Metadata;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.model.UnconfirmedInstances;
@@ -72,16 +73,15 @@ record InstanceView(
     /** Formats an instance as one line with its ID, address, status and metadata. */
     static String formatLine(ServiceInstance instance) {
         return instance.id() + " " + instance.authority() + " " + instance.status() + " "
-                + new TreeMap<>(instance.metadata());
+                + Metadata.maskSecrets(instance.metadata());
     }
 
     private static String formatOtherMetadata(ServiceInstance instance) {
         List<String> columnKeys = List.of("version", "env", "zone", "weight");
-        return new TreeMap<>(instance.metadata())
-                .entrySet().stream()
-                        .filter(entry -> !columnKeys.contains(entry.getKey()))
-                        .map(entry -> entry.getKey() + "=" + entry.getValue())
-                        .collect(Collectors.joining(" "));
+        return Metadata.maskSecrets(instance.metadata()).entrySet().stream()
+                .filter(entry -> !columnKeys.contains(entry.getKey()))
+                .map(entry -> entry.getKey() + "=" + entry.getValue())
+                .collect(Collectors.joining(" "));
     }
 
     private static String orDash(@Nullable String value) {

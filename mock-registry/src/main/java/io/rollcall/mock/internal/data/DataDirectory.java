@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.function.Supplier;
 import tools.jackson.core.JacksonException;
@@ -140,6 +141,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private void write(RegistryData registrations) throws IOException {
         Path tempFile = file.resolveSibling("registrations.json.next");
+        createPrivateFile(tempFile);
         // Write with a stream instead of a FileChannel. This thread may be interrupted during shutdown, and an
         // interrupt would close a FileChannel.
         try (FileOutputStream out = new FileOutputStream(tempFile.toFile())) {
@@ -149,6 +151,16 @@ public final class DataDirectory implements AutoCloseable {
             out.getFD().sync();
         }
         Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Creates a file that only its owner can read, because metadata can contain passwords. */
+    private static void createPrivateFile(Path path) throws IOException {
+        if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            if (Files.isRegularFile(path)) {
+                Files.delete(path); // An interrupted save has left this file, possibly with other permissions.
+            }
+            Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        }
     }
 
     /** Releases the lock, so that another registry can use the directory. */

@@ -1,14 +1,18 @@
 package io.rollcall.internal.registry.list;
 
+import io.rollcall.model.Metadata;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryBackendProvider;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Provides the {@code static:} and {@code file:} backends for manually maintained lists. This class is thread-safe. */
 public final class ListRegistryProvider implements RegistryBackendProvider {
+    private static final Pattern PARAMETER = Pattern.compile("(?<=[?&])([^=&,;]+)=([^&,;]*)");
 
     /** Returns whether {@code backend} was created from a {@code static:} URL. */
     public static boolean isStatic(RegistryBackend backend) {
@@ -24,8 +28,16 @@ public final class ListRegistryProvider implements RegistryBackendProvider {
     public RegistryBackend create(URI endpoint, BackendContext context) {
         boolean isFile = endpoint.getScheme().toLowerCase(Locale.ROOT).equals("file");
         return new ListRegistry(
-                endpoint.toString(),
+                maskSecrets(endpoint),
                 isFile ? ServicesFile.of(endpoint, context) : StaticList.of(endpoint, context),
                 context.threads());
+    }
+
+    /** Masks the secrets in the metadata of a static list, because logs and Actuator show the registry's URL. */
+    private static String maskSecrets(URI endpoint) {
+        return PARAMETER.matcher(endpoint.toString()).replaceAll(parameter -> {
+            String key = parameter.group(1);
+            return Matcher.quoteReplacement(key + "=" + Metadata.maskSecret(key, parameter.group(2)));
+        });
     }
 }

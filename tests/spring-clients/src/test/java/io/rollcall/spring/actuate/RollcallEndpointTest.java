@@ -12,6 +12,7 @@ import io.rollcall.spring.TestApplication;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -205,11 +207,23 @@ class RollcallEndpointTest {
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean("rollcallEndpoint"));
     }
 
+    @Test
+    void masksPasswordInMetadata() throws IOException {
+        var instance =
+                app.getBean(DiscoveryClient.class).getInstances("user-service").get(0);
+
+        assertThat(instance.getMetadata()).containsEntry("user.password", "very-secret");
+        assertThat(List.of(get("/actuator/rollcall"), instance.toString()))
+                .allSatisfy(
+                        output -> assertThat(output).contains("user.password").doesNotContain("very-secret"));
+    }
+
     private static void registerUser(String id, String version) {
         int port = id.charAt(id.length() - 1); // Callers merge instances that have the same address.
         registry.register(RegistrationRequest.of("user-service", "127.0.0.1", port)
                 .id(id)
                 .metadata("version", version)
+                .metadata("user.password", "very-secret")
                 .build());
     }
 

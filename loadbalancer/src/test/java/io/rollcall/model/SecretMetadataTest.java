@@ -1,0 +1,60 @@
+package io.rollcall.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.loadbalancer.route.Subset;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SecretMetadataTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "user.password",
+                "user-password",
+                "DB_PASSWORD_2",
+                "clientSecret",
+                "auth.token",
+                "apiKey",
+                "credentials",
+                "Authorization"
+            })
+    void masksSecretInMessagesButKeepsItsValue(String key) {
+        ServiceInstance instance = instanceWith(key, "marker");
+
+        assertThat(instance.toString()).endsWith("{" + key + "=******}");
+        assertThat(Subset.metadata(key).is("other").mismatch(instance)).isEqualTo(key + " ******");
+        assertThat(instance.metadata(key)).isEqualTo("marker");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "user.name, admin",
+        "max-tokens, 4096",
+        "keyspace, shop",
+        "owner, ops@example.org",
+        "docs, https://wiki:8443/@ops"
+    })
+    void showsOtherValues(String key, String value) {
+        assertThat(instanceWith(key, value).toString()).endsWith("{" + key + "=" + value + "}");
+    }
+
+    @Test
+    void masksUserInfoOfUrl() {
+        assertThat(instanceWith("configPath", "https://app:marker@config/a").toString())
+                .endsWith("=https://******@config/a}");
+    }
+
+    @Test
+    void masksInvalidSecret() {
+        assertThatThrownBy(() -> instanceWith("user.password", "marker\n"))
+                .hasMessageStartingWith("metadata.user.password: \"******\"");
+    }
+
+    private static ServiceInstance instanceWith(String key, String value) {
+        return ServiceInstance.named("users").port(8080).metadata(key, value).build();
+    }
+}
