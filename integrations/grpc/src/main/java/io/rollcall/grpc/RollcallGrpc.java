@@ -8,6 +8,7 @@ import io.rollcall.grpc.internal.CallInterceptor;
 import io.rollcall.grpc.internal.DeadlineInterceptor;
 import io.rollcall.grpc.internal.GrpcCall;
 import io.rollcall.grpc.internal.InstanceBalancerProvider;
+import io.rollcall.grpc.internal.PlaintextWarning;
 import io.rollcall.grpc.internal.PropagatedMetadata;
 import io.rollcall.grpc.internal.ServiceResolverProvider;
 import io.rollcall.model.Experimental;
@@ -87,6 +88,7 @@ public final class RollcallGrpc {
         CallInterceptor interceptor = new CallInterceptor(rollcall);
         builder.setNameResolverArg(CallInterceptor.KEY, interceptor);
         builder.intercept(interceptor);
+        builder.addTransportFilter(new PlaintextWarning(rollcall, interceptor));
         return builder;
     }
 

@@ -17,9 +17,14 @@ public record SecureServices(Set<String> names) {
         names = Set.copyOf(names);
     }
 
+    /** Returns whether {@code service} is listed, ignoring case. */
+    public boolean contains(String service) {
+        return names.contains(ALL) || names.contains(service.toLowerCase(Locale.ROOT));
+    }
+
     /** Returns {@code view} with all instances marked as secure, or unchanged if its service is not listed. */
     public ServiceView markInstances(ServiceView view) {
-        if (!names.contains(ALL) && !names.contains(view.service().toLowerCase(Locale.ROOT))) {
+        if (!contains(view.service())) {
             return view;
         }
         return view.toBuilder()

@@ -236,6 +236,8 @@ class PropertyTranslationTest {
             spring.cloud.consul.discovery.enable-tag-override=true | spring.cloud.consul.discovery.register=false
             spring.cloud.nacos.discovery.endpoint=acm.example | rollcall.registry=nacos://a
             spring.cloud.nacos.discovery.access-key=key | rollcall.username=shop
+            nacos.remote.client.rpc.tls.enable=true spring.cloud.nacos.server-addr=https://a,b rollcall.tls.trust=ca.pem | spring.cloud.nacos.discovery.server-addr=https://a,https://b
+            spring.cloud.nacos.discovery.nacos.remote.client.rpc.tls.enable=true | rollcall.registry=nacoss://a
             spring.cloud.nacos.discovery.instance-enabled=false | rollcall.instance.weight=0
             spring.cloud.nacos.discovery.ip-type=IPv6 | rollcall.preferred-networks=fd00::/8
             spring.cloud.nacos.discovery.weight=500 | rollcall.instance.weight=10000
