@@ -1,7 +1,10 @@
 package io.rollcall.ai;
 
 import io.rollcall.Rollcall;
+import io.rollcall.internal.call.UndeclaredServices;
 import java.io.IOException;
+import java.net.URI;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import okhttp3.Call;
@@ -18,8 +21,9 @@ record DelegatingInterceptor(Rollcall rollcall, OkHttpClient client) implements 
 
     @Override
     public Response intercept(Chain chain) throws IOException {
-        if (rollcall.serviceOf(chain.request().url().uri()).isEmpty()) {
-            return chain.proceed(chain.request());
+        URI url = chain.request().url().uri();
+        if (!isService(url)) {
+            return sendToOrdinaryHost(chain, url);
         }
         Call balancedCall = client.newBuilder()
                 .readTimeout(Duration.ofMillis(chain.readTimeoutMillis()))
@@ -39,5 +43,19 @@ record DelegatingInterceptor(Rollcall rollcall, OkHttpClient client) implements 
             balancedCall.cancel();
         }
         return balancedCall.execute();
+    }
+
+    private boolean isService(URI url) {
+        return rollcall.serviceOf(url).isPresent();
+    }
+
+    private Response sendToOrdinaryHost(Chain chain, URI url) throws IOException {
+        try {
+            return chain.proceed(chain.request());
+        } catch (UnknownHostException e) {
+            throw UndeclaredServices.matchesWatchedService(url, this::isService)
+                    ? UndeclaredServices.explainDnsFailure(url.getHost(), e)
+                    : e;
+        }
     }
 }

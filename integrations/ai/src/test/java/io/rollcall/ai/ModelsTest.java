@@ -10,12 +10,16 @@ import com.openai.models.chat.completions.ChatCompletionChunk;
 import com.openai.models.chat.completions.ChatCompletionCreateParams;
 import io.rollcall.Rollcall;
 import java.io.IOException;
+import java.net.Proxy;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Set;
 import okhttp3.MediaType;
+import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okio.Buffer;
@@ -181,6 +185,22 @@ class ModelsTest {
         assertThat(servers.requests)
                 .extracting(recordedRequest -> recordedRequest.header("Authorization"))
                 .containsExactly("Bearer key", "Bearer key");
+    }
+
+    @Test
+    void watchedServiceDoesNotTakeOverVendorsApi() {
+        rollcall.service("api.vendor.example");
+        OkHttpClient client = new OkHttpClient.Builder()
+                .proxy(Proxy.NO_PROXY)
+                .dns(host -> List.of())
+                .addInterceptor(Models.interceptor(rollcall))
+                .build();
+        Request request =
+                new Request.Builder().url("https://api.vendor.example/v1").build();
+
+        assertThatThrownBy(() -> client.newCall(request).execute())
+                .isInstanceOf(UnknownHostException.class)
+                .hasMessageContaining("prefetch(\"api.vendor.example\")");
     }
 
     private void post(String url, String header, String value) throws IOException {

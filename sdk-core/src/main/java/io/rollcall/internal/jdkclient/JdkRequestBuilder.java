@@ -1,10 +1,12 @@
 package io.rollcall.internal.jdkclient;
 
 import io.rollcall.internal.okhttp.request.JdkRules;
+import io.rollcall.internal.okhttp.request.ServiceHostsTag;
 import io.rollcall.model.RequestContext;
 import java.net.URI;
 import java.util.Set;
 import java.util.regex.Pattern;
+import okhttp3.HttpUrl;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import org.jspecify.annotations.Nullable;
@@ -20,17 +22,28 @@ public final class JdkRequestBuilder {
     private static final RequestBody EMPTY_BODY = RequestBody.create(new byte[0]);
 
     private final Request.Builder request = new Request.Builder();
+    private final boolean namesService;
 
     /**
      * Starts a request.
      *
+     * @param uri the URL. With the scheme lb, the host is always a service name, and the port is ignored.
      * @param body the body, or null if the body is missing or empty
-     * @throws IllegalArgumentException if the URL is not http or https, the path contains {@code .} or {@code ..}
+     * @throws IllegalArgumentException if the URL is not http, https or lb, the path contains {@code .} or {@code ..}
      *     segments, or the method does not allow a body
      */
     public JdkRequestBuilder(String method, URI uri, @Nullable RequestBody body) {
-        request.url(requireNoDotSegments(uri).toString())
-                .method(method, body == null && METHODS_REQUIRING_BODY.contains(method) ? EMPTY_BODY : body);
+        String url = requireNoDotSegments(uri).toString();
+        namesService = "lb".equals(uri.getScheme());
+        if (namesService) {
+            request.url(HttpUrl.get(url.replaceFirst("lb", "http"))
+                    .newBuilder()
+                    .port(HttpUrl.defaultPort("http"))
+                    .build());
+        } else {
+            request.url(url);
+        }
+        request.method(method, body == null && METHODS_REQUIRING_BODY.contains(method) ? EMPTY_BODY : body);
     }
 
     /**
@@ -72,6 +85,8 @@ public final class JdkRequestBuilder {
      * @param context the routing attributes and the hash key, or null if there are none
      */
     public Request build(@Nullable RequestContext context) {
-        return JdkRules.buildTaggedRequest(context == null ? request : request.tag(RequestContext.class, context));
+        Request taggedRequest =
+                JdkRules.buildTaggedRequest(context == null ? request : request.tag(RequestContext.class, context));
+        return namesService ? ServiceHostsTag.markHost(taggedRequest) : taggedRequest;
     }
 }

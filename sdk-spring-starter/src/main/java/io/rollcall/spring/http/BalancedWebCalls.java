@@ -1,5 +1,6 @@
 package io.rollcall.spring.http;
 
+import io.rollcall.internal.call.UndeclaredServices;
 import io.rollcall.spring.internal.call.BalancedService;
 import io.rollcall.spring.internal.call.BuilderProxy;
 import io.rollcall.spring.internal.call.SpringAttempt;
@@ -13,6 +14,7 @@ import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.reactive.function.client.WebClientRequestException;
 import reactor.core.publisher.Mono;
 
 /**
@@ -56,12 +58,22 @@ record BalancedWebCalls(BalancedClientSupport support, Predicate<URI> urlFilter)
                 urlFilter.test(request.url()) ? support.serviceOf(request.url()) : Optional.empty();
         return service.isEmpty()
                 ? next.exchange(request)
+                        .onErrorMap(UndeclaredServices::isDnsFailure, e -> explainDnsFailure(request, e))
                 : Mono.deferContextual(context -> new WebClientExchange(
                                 service.get(),
                                 this::applyCustomizers,
                                 WebClientExchange.withHeaders(context, request),
                                 next)
                         .execute(context));
+    }
+
+    private Throwable explainDnsFailure(ClientRequest request, Throwable failure) {
+        URI url = request.url();
+        if (!urlFilter.test(url) || !support.isUndeclaredService(url)) {
+            return failure;
+        }
+        return new WebClientRequestException(
+                UndeclaredServices.explainDnsFailure(url.getHost(), failure), request.method(), url, request.headers());
     }
 
     private ClientRequest applyCustomizers(SpringAttempt attempt, ClientRequest request) {

@@ -128,12 +128,15 @@ class RedirectTest {
 
     @Test
     @Tag("F47")
-    void balancesRedirectFromOtherHost() throws IOException {
+    void rejectsRedirectFromOtherHostToService() {
         HttpInstance otherHost = startRedirector(302, "http://orders/7");
         setInstances(orders, start("orders", "o-1", exchange -> HttpInstance.sendResponse(exchange, 200, "order 7")));
 
-        assertThat(fetchBody(get("http://" + authority(otherHost) + "/"))).isEqualTo("order 7");
-        assertThat(attempts).containsExactly("o-1 FIRST SUCCESS");
+        assertThatThrownBy(() -> call(get("http://" + authority(otherHost) + "/?token=secret")))
+                .isInstanceOf(ProtocolException.class)
+                .hasMessageContaining("is not a service, so it may not redirect to the service orders")
+                .hasMessageNotContaining("secret");
+        assertThat(attempts).isEmpty();
     }
 
     @Test

@@ -2,13 +2,19 @@ package io.rollcall.spring.http;
 
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.OwnEventLoops;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
+import java.net.URI;
+import java.net.UnknownHostException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.http.client.autoconfigure.HttpClientAutoConfiguration;
@@ -21,14 +27,18 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.webclient.autoconfigure.WebClientAutoConfiguration;
 import org.springframework.boot.webclient.autoconfigure.service.ReactiveHttpServiceClientAutoConfiguration;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
 import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.reactive.function.client.WebClientRequestException;
 import org.springframework.web.reactive.function.client.support.WebClientHttpServiceGroupConfigurer;
 import org.springframework.web.service.annotation.GetExchange;
 import org.springframework.web.service.annotation.HttpExchange;
 import org.springframework.web.service.registry.HttpServiceGroup.ClientType;
 import org.springframework.web.service.registry.ImportHttpServices;
+import reactor.core.publisher.Mono;
 
 /** Tests {@code lb://user-service} in every place that accepts a URL, without Spring Cloud LoadBalancer. */
 class ServiceUrlsTest {
@@ -62,6 +72,73 @@ class ServiceUrlsTest {
     void stop() {
         users.close();
         registry.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "orders.prod, lb://orders.prod/",
+        "orders.prod, lb://app:marker@orders.prod:8080/",
+        "old_stock, lb://old_stock:8080/"
+    })
+    void lbUrlAlwaysNamesService(String service, URI url) {
+        try (Fleet fleet = Fleet.start(registry, service, "1.0.0")) {
+            appWithoutPackage("org.springframework.cloud")
+                    .withBean(Builders.class)
+                    .run(context -> {
+                        Builders builders = context.getBean(Builders.class);
+
+                        builders.rest.build().get().uri(url).retrieve().toBodilessEntity();
+                        builders.rest
+                                .requestFactory(new JdkClientHttpRequestFactory())
+                                .build()
+                                .get()
+                                .uri(url)
+                                .retrieve()
+                                .toBodilessEntity();
+                        builders.web
+                                .clientConnector(new JdkClientHttpConnector())
+                                .build()
+                                .get()
+                                .uri(url)
+                                .retrieve()
+                                .toBodilessEntity()
+                                .block(AWAIT_TIMEOUT);
+
+                        assertThat(fleet.requests()).isEqualTo(3);
+                        assertThat(context.getBean(Rollcall.class).watchedServices())
+                                .containsExactly(service);
+                    });
+        }
+    }
+
+    @Test
+    void explainsDnsFailureOfUndeclaredHttpsService() {
+        appWithoutPackage("org.springframework.cloud").withBean(Builders.class).run(context -> {
+            context.getBean(Rollcall.class).service("orders.prod");
+            Builders builders = context.getBean(Builders.class);
+            UnknownHostException failure = new UnknownHostException("orders.prod");
+            RestClient rest = builders.rest
+                    .requestFactory((url, method) -> {
+                        throw failure;
+                    })
+                    .build();
+            WebClient web = builders.web
+                    .clientConnector((method, url, callback) -> Mono.error(failure))
+                    .build();
+
+            assertThatThrownBy(() ->
+                            rest.get().uri("https://orders.prod/").retrieve().toBodilessEntity())
+                    .hasMessageContaining("rollcall.discovery.prefetch")
+                    .hasRootCause(failure);
+            assertThatThrownBy(() -> web.get()
+                            .uri("https://orders.prod/")
+                            .retrieve()
+                            .toBodilessEntity()
+                            .block(AWAIT_TIMEOUT))
+                    .isInstanceOf(WebClientRequestException.class)
+                    .hasMessageContaining("rollcall.discovery.prefetch")
+                    .hasRootCause(failure);
+        });
     }
 
     @ParameterizedTest
