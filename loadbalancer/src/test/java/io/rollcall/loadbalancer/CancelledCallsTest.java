@@ -55,6 +55,18 @@ class CancelledCallsTest {
     }
 
     @Test
+    void doesNotCountAbandonedCallAsLate() {
+        for (int i = 0; i < 20; i++) {
+            Selection call = service.startCall(0);
+            service.advanceTime(1);
+            call.abandon();
+            call.close();
+        }
+
+        assertThat(service.ejections).isEmpty();
+    }
+
+    @Test
     void countsSixthLateCallAsTimeout() {
         service.call(0, 6, 0.51, Outcome.CANCELLED);
         assertThat(service.ejections).isEmpty();

@@ -30,7 +30,9 @@ final class RequestBodyGuard {
 
     /** Returns a view of {@code body} that fails if the body has been lost. */
     Flux<DataBuffer> guardBody(Flux<DataBuffer> body, SpringAttempt attempt) {
-        return body.doOnNext(part -> lastReader = attempt).switchIfEmpty(Mono.defer(() -> onEmptyBody(attempt)));
+        return body.doOnNext(part -> lastReader = attempt)
+                .doOnError(e -> attempt.reportSourceFailure())
+                .switchIfEmpty(Mono.defer(() -> onEmptyBody(attempt)));
     }
 
     private Mono<DataBuffer> onEmptyBody(SpringAttempt attempt) {

@@ -2,6 +2,7 @@ package io.rollcall.spring.internal.propagation;
 
 import io.micrometer.observation.Observation;
 import io.rollcall.call.Deadline;
+import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
 /**
@@ -24,6 +25,11 @@ public final class ReactiveCaller {
     /** Returns the deadline of the incoming request. */
     public static Deadline deadline(ContextView context) {
         return context.<Deadline>getOrEmpty(DEADLINE).orElseGet(Deadline::current);
+    }
+
+    /** Returns {@code context} with the caller's deadline, for a call that may start later or on another thread. */
+    public static ContextView captureDeadline(ContextView context) {
+        return Context.of(context).put(DEADLINE, deadline(context)).readOnly();
     }
 
     /**

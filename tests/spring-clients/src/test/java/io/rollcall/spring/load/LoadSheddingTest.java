@@ -1,5 +1,6 @@
 package io.rollcall.spring.load;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -114,7 +115,7 @@ class LoadSheddingTest {
             mode = EnumSource.Mode.EXCLUDE,
             names = {"NONE"})
     void skipsWorkIfCallerHasLeft(WebApplicationType type) {
-        try (ConfigurableApplicationContext app = start(type)) {
+        try (ConfigurableApplicationContext app = start(type, "rollcall.server.deadlines=true")) {
             assertThat(send(app, "GET", "/hello", Deadline.HEADER, "0").join().statusCode())
                     .isEqualTo(504);
             assertThat(send(app, "GET", "/hello", Deadline.HEADER, "60000")
@@ -126,7 +127,8 @@ class LoadSheddingTest {
 
     @Test
     void reactiveWorkIsCancelledWhenItsCallerLeaves() {
-        try (ConfigurableApplicationContext app = start(WebApplicationType.REACTIVE)) {
+        try (ConfigurableApplicationContext app =
+                start(WebApplicationType.REACTIVE, "rollcall.server.deadlines=true")) {
             HttpResponse<String> response =
                     send(app, "GET", "/held", Deadline.HEADER, "300").join();
 
@@ -165,7 +167,7 @@ class LoadSheddingTest {
         if (headers.length > 0) {
             request.headers(headers);
         }
-        return CALLER.sendAsync(request.build(), BodyHandlers.ofString());
+        return CALLER.sendAsync(request.timeout(AWAIT_TIMEOUT).build(), BodyHandlers.ofString());
     }
 
     @RestController

@@ -48,6 +48,7 @@ class FeignCircuitBreakerTest {
                         "rollcall.registry=static:cards="
                                 + cards.instance().build().authority(),
                         "rollcall.propagation.headers=x-canary",
+                        "rollcall.server.deadlines=true",
                         "spring.cloud.openfeign.circuitbreaker.enabled=true",
                         "server.address=127.0.0.1",
                         "server.port=0")

@@ -77,6 +77,7 @@ class PropagatedHeadersTest {
                         "rollcall.instance.host=127.0.0.1",
                         "rollcall.drain-delay=0s",
                         "rollcall.propagation.headers=X-Canary",
+                        "rollcall.server.deadlines=true",
                         "rollcall.services.user-service.routes[0].when.x-canary=true",
                         "rollcall.services.user-service.routes[0].to.version=2.x",
                         "rollcall.services.user-service.routes[1].to.version=1.x",

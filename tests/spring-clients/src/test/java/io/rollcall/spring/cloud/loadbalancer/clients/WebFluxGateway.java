@@ -3,6 +3,7 @@ package io.rollcall.spring.cloud.loadbalancer.clients;
 import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_REQUEST_URL_ATTR;
 
 import java.net.URI;
+import org.reactivestreams.Subscription;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -16,6 +17,7 @@ import org.springframework.cloud.gateway.support.ServerWebExchangeUtils;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
+import org.springframework.http.HttpStatus;
 import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
@@ -23,7 +25,7 @@ import reactor.core.publisher.Mono;
 @SpringBootConfiguration
 @EnableAutoConfiguration
 class WebFluxGateway {
-    /** The request header that selects the filter in front of the load balancer: Retry or CircuitBreaker. */
+    /** The request header that selects the filter in front of the load balancer: Retry, CircuitBreaker or Limiter. */
     static final String FILTER_HEADER = "x-gateway-filter";
 
     static final String NO_TIME_LIMITER = "spring.cloud.circuitbreaker.resilience4j.disable-time-limiter=true";
@@ -39,6 +41,7 @@ class WebFluxGateway {
                         "spring.application.name=gateway",
                         "rollcall.registry=" + registry,
                         "rollcall.lanes.header=x-lane",
+                        "rollcall.server.deadlines=true",
                         "rollcall.registration.enabled=false",
                         "spring.web.error.include-message=always",
                         "server.address=127.0.0.1",
@@ -59,6 +62,11 @@ class WebFluxGateway {
                         .path("/{service}/**")
                         .filters(filters -> filters.stripPrefix(1).circuitBreaker(breaker -> breaker.setName("users")))
                         .uri("lb://by-path"))
+                .route(route -> route.header(FILTER_HEADER, "Limiter")
+                        .and()
+                        .path("/{service}/**")
+                        .filters(filters -> filters.filter(WebFluxGateway::rejectOnSubscribe))
+                        .uri("lb://by-path"))
                 .route(route -> route.path("/{service}/retrying")
                         .filters(filters -> filters.retry(3))
                         .uri("lb://by-path"))
@@ -75,6 +83,13 @@ class WebFluxGateway {
                         .filters(filters -> filters.stripPrefix(1))
                         .uri("lb://by-path"))
                 .build();
+    }
+
+    /** Rejects a request as Sentinel does, by cancelling in onSubscribe. */
+    private static Mono<Void> rejectOnSubscribe(ServerWebExchange exchange, GatewayFilterChain chain) {
+        chain.filter(exchange).subscribe(null, null, null, Subscription::cancel);
+        exchange.getResponse().setStatusCode(HttpStatus.TOO_MANY_REQUESTS);
+        return exchange.getResponse().setComplete();
     }
 
     /** Takes the service name from the path, because a route has a fixed service but the tests use many services. */

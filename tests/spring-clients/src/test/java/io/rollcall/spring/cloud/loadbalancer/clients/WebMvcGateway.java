@@ -32,6 +32,7 @@ class WebMvcGateway {
                         "spring.http.client.factory=jdk", // the name in Spring Boot 3.5
                         "rollcall.registry=" + registry,
                         "rollcall.lanes.header=x-lane",
+                        "rollcall.server.deadlines=true",
                         "rollcall.registration.enabled=false",
                         "spring.web.error.include-message=always",
                         "server.address=127.0.0.1",
