@@ -28,6 +28,7 @@ public final class Score {
      */
     public static final int MAX_HALVINGS = 7;
 
+    public static final int HISTORY_CALLS = Integer.SIZE;
     private static final double BITS_PER_HALVING = 2;
     private static final long HISTORY_VALID_NANOS = Duration.ofMinutes(2).toNanos();
 
@@ -57,7 +58,7 @@ public final class Score {
     public synchronized void add(boolean bad, double evidence, double overlapNanos, long now) {
         double weight =
                 overlapNanos == 0 || isClean() ? 1 : Math.min(1, Math.max(0, now - lastCallNanos) / overlapNanos);
-        calls = isClean() ? 1 : Math.min(Integer.SIZE, calls + 1);
+        calls = isClean() ? 1 : Math.min(HISTORY_CALLS, calls + 1);
         lastCallNanos = now;
         history = history << 1 | (bad ? 1 : 0);
         if (!bad && runBits >= EJECTION_BITS) {

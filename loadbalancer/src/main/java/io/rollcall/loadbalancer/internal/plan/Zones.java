@@ -40,7 +40,7 @@ record Zones(Map<String, List<TrackedCandidate>> candidates, Map<String, Double>
      */
     private static double capacity(TrackedCandidate candidate) {
         InstanceScores health = candidate.stats().health();
-        return candidate.weight() * health.reliability / health.share;
+        return candidate.weight() * health.reliability() / health.share();
     }
 
     /**
