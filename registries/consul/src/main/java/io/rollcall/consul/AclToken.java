@@ -57,7 +57,7 @@ final class AclToken implements Interceptor {
     private @Nullable Request withRotatedToken(Request rejectedRequest) {
         String rejectedToken = rejectedRequest.header(HEADER);
         try {
-            boolean isRotated = credentials.renewedAfter(rejectedToken == null ? null : "Bearer " + rejectedToken);
+            boolean isRotated = credentials.tryRefreshToken(rejectedToken == null ? null : "Bearer " + rejectedToken);
             return isRotated ? addTo(rejectedRequest.newBuilder()).build() : null;
         } catch (RuntimeException e) {
             LOG.debug("Failed to refresh the ACL token", e);

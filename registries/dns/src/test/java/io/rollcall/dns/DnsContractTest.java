@@ -34,7 +34,7 @@ class DnsContractTest extends RegistryBackendContract {
 
     /** Keeps the fields that an SRV record can hold. */
     @Override
-    protected ServiceInstance kept(ServiceInstance instance) {
+    protected ServiceInstance retainStoredFields(ServiceInstance instance) {
         return ServiceInstance.named(instance.service())
                 .host(instance.host())
                 .port(instance.port())

@@ -22,7 +22,7 @@ class ViewsTest {
             .build();
 
     private final Views views =
-            new Views(new TimedViews(TimeSource.system()), new InvalidEntries("test", (service, count) -> {}));
+            new Views(new TimedViews(TimeSource.system(), false), new InvalidEntries("test", (service, count) -> {}));
 
     @Test
     @Tag("F79")

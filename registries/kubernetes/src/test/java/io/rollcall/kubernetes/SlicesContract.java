@@ -25,7 +25,7 @@ abstract class SlicesContract extends RegistryBackendContract {
 
     /** Keeps the fields that a slice can hold. */
     @Override
-    protected ServiceInstance kept(ServiceInstance instance) {
+    protected ServiceInstance retainStoredFields(ServiceInstance instance) {
         return ServiceInstance.named(instance.service())
                 .id(instance.id())
                 .host(instance.host())

@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param number the generation of the newer registration
  * @param age how long the newer generation has been registered. The actual time may be longer
- * @param left the time until the lease of the newer generation expires, unless the lease is renewed
+ * @param remainingTtl the time until the lease of the newer generation expires, unless the lease is renewed
  */
 @Experimental
-public record NewerGeneration(long number, Duration age, Duration left) {}
+public record NewerGeneration(long number, Duration age, Duration remainingTtl) {}

@@ -87,13 +87,13 @@ public final class InvalidEntries {
     }
 
     /** Parses a list like {@link #read}, and returns only the valid entries. */
-    public <E, T> List<T> legal(String service, Iterable<E> entries, Function<? super E, ? extends T> parser) {
+    public <E, T> List<T> readValid(String service, Iterable<E> entries, Function<? super E, ? extends T> parser) {
         return this.<E, T>read(service, entries, parser, entry -> "").valid();
     }
 
     /** Returns the valid service names, sorted and without duplicates. */
-    public List<String> legalNames(Iterable<String> names) {
-        List<String> validNames = legal("", names, name -> {
+    public List<String> readServiceNames(Iterable<String> names) {
+        List<String> validNames = readValid("", names, name -> {
             ServiceInstance.named(name);
             return name;
         });

@@ -45,12 +45,12 @@ class CredentialsTest {
         String firstHeader = basic.authorization();
         assertThat(firstHeader)
                 .isEqualTo(Credentials.basic("ann", "first-secret").authorization());
-        assertThat(basic.renewedAfter(firstHeader)).isFalse();
+        assertThat(basic.tryRefreshToken(firstHeader)).isFalse();
 
         pair[0] = "ben";
         pair[1] = "next-secret";
 
-        assertThat(basic.renewedAfter(firstHeader)).isTrue();
+        assertThat(basic.tryRefreshToken(firstHeader)).isTrue();
         assertThat(basic.authorization())
                 .isEqualTo(Credentials.basic("ben", "next-secret").authorization());
         assertThat(basic.redact("first-secret, next-secret")).isEqualTo("…, …");
@@ -89,11 +89,11 @@ class CredentialsTest {
     void rereadsFileImmediatelyAfterRejection() throws IOException {
         Path file = writeToken("first");
         Credentials credentials = Credentials.tokenFile(file, time);
-        assertThat(credentials.renewedAfter(credentials.authorization())).isFalse();
+        assertThat(credentials.tryRefreshToken(credentials.authorization())).isFalse();
 
         Files.writeString(file, "second");
 
-        assertThat(credentials.renewedAfter("Bearer first")).isTrue();
+        assertThat(credentials.tryRefreshToken("Bearer first")).isTrue();
         assertThat(credentials.token()).isEqualTo("second");
     }
 

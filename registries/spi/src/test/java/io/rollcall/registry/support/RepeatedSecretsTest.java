@@ -53,7 +53,7 @@ class RepeatedSecretsTest {
         Credentials credentials = Credentials.token(() -> tokens[next[0]++]);
         credentials.authorization();
         credentials.authorization();
-        credentials.issued("issued-token");
+        credentials.recordIssuedToken("issued-token");
 
         assertThat(message(credentials, "first-token, second-token, issued-token"))
                 .contains("failed: …, …, …. Next");
@@ -62,7 +62,7 @@ class RepeatedSecretsTest {
     @Test
     void passwordStaysHiddenAfterAnyNumberOfLogins() {
         Credentials credentials = Credentials.basic("ali", "sesame & lily");
-        IntStream.range(0, 20).forEach(login -> credentials.issued("issued-token-" + login));
+        IntStream.range(0, 20).forEach(login -> credentials.recordIssuedToken("issued-token-" + login));
 
         assertThat(message(credentials, "sesame & lily, YWxpOnNlc2FtZSAmIGxpbHk"))
                 .contains("failed: …, …. Next");

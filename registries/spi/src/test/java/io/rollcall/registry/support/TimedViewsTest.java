@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TimedViewsTest {
-    private TimedViews views = new TimedViews(TimeSource.system());
+    private TimedViews views = new TimedViews(TimeSource.system(), false);
 
     @Test
     void infersExpiryIfBackendSeesDrains() {

@@ -30,7 +30,7 @@ record ServiceList(long revision, List<String> services, Map<String, ServiceView
      * @param json an object that maps each service name to its instances
      */
     ServiceList parseNextVersion(JsonNode json, InvalidEntries invalidEntries) {
-        List<String> names = invalidEntries.legalNames(json.propertyNames());
+        List<String> names = invalidEntries.readServiceNames(json.propertyNames());
         Map<String, ServiceView> newViews = new HashMap<>();
         for (String service : names) {
             newViews.put(service, parseView(service, json.path(service), invalidEntries));

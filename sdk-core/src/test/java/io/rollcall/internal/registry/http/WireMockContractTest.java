@@ -28,13 +28,13 @@ class WireMockContractTest extends RegistryBackendContract {
     }
 
     @Override
-    protected void lifecycleOf(ServiceInstance instance) {
+    protected void stubLifecycle(ServiceInstance instance) {
         SERVER.resetScenarios();
         RegistryStubs.stubLifecycle(SERVER, instance);
     }
 
     @Override
-    protected void newerIsRegistered(ServiceInstance instance) {
+    protected void registerNewerGeneration(ServiceInstance instance) {
         ServiceInstance newerInstance =
                 instance.toBuilder().generation(instance.generation() + 1).build();
         SERVER.stubFor(any(anyUrl()).atPriority(2).willReturn(RegistryStubs.problem(409)));

@@ -42,7 +42,7 @@ class FileContractTest extends RegistryBackendContract {
 
     /** A hand-written file does not record when a process started. */
     @Override
-    protected ServiceInstance kept(ServiceInstance instance) {
+    protected ServiceInstance retainStoredFields(ServiceInstance instance) {
         return instance.toBuilder().generation(0).registeredAt(0).build();
     }
 

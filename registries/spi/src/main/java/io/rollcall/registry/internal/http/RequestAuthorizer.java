@@ -41,7 +41,7 @@ public final class RequestAuthorizer implements Authenticator {
         Response priorResponse = response.priorResponse();
         boolean isRetry = priorResponse != null && priorResponse.code() == UNAUTHORIZED;
         String sentHeader = response.request().header(HEADER);
-        return !isRetry && RegistryFailures.readCredentials(() -> credentials.renewedAfter(sentHeader))
+        return !isRetry && RegistryFailures.readCredentials(() -> credentials.tryRefreshToken(sentHeader))
                 ? authorize(response.request())
                 : null;
     }
