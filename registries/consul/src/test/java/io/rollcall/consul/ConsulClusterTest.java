@@ -1,6 +1,7 @@
 package io.rollcall.consul;
 
 import static io.rollcall.consul.TestClients.AWAIT_TIMEOUT;
+import static io.rollcall.testing.process.RealTime.sleep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,10 +58,6 @@ class ConsulClusterTest {
         return Duration.ofNanos(time.nanoTime() - startNanos);
     }
 
-    private static void waitFor(Duration time) {
-        await().pollDelay(time).atMost(time.plusSeconds(5)).until(() -> true);
-    }
-
     @Test
     @Tag("F26")
     void noCallFailsIfLeaderAndMajorityAreLost() {
@@ -79,11 +76,11 @@ class ConsulClusterTest {
         await().atMost(AWAIT_TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> followers.get(1).isLeader(survivor) || survivor.isLeader(survivor));
-        waitFor(Duration.ofSeconds(11));
+        sleep(Duration.ofSeconds(11));
         Duration firstRecoveryTime = awaitAllPassing(survivor);
 
         followers.get(1).kill();
-        waitFor(Duration.ofSeconds(15));
+        sleep(Duration.ofSeconds(15));
         leader.launch();
         followers.get(1).launch();
         Duration secondRecoveryTime = awaitAllPassing(survivor);

@@ -1,5 +1,6 @@
 package io.rollcall.etcd;
 
+import static io.rollcall.testing.process.RealTime.sleep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,10 +35,6 @@ class EtcdClusterTest {
                 .drainDelay(Duration.ZERO);
     }
 
-    private static void waitFor(Duration time) {
-        await().pollDelay(time).atMost(time.plusSeconds(5)).until(() -> true);
-    }
-
     private void awaitAllAt(EtcdServer member) {
         await().atMost(Duration.ofSeconds(90))
                 .pollInterval(Duration.ofMillis(200))
@@ -56,11 +53,11 @@ class EtcdClusterTest {
                 members.stream().filter(member -> member != leader).toList();
 
         leader.kill();
-        waitFor(Duration.ofSeconds(11));
+        sleep(Duration.ofSeconds(11));
         awaitAllAt(followers.get(0));
 
         followers.get(1).kill();
-        waitFor(Duration.ofSeconds(15));
+        sleep(Duration.ofSeconds(15));
         leader.restart();
         followers.get(1).restart();
         awaitAllAt(followers.get(0));

@@ -9,6 +9,7 @@ import io.rollcall.registration.Registration;
 import io.rollcall.testing.process.EurekaProcess;
 import java.time.Duration;
 import java.util.List;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -69,13 +70,12 @@ class EurekaDefaultSettingsTest {
         register("orders", 8081);
         register("users", 8082);
 
-        await().during(CACHE_DELAY)
-                .atMost(AWAIT_TIMEOUT)
-                .failFast(() -> {
-                    assertThat(listInstances("orders")).containsExactly("8081/UP");
-                    assertThat(listInstances("users")).containsExactly("8082/UP");
-                })
-                .until(() -> true);
+        ThrowingRunnable assertions = () -> {
+            assertThat(listInstances("orders")).containsExactly("8081/UP");
+            assertThat(listInstances("users")).containsExactly("8082/UP");
+        };
+        await().during(CACHE_DELAY).atMost(AWAIT_TIMEOUT).failFast(assertions)
+                .untilAsserted(assertions);
     }
 
     @Test

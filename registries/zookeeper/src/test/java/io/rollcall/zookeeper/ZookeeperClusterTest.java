@@ -1,5 +1,6 @@
 package io.rollcall.zookeeper;
 
+import static io.rollcall.testing.process.RealTime.sleep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,10 +37,6 @@ class ZookeeperClusterTest {
                 .drainDelay(Duration.ZERO);
     }
 
-    private static void waitFor(Duration time) {
-        await().pollDelay(time).atMost(time.plusSeconds(5)).until(() -> true);
-    }
-
     private static long measureMillis(Runnable step) {
         TimeSource time = TimeSource.system();
         long startNanos = time.nanoTime();
@@ -73,7 +70,7 @@ class ZookeeperClusterTest {
         long propagationMillis = measureMillis(this::registerAgain);
 
         followers.get(1).kill();
-        waitFor(Duration.ofSeconds(15));
+        sleep(Duration.ofSeconds(15));
         leader.restart();
         followers.get(1).restart();
         long recoveryMillis = measureMillis(() -> awaitAllAt(followers.get(0)));

@@ -1,5 +1,6 @@
 package io.rollcall.relay;
 
+import static io.rollcall.testing.process.RealTime.sleep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -91,10 +92,6 @@ class CutLineTest {
         await().atMost(AWAIT_TIMEOUT).until(() -> servedIds.contains(id));
     }
 
-    private static void waitFor(Duration time) {
-        await().pollDelay(time).atMost(time.plus(AWAIT_TIMEOUT)).until(() -> true);
-    }
-
     @Test
     void noCallFailsWhileSiteIsOffline() {
         Relay first = relay(0);
@@ -113,18 +110,18 @@ class CutLineTest {
         first.close();
         registerTill(provider(), "newest");
         awaitServed(calls, "newest");
-        waitFor(LEASE.multipliedBy(3));
+        sleep(LEASE.multipliedBy(3));
         assertThat(upstreamIds()).isEmpty();
         awaitServed(calls, "old");
         uplink.stallResponses();
-        waitFor(LEASE.multipliedBy(2));
+        sleep(LEASE.multipliedBy(2));
         uplink.stallRequests();
-        waitFor(LEASE.multipliedBy(2));
+        sleep(LEASE.multipliedBy(2));
         awaitServed(calls, "new");
         uplink.heal();
 
         await().atMost(AWAIT_TIMEOUT).until(() -> upstreamIds().equals(List.of("new", "newest", "old")));
-        waitFor(LEASE);
+        sleep(LEASE);
         assertThat(upstreamIds()).containsExactly("new", "newest", "old");
         Set<String> servedIds = calls.servedFromNow();
         await().atMost(AWAIT_TIMEOUT).until(() -> servedIds.size() >= 3); // A new instance gets few calls at first.

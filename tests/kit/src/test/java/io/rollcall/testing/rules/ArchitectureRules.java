@@ -26,6 +26,8 @@ public final class ArchitectureRules {
             .that(not(resideInAPackage("io.rollcall.mock..")))
             .and()
             .doNotHaveFullyQualifiedName("io.rollcall.time.SystemTime")
+            .and()
+            .doNotHaveFullyQualifiedName("io.rollcall.testing.process.RealTime")
             .should()
             .callMethod(System.class, "nanoTime")
             .orShould()

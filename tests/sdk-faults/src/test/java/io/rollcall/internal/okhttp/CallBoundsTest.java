@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp;
 
+import static io.rollcall.testing.process.RealTime.sleep;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -115,7 +116,7 @@ class CallBoundsTest {
     void callTimeoutSpansRedirects() {
         users.start(exchange -> {
             if (exchange.getRequestURI().getPath().equals("/")) {
-                await().pollDelay(Duration.ofMillis(600)).until(() -> true);
+                sleep(Duration.ofMillis(600));
                 exchange.getResponseHeaders().set("Location", "/on");
                 HttpInstance.sendResponse(exchange, 302, "");
             } else {

@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp;
 
+import static io.rollcall.testing.process.RealTime.sleep;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -123,7 +124,7 @@ class ConnectionEndsTest {
             if (testCase.end() == End.CLOSED) {
                 assertThat(first.closed().await(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
-                await().pollDelay(testCase.delay()).until(() -> true);
+                sleep(testCase.delay());
             }
 
             ServicePolicy originalPolicy = users.balancer.policy();

@@ -1,6 +1,6 @@
 package io.rollcall.mock.dialects.real;
 
-import static org.awaitility.Awaitility.await;
+import static io.rollcall.testing.process.RealTime.sleep;
 
 import io.rollcall.mock.dialects.real.Server.Message;
 import io.rollcall.testing.process.NacosProcess;
@@ -93,7 +93,7 @@ class NacosComparisonTest extends Comparison {
     @Override
     Map<String, JsonNode> entries(Server target) {
         if (target.equals(realServer())) {
-            await().pollDelay(LISTING_DELAY).until(() -> true);
+            sleep(LISTING_DELAY);
         }
         Map<String, JsonNode> entries = new TreeMap<>();
         target.get(INSTANCE + "/list?serviceName=orders").path("hosts").forEach(host -> {

@@ -1,5 +1,6 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.testing.process.RealTime.sleep;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -242,7 +243,7 @@ class SpringConnectionEndsTest {
         if (cell.end() == End.CLOSED) {
             assertThat(server.closed().await(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
-            await().pollDelay(CLOSE_DETECTION_DELAY).until(() -> true);
+            sleep(CLOSE_DETECTION_DELAY);
         }
         int status;
         try {
