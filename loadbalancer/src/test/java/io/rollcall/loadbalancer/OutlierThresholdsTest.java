@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the numbers in docs/guides/outlier-detection.md. The outlier is instance 0. */
+/** Tests the thresholds of outlier detection. The outlier is instance 0. */
 class OutlierThresholdsTest {
     private SimulatedService service = new SimulatedService(3, "least-request");
 
