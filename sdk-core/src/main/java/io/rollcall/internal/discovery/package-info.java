@@ -5,7 +5,7 @@
  * <p>Start with {@code Discovery}, which holds one {@code CachedService} per service. {@code WatchFeed} maintains the
  * watch, and passes its events to each service's {@code ServiceUpdater}. {@code ResponseFilter} decides whether a
  * response counts, and {@code RefreshSchedule} decides when the next fetch is due. {@code LostInstances} protects
- * against registries that lose their data.
+ * against registries that lose their data. {@code ProvisionalView} decides what to serve before the first response.
  *
  * <table>
  * <caption>What each event does. A "yes" in the last column also resets the age.</caption>
