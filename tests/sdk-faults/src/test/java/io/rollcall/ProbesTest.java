@@ -43,7 +43,8 @@ class ProbesTest {
     private final HttpClient http = HttpClient.newHttpClient();
     private volatile Result db = Result.up();
     private final List<AutoCloseable> resources = new ArrayList<>(List.of(registry));
-    private final Rollcall rollcall = rollcall(builder -> builder.healthCheck("db", () -> db));
+    /** By default, there is no health check, because a check fails if it waits 20 ms for a thread. */
+    private Rollcall rollcall = rollcall(builder -> builder);
 
     private Rollcall rollcall(UnaryOperator<RollcallBuilder> customizer) {
         Rollcall client = customizer
@@ -67,10 +68,11 @@ class ProbesTest {
 
     @Test
     void isReadyOnlyWhileRegisteredAndHealthyAndReportsReason() {
+        rollcall = rollcall(builder -> builder.healthCheck("db", () -> db));
         assertThat(get("/healthz/ready"))
                 .isEqualTo("503 {\"ready\":false,\"registrations\":0," + "\"reason\":\"nothing is registered\"}");
         rollcall.register(orders()).awaitUp(AWAIT_TIMEOUT);
-        assertThat(get("/healthz/ready")).isEqualTo("200 {\"ready\":true,\"registrations\":1}");
+        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(get("/healthz/ready")).isEqualTo("200 {\"ready\":true,\"registrations\":1}"));
 
         db = Result.down("refused");
 
@@ -87,6 +89,7 @@ class ProbesTest {
 
     @Test
     void staysLiveWhileRegistryAndDatabaseAreDown() {
+        rollcall = rollcall(builder -> builder.healthCheck("db", () -> db));
         registry.stop();
         rollcall.register(orders());
         db = Result.down("refused");
