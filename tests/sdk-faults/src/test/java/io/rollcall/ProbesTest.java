@@ -72,7 +72,9 @@ class ProbesTest {
         assertThat(get("/healthz/ready"))
                 .isEqualTo("503 {\"ready\":false,\"registrations\":0," + "\"reason\":\"nothing is registered\"}");
         rollcall.register(orders()).awaitUp(AWAIT_TIMEOUT);
-        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(get("/healthz/ready")).isEqualTo("200 {\"ready\":true,\"registrations\":1}"));
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(get("/healthz/ready")).isEqualTo("200 {\"ready\":true,\"registrations\":1}"));
 
         db = Result.down("refused");
 

@@ -74,8 +74,7 @@ class EurekaDefaultSettingsTest {
             assertThat(listInstances("orders")).containsExactly("8081/UP");
             assertThat(listInstances("users")).containsExactly("8082/UP");
         };
-        await().during(CACHE_DELAY).atMost(AWAIT_TIMEOUT).failFast(assertions)
-                .untilAsserted(assertions);
+        await().during(CACHE_DELAY).atMost(AWAIT_TIMEOUT).failFast(assertions).untilAsserted(assertions);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.rollcall.internal.okhttp;
 import static io.rollcall.testing.process.RealTime.sleep;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.internal.jdkclient.BalancedHttpClient;
 import io.rollcall.loadbalancer.policy.ServicePolicy;

@@ -3,7 +3,6 @@ package io.rollcall.spring.cloud.loadbalancer.clients;
 import static io.rollcall.testing.process.RealTime.sleep;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.ServiceInstance;
