@@ -89,7 +89,7 @@ class ScoreSafeguardsTest {
             if (fastCallIsLater) {
                 service.call(0, 1, 0.02, Outcome.SUCCESS);
             }
-            service.advanceTime(fastCallIsLater ? 0 : 1);
+            service.advanceTime(fastCallIsLater ? 0.01 : 1); // Of simultaneous responses, only one latency is sampled.
             slowCall.succeeded();
         }
         service.advanceTime(0.25);
