@@ -5,6 +5,7 @@ module io.rollcall.core {
     requires transitive io.rollcall.loadbalancer;
     requires transitive io.rollcall.registry;
     requires transitive org.jspecify;
+    requires static com.google.errorprone.annotations;
     requires static micrometer.commons;
     requires static micrometer.core;
     requires static micrometer.observation;

@@ -1,5 +1,6 @@
 package io.rollcall.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,13 +10,22 @@ import org.jspecify.annotations.Nullable;
  * the utilization to estimate the server's capacity, as in gRPC's proposal A58. The report omits the utilization until
  * the first overload, because the limit is unknown before then.
  *
- * <p><em>Concurrency:</em> all state is guarded by this object's monitor.
+ * <p><em>Concurrency:</em> thread-safe.
  */
 final class ServedLoad {
+    @GuardedBy("this")
     private double windowStart;
+
+    @GuardedBy("this")
     private double busySeconds;
+
+    @GuardedBy("this")
     private int requests;
+
+    @GuardedBy("this")
     private int errors;
+
+    @GuardedBy("this")
     private @Nullable String report;
 
     /** Records a completed request that took {@code latency} seconds. */

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.strategy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
@@ -11,11 +12,12 @@ import org.jspecify.annotations.Nullable;
  * the ejection can thus be reused. A table depends only on instance ids, weights and options, so a change of metadata
  * needs no new table. A table holds no reference to instances.
  *
- * <p><em>Concurrency:</em> all methods are synchronized. The cache is used during compilation, and never by a pick.
+ * <p><em>Concurrency:</em> thread-safe. The cache is used during compilation, and never by a pick.
  */
 final class TableCache {
     private static final int MAX_TABLES = 2;
 
+    @GuardedBy("this")
     private List<Entry> entries = List.of();
 
     static TableCache of(Candidates candidates) {

@@ -1,5 +1,6 @@
 package io.rollcall.internal.discovery;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceChangedEvent;
@@ -25,9 +26,8 @@ import org.slf4j.LoggerFactory;
  * be fast, and run on the delivering thread. Subscribers may be slow, and run on the given executor. If a subscriber
  * throws an exception, the exception is logged and the remaining subscribers are still notified.
  *
- * <p><em>Concurrency:</em> this class is thread-safe, and its monitor guards the queue. The caller's lock determines
- * the order of {@link #queueChange} calls. One thread at a time delivers the changes in that order, without holding the
- * caller's lock.
+ * <p><em>Concurrency:</em> thread-safe. The caller's lock determines the order of {@link #queueChange} calls. One
+ * thread at a time delivers the changes in that order, without holding the caller's lock.
  */
 final class ChangeNotifier {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeNotifier.class);
@@ -35,7 +35,11 @@ final class ChangeNotifier {
     private final List<Consumer<ServiceChangedEvent>> subscribers = new CopyOnWriteArrayList<>();
     private final SerialExecutor executor;
     private final Listeners listeners;
+
+    @GuardedBy("this")
     private final Queue<Change> changes = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private boolean delivering;
 
     private record Change(ServiceSnapshot before, ServiceSnapshot after) {}

@@ -1,5 +1,6 @@
 package io.rollcall.internal.discovery;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.internal.call.CallTimer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,17 +15,18 @@ import org.jspecify.annotations.Nullable;
  * taken over the address of an instance. The next use of the service therefore waits until the instances have been
  * fetched again.
  *
- * <p><em>Concurrency:</em> this class is thread-safe. State changes happen under this object's monitor, and
- * {@link #isEmpty()} takes no lock. {@code refreshFuture} may complete while a thread holds the service's lock.
- * Application callbacks on that future must therefore run on another thread.
+ * <p><em>Concurrency:</em> thread-safe. {@link #isEmpty()} takes no lock. {@code refreshFuture} may complete while a
+ * thread holds the service's lock. Application callbacks on that future must therefore run on another thread.
  */
 final class PausedWatches {
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(1);
 
+    @GuardedBy("this")
     private final List<ServiceUpdater> updaters = new ArrayList<>();
     /** Completes when the paused watches have been refreshed. The field is null if no watch is paused. */
     private volatile @Nullable CompletableFuture<Void> refreshFuture;
 
+    @GuardedBy("this")
     private boolean refreshing;
 
     boolean isEmpty() {

@@ -2,6 +2,7 @@ package io.rollcall.internal.event;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,7 +14,7 @@ import org.slf4j.event.Level;
  * Writes at most 30 lines of each level a minute, and then one warning about the lines that were left out. A minute
  * starts with its first line. Each level has its own limit, so INFO lines cannot displace a warning.
  *
- * <p><b>Concurrency.</b> This object's monitor guards its state. No method waits for the log.
+ * <p><b>Concurrency.</b> This class is thread-safe. No method waits for the log.
  */
 final class LimitedLog {
     private static final int MAX_LINES_PER_MINUTE = 30;
@@ -22,7 +23,11 @@ final class LimitedLog {
     private final Logger log;
     private final Executor writer;
     private final Executor delayedExecutor;
+
+    @GuardedBy("this")
     private final Map<String, Integer> omittedByService = new TreeMap<>();
+
+    @GuardedBy("this")
     private final Map<Level, Integer> linesByLevel = new EnumMap<>(Level.class);
 
     /**

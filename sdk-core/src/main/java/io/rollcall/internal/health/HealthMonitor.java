@@ -1,5 +1,6 @@
 package io.rollcall.internal.health;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.health.HealthCheck;
 import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import java.time.Duration;
@@ -23,12 +24,20 @@ public final class HealthMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthCheck.class);
 
     private final String owner;
+
+    @GuardedBy("this")
     private final List<PeriodicCheck> checks = new ArrayList<>();
+
+    @GuardedBy("this")
     private final List<Future<?>> timers = new ArrayList<>();
+
     private final HealthConfig config;
     private final ScheduledExecutorService scheduler;
     private final Executor logWriter;
+
+    @GuardedBy("this")
     private boolean closed;
+
     private volatile Health health;
     private volatile Runnable onChange = () -> {};
 
@@ -102,6 +111,7 @@ public final class HealthMonitor implements AutoCloseable {
         onChange.run();
     }
 
+    @GuardedBy("this")
     private Health combinedHealth() {
         Health result = Health.UNCHECKED;
         for (PeriodicCheck check : checks) {

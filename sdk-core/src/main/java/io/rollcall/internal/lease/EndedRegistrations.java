@@ -3,6 +3,7 @@ package io.rollcall.internal.lease;
 import static io.rollcall.internal.lease.LeaseContext.LOG_FAILURE;
 import static io.rollcall.registry.support.RegistryFailures.describeInstance;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Lease;
@@ -22,8 +23,7 @@ import org.slf4j.LoggerFactory;
  * deregister the instance. Waiting for an expiry is not enough, because an entry may live as long as a session or a
  * lease that the process still uses. During an outage, all removals together cost one attempt per heartbeat interval.
  *
- * <p><b>Concurrency.</b> This class is thread-safe. Its monitor guards the timer and the {@code closed} flag. One I/O
- * thread at a time takes registrations from the queue.
+ * <p><b>Concurrency.</b> This class is thread-safe. One I/O thread at a time takes registrations from the queue.
  */
 final class EndedRegistrations {
     private static final Logger LOG = LoggerFactory.getLogger(EndedRegistrations.class);
@@ -32,8 +32,10 @@ final class EndedRegistrations {
     private final Predicate<ServiceInstance> isIdInUse;
     private final Queue<LeaseLoop> pendingLoops = new ConcurrentLinkedQueue<>();
     /** The timer of the round that is scheduled or running, or null. */
+    @GuardedBy("this")
     private @Nullable Future<?> timer;
 
+    @GuardedBy("this")
     private boolean closed;
 
     /** @param isIdInUse whether this process has registered the id of an instance again */

@@ -2,6 +2,7 @@ package io.rollcall.internal.lease;
 
 import static io.rollcall.internal.lease.LeaseContext.LOG_FAILURE;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.event.RegistrationHealthChangedEvent;
 import io.rollcall.event.RegistrationStateChangedEvent;
 import io.rollcall.event.RollcallListener;
@@ -19,19 +20,29 @@ import org.jspecify.annotations.Nullable;
  * Publishes the events of one registration, by completing futures, logging and notifying listeners. Listeners receive
  * each change exactly once and in order.
  *
- * <p><b>Concurrency.</b> This object's monitor guards its state. The lease loop records changes while holding its own
- * monitor, so this monitor is always acquired second. Events are published outside both monitors, on the thread that
- * calls {@link #publish}. Only one thread at a time notifies listeners.
+ * <p><b>Concurrency.</b> The lease loop records changes while holding its own monitor, so this monitor is always
+ * acquired second. Events are published outside both monitors, on the thread that calls {@link #publish}. Only one
+ * thread at a time notifies listeners.
  */
 final class RegistrationEvents {
     private final Registration registration;
     private final RegistrationLog log;
     private final Listeners listeners;
     private final CompletableFuture<State> termination = new CompletableFuture<>();
+
+    @GuardedBy("this")
     private final Queue<Runnable> notifications = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private CompletableFuture<Void> upFuture = new CompletableFuture<>();
+
+    @GuardedBy("this")
     private State state = State.REGISTERING;
+
+    @GuardedBy("this")
     private boolean isUp;
+
+    @GuardedBy("this")
     private boolean publishing;
 
     RegistrationEvents(Registration registration, RegistrationLog log, Listeners listeners) {

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.internal.candidate;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks how many calls one instance rejected because of overload or a quota. Also stores the resulting weight factor.
  *
- * <p><em>Concurrency:</em> the counters are guarded by this object's monitor. Accepted calls do not take the lock.
+ * <p><em>Concurrency:</em> thread-safe. Accepted calls do not take the lock.
  */
 public final class RejectedCalls {
     /**
@@ -20,14 +21,30 @@ public final class RejectedCalls {
     /** An instance that has accepted no call for this long counts as overloaded, even if it gets only one key. */
     private static final long ACCEPTED_VALID_NANOS = Duration.ofSeconds(10).toNanos();
 
+    @GuardedBy("this")
     private int newRejections;
+
+    @GuardedBy("this")
     private long previousAcceptedCalls;
+
+    @GuardedBy("this")
     private long retryAfterStartNanos;
+
+    @GuardedBy("this")
     private long retryAfterNanos;
+
+    @GuardedBy("this")
     private Window window = Window.NONE;
+
     private volatile double share = 1;
+
+    @GuardedBy("this")
     private @Nullable String rejectedKey;
+
+    @GuardedBy("this")
     private long acceptedAtRejection;
+
+    @GuardedBy("this")
     private long lastAcceptanceNanos;
 
     public synchronized void recordRejection() {

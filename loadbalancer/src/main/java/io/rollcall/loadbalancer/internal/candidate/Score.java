@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.internal.candidate;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -7,8 +8,7 @@ import java.util.Locale;
  * Measures how certain it is that one instance has more bad calls than the other instances. A bad call is, for example,
  * a failed call or a slow call. The score is a log-likelihood ratio in bits, and a higher score is worse.
  *
- * <p><em>Concurrency:</em> updates take this object's lock. If an instance has no recent bad calls, recording a good
- * call takes no lock.
+ * <p><em>Concurrency:</em> thread-safe. A good call takes no lock, unless there were recent bad calls.
  */
 public final class Score {
     /**
@@ -39,13 +39,16 @@ public final class Score {
      * The number of calls that {@code history} describes, at most 32. Counting restarts when the score is 0 and no
      * recent call was bad.
      */
+    @GuardedBy("this")
     private int calls;
 
+    @GuardedBy("this")
     private long lastCallNanos;
     /**
      * The points that the current run of consecutive bad calls has added to the score. Unlike the score, this value
      * does not decay.
      */
+    @GuardedBy("this")
     private double runBits;
 
     /**

@@ -1,5 +1,7 @@
 package io.rollcall.loadbalancer.internal.candidate;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Counts the calls that were cancelled late since an instance last responded. A response never writes to this object.
  * It ends the run of unanswered calls by changing the instance's {@linkplain CallCounts#responses() number of
@@ -13,8 +15,13 @@ public final class UnansweredCalls {
     /** A healthy instance can have this many consecutive late calls by chance. */
     private static final int MAX_BY_CHANCE = 5;
 
+    @GuardedBy("this")
     private int responsesAtStart;
+
+    @GuardedBy("this")
     private int count;
+
+    @GuardedBy("this")
     private long lastCountNanos;
 
     /**

@@ -1,5 +1,6 @@
 package io.rollcall.registry.security;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -19,8 +20,14 @@ final class ReloadingValue<F, T> implements Supplier<T> {
     private final String name;
     private final Supplier<F> files;
     private final Function<F, T> parser;
+
+    @GuardedBy("this")
     private F content;
+
+    @GuardedBy("this")
     private T value;
+
+    @GuardedBy("this")
     private String lastError = "";
 
     /**
@@ -59,6 +66,7 @@ final class ReloadingValue<F, T> implements Supplier<T> {
         return value;
     }
 
+    @GuardedBy("this")
     private void logOnce(String reason) {
         if (!reason.equals(lastError)) {
             lastError = reason;

@@ -1,5 +1,6 @@
 package io.rollcall.registry.security;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -25,6 +26,7 @@ final class SecretRedactor {
     private static final int MAX_SECRETS = 8;
 
     /** The encoded forms of each secret, with the least recently sent secret first. */
+    @GuardedBy("this")
     private final Map<String, Set<String>> forms = new LinkedHashMap<>(MAX_SECRETS, 1, true);
 
     synchronized void add(String secret) {

@@ -1,5 +1,6 @@
 package io.rollcall.registry.security;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a token from a file that may be replaced at runtime. Changes are detected by comparing the file content.
  * Modification times are unreliable, because Kubernetes updates mounted secrets through symbolic links.
  *
- * <p><em>Concurrency:</em> guarded by this object's monitor, which is held while the file is read.
+ * <p><em>Concurrency:</em> thread-safe. The monitor is held while the file is read.
  */
 final class TokenFile implements Supplier<String> {
     private static final Duration MIN_READ_INTERVAL = Duration.ofSeconds(1);
@@ -23,7 +24,11 @@ final class TokenFile implements Supplier<String> {
 
     private final Path file;
     private final TimeSource clock;
+
+    @GuardedBy("this")
     private @Nullable ReloadingValue<String, String> token;
+
+    @GuardedBy("this")
     private long lastReadNanos;
 
     TokenFile(Path file, TimeSource clock) {

@@ -1,5 +1,6 @@
 package io.rollcall.internal.call.shared;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.loadbalancer.policy.Bulkhead;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
@@ -53,6 +54,7 @@ public final class Bulkheads {
     private final ThreadLocal<@Nullable HeldPermit> heldPermits = new ThreadLocal<>();
 
     /** A compartment has an entry only while it has running or waiting calls. */
+    @GuardedBy("this")
     private final Map<String, Compartment> compartments = new HashMap<>();
 
     /** The services whose next call is waiting for a platform thread, in first-come, first-served order. */
@@ -159,9 +161,9 @@ public final class Bulkheads {
         return sum(service, compartment -> compartment.queue.size());
     }
 
+    @GuardedBy("this")
     private int sum(String service, ToIntFunction<Compartment> counter) {
-        return Stream.of(service, service + UNTIMED_SUFFIX)
-                .map(compartments::get)
+        return Stream.of(compartments.get(service), compartments.get(service + UNTIMED_SUFFIX))
                 .filter(Objects::nonNull)
                 .mapToInt(counter)
                 .sum();

@@ -1,5 +1,6 @@
 package io.rollcall.internal.call.shared;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
@@ -18,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * configured, this class adds a breaker to it on the first call to an instance. The breaker is removed when the
  * instance leaves.
  *
- * <p><em>Concurrency:</em> thread-safe. This object's monitor guards the registered breakers. Calls acquire the monitor
- * only once per instance.
+ * <p><em>Concurrency:</em> thread-safe. Calls acquire the monitor only once per instance.
  */
 public final class CircuitBreakers implements InstrumentationListener, AutoCloseable {
     private final @Nullable CircuitBreakerConfig defaultConfig;
     private final Map<String, CircuitBreakerConfig> configByService;
     private final @Nullable CircuitBreakerRegistry registry;
     /** The registered breakers, keyed by service name and then by instance ID. */
+    @GuardedBy("this")
     private final Map<String, Map<String, CircuitBreaker>> registeredBreakers = new HashMap<>();
 
     /**
@@ -101,6 +102,7 @@ public final class CircuitBreakers implements InstrumentationListener, AutoClose
         Set.copyOf(registeredBreakers.keySet()).forEach(service -> retainBreakers(service, Set.of()));
     }
 
+    @GuardedBy("this")
     private void retainBreakers(String service, Set<String> ids) {
         Map<String, CircuitBreaker> breakers = registeredBreakers.get(service);
         if (breakers == null || registry == null) {

@@ -1,5 +1,6 @@
 package io.rollcall.internal.discovery.disk;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.StoredView;
@@ -18,8 +19,7 @@ import org.slf4j.LoggerFactory;
  * The snapshot file of one service. The file is read once, as a fallback for a failed first lookup. The file is written
  * when the service changes, at most once per second.
  *
- * <p><em>Concurrency:</em> this object's monitor guards the state. The monitor is never held during disk access or
- * callbacks.
+ * <p><em>Concurrency:</em> thread-safe. The monitor is never held during disk access or callbacks.
  */
 public final class SnapshotFile {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFile.class);
@@ -30,12 +30,26 @@ public final class SnapshotFile {
     private final TimeSource time;
     private final ScheduledExecutorService scheduler;
     private final Executor diskExecutor;
+
+    @GuardedBy("this")
     private boolean reading;
+
+    @GuardedBy("this")
     private @Nullable StoredView storedView;
+
+    @GuardedBy("this")
     private @Nullable RegistryException failure;
+
+    @GuardedBy("this")
     private @Nullable ServiceView pendingView;
+
+    @GuardedBy("this")
     private @Nullable ServiceView writtenView;
+
+    @GuardedBy("this")
     private long lastWriteNanos;
+
+    @GuardedBy("this")
     private boolean scheduled;
 
     /**

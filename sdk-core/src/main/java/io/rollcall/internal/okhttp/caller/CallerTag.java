@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.caller;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.call.Deadline;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.call.CallHistory;
@@ -23,6 +24,8 @@ public final class CallerTag {
     private volatile @Nullable String bulkheadName;
     private volatile @Nullable Reason abortReason;
     private @Nullable EventListener listener;
+
+    @GuardedBy("this")
     private boolean attempted;
 
     private CallerTag(long startNanos, Deadline deadline) {

@@ -1,5 +1,6 @@
 package io.rollcall.internal.registry.guard;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.registry.RegistryBackend;
 import java.util.Comparator;
 import java.util.List;
@@ -11,12 +12,16 @@ import org.jspecify.annotations.Nullable;
  * connected last. They do not return to an endpoint that has recovered, because that node may still lack its peers'
  * data, and its lists would contradict the watch.
  *
- * <p><b>Concurrency.</b> This object's monitor guards the state. No listener is called while the monitor is held.
+ * <p><b>Concurrency.</b> This class is thread-safe. No listener is called while the monitor is held.
  */
 final class EndpointOrder {
+    @GuardedBy("this")
     private List<GuardedEndpoint> writeOrder;
+
+    @GuardedBy("this")
     private List<GuardedEndpoint> readOrder;
     /** The watch that was opened last, or null if that watch must not attract the reads. */
+    @GuardedBy("this")
     private @Nullable WatchedEndpoint newestWatch;
 
     EndpointOrder(List<GuardedEndpoint> endpoints) {

@@ -1,5 +1,6 @@
 package io.rollcall.internal.registry.guard;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.rollcall.loadbalancer.internal.retry.Backoff;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * it has responded and is therefore healthy. An unreadable response for a single service does not count as a failure
  * either. If consecutive responses for two different services are unreadable, the endpoint counts as failed.
  *
- * <p>This class is thread-safe. Its monitor guards {@code lastUnreadableService} and the creation of the breaker.
+ * <p>This class is thread-safe. Its monitor guards the creation of the breaker.
  */
 final class GuardedEndpoint {
     private static final int SLIDING_WINDOW_SIZE = 4;
@@ -37,6 +38,7 @@ final class GuardedEndpoint {
     /**
      * The service whose response was unreadable most recently. A readable response resets the field to an empty string.
      */
+    @GuardedBy("this")
     private String lastUnreadableService = "";
 
     GuardedEndpoint(RegistryBackend backend, TimeSource time, Randomness randomness) {

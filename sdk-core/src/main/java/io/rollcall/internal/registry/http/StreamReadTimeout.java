@@ -1,5 +1,6 @@
 package io.rollcall.internal.registry.http;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -14,16 +15,23 @@ import org.jspecify.annotations.Nullable;
  * under a process-wide lock. This class instead uses one timer that checks the call four times per timeout period. The
  * call may therefore be cancelled up to 25% late.
  *
- * <p><b>Concurrency.</b> This class is thread-safe, and its monitor guards the timer.
+ * <p><b>Concurrency.</b> This class is thread-safe.
  */
 final class StreamReadTimeout implements AutoCloseable {
     private static final int CHECKS_PER_TIMEOUT = 4;
 
     private final Duration idleTimeout;
+
+    @GuardedBy("this")
     private final Timer timer = new Timer();
+
     private volatile boolean dataReceived;
     private volatile boolean expired;
+
+    @GuardedBy("this")
     private @Nullable Call call;
+
+    @GuardedBy("this")
     private int idleChecks;
 
     StreamReadTimeout(Duration idleTimeout) {

@@ -1,5 +1,6 @@
 package io.rollcall.internal.registry.list;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.internal.json.Json;
@@ -38,9 +39,17 @@ final class ServicesFile implements Supplier<ServiceList> {
     private final Path file;
     private final InvalidEntries invalidEntries;
     private final TimeSource time;
+
+    @GuardedBy("this")
     private ServiceList list = ServiceList.EMPTY;
+
+    @GuardedBy("this")
     private byte[] lastContent = UNREADABLE;
+
+    @GuardedBy("this")
     private long lastChangeNanos;
+
+    @GuardedBy("this")
     private byte[] parsedContent = UNREADABLE;
 
     private ServicesFile(Path file, BackendContext context) {

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.properties.HasModifiers.Predicates.modifier;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -52,6 +53,15 @@ public final class ArchitectureRules {
             .and(not(resideInAPackage("..internal..")))
             .should(new ExposeNoInternalType())
             .because("what is in a package named internal may change with every version");
+
+    @ArchTest
+    public static final ArchRule publicClassesNeedNoErrorProne = noMembers()
+            .that()
+            .areDeclaredInClassesThat(not(resideInAPackage("..internal..")).and(modifier(JavaModifier.PUBLIC)))
+            .should()
+            .beAnnotatedWith("com.google.errorprone.annotations.concurrent.GuardedBy")
+            .because("users lack the annotation's class, so javac -Xlint would warn in their builds")
+            .allowEmptyShould(true);
 
     @ArchTest
     public static final ArchRule registryClientsComeFromHttpClients = noClasses()

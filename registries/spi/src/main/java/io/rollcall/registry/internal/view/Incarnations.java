@@ -1,5 +1,6 @@
 package io.rollcall.registry.internal.view;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.registry.ServiceView;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe. It tracks the 10,000 most recently queried services.
  */
 public final class Incarnations {
+    @GuardedBy("this")
     private final Map<String, HighestIndex> highestIndexes = new RecentlyUsed<>();
 
     /**
