@@ -12,6 +12,12 @@ import org.springframework.web.filter.OncePerRequestFilter;
  */
 final class MvcGatewayFilter extends OncePerRequestFilter {
 
+    /** Returns false, because a route can also match the error page. */
+    @Override
+    protected boolean shouldNotFilterErrorDispatch() {
+        return false;
+    }
+
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {

@@ -45,7 +45,7 @@ final class RollcallGatewayMvcAutoConfiguration {
     @Bean
     FilterRegistrationBean<MvcGatewayFilter> rollcallMvcGatewayFilter() {
         FilterRegistrationBean<MvcGatewayFilter> registration = new FilterRegistrationBean<>(new MvcGatewayFilter());
-        registration.setDispatcherTypes(DispatcherType.REQUEST);
+        registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ERROR);
         return registration;
     }
 }

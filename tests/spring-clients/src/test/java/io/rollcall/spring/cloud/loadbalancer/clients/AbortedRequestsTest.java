@@ -13,6 +13,10 @@ import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
 import java.io.EOFException;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +59,10 @@ class AbortedRequestsTest {
         this.users = Fleet.start(apps.registry(), "users-aborted-" + SERVICE_COUNTER.incrementAndGet());
         this.url = "http://" + users.service() + "/";
         users.add("1.0.0", exchange -> {
+            if (exchange.getRequestURI().getPath().equals("/error")) {
+                HttpInstance.sendResponse(exchange, 500, "error page"); // as in Spring Boot
+                return;
+            }
             arrivals.release();
             exchange.getRequestBody().readAllBytes();
             HttpInstance.sendResponse(exchange, 200, "stored");
@@ -69,9 +77,39 @@ class AbortedRequestsTest {
     @ParameterizedTest
     @EnumSource(names = {"GATEWAY", "GATEWAY_MVC"})
     void gatewayDoesNotBlameInstanceForAbortedUpload(ClientKind kind) throws Exception {
-        String head = "POST /" + users.service()
-                + "/photos HTTP/1.1\r\nHost: shop\r\nContent-Type: image/png\r\nContent-Length: 100000\r\n\r\n";
+        abortUploads(kind, "POST /" + users.service() + "/photos HTTP/1.1");
 
+        assertAllUploadsCancelled(kind);
+    }
+
+    @Test
+    void mvcGatewayDoesNotBlameInstanceForErrorPageOfAbortedUpload() throws Exception {
+        abortUploads(
+                ClientKind.GATEWAY_MVC,
+                "POST /photos HTTP/1.1\r\n" + WebMvcGateway.SERVICE_HEADER + ": " + users.service());
+
+        assertAttemptsCancelled(ClientKind.GATEWAY_MVC, 2 * UPLOADS); // Each upload is followed by its error page.
+    }
+
+    @Test
+    void mvcGatewayDoesNotBlameInstanceForErrorPageOfRejectedRequest() throws Exception {
+        ClientKind kind = ClientKind.GATEWAY_MVC;
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + apps.port(kind) + "/WEB-INF/"))
+                .header(WebMvcGateway.SERVICE_HEADER, users.service())
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(AWAIT_TIMEOUT)
+                .build();
+
+        String page = HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
+
+        assertThat(page).isEqualTo("error page");
+        assertAttemptsCancelled(kind, 1);
+        assertThat(apps.rollcall(kind).service(users.service()).explain().toString())
+                .contains(" 0 in flight");
+    }
+
+    private void abortUploads(ClientKind kind, String firstLines) throws Exception {
+        String head = firstLines + "\r\nHost: shop\r\nContent-Type: image/png\r\nContent-Length: 100000\r\n\r\n";
         for (int i = 0; i < UPLOADS; i++) {
             try (Socket visitor = new Socket("127.0.0.1", Integer.parseInt(apps.port(kind)))) {
                 visitor.getOutputStream().write((head + "x".repeat(20_000)).getBytes(US_ASCII));
@@ -79,8 +117,6 @@ class AbortedRequestsTest {
                         .isTrue();
             }
         }
-
-        assertAllUploadsCancelled(kind);
     }
 
     static List<ClientHttpRequestFactory> libraries() {
@@ -174,11 +210,15 @@ class AbortedRequestsTest {
     }
 
     private void assertAllUploadsCancelled(ClientKind kind) {
+        assertAttemptsCancelled(kind, UPLOADS);
+    }
+
+    private void assertAttemptsCancelled(ClientKind kind, int count) {
         await().atMost(AWAIT_TIMEOUT)
-                .until(() -> apps.attempts(kind, users.service()).size() >= UPLOADS);
+                .until(() -> apps.attempts(kind, users.service()).size() >= count);
         assertThat(apps.attempts(kind, users.service()))
                 .extracting(CallAttemptEvent::outcome)
-                .hasSize(UPLOADS)
+                .hasSize(count)
                 .containsOnly(Outcome.CANCELLED);
     }
 }

@@ -20,6 +20,8 @@ import org.springframework.web.servlet.function.ServerResponse;
 @SpringBootConfiguration
 @EnableAutoConfiguration
 class WebMvcGateway {
+    /** Names the service for a route that matches all paths, including the error page. */
+    static final String SERVICE_HEADER = "X-Catch-All-Service";
 
     static ConfigurableApplicationContext start(URI registry, Class<?>... configurations) {
         return new SpringApplicationBuilder(WebMvcGateway.class)
@@ -38,6 +40,15 @@ class WebMvcGateway {
                         "server.address=127.0.0.1",
                         "server.port=0")
                 .run();
+    }
+
+    @Bean
+    RouterFunction<ServerResponse> catchAllRoute() {
+        return route("catch-all")
+                .route(request -> request.headers().firstHeader(SERVICE_HEADER) != null, http())
+                .filter((request, next) ->
+                        lb(request.headers().header(SERVICE_HEADER).get(0)).filter(request, next))
+                .build();
     }
 
     @Bean
