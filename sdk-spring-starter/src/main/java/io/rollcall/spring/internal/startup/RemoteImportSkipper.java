@@ -14,25 +14,32 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ResourceUtils;
 
 /**
- * Skips imports such as {@code vault://} while {@link ConfigServerDiscovery} reads the application's files ahead of
- * Spring Boot. Such an import must run only once, because it may use up a credential or take a lease. Only a resolver
+ * Skips imports such as {@code vault://} while {@link EarlyConfiguration} reads the application's files ahead of
+ * Spring Boot. Such an import should run only once, because it may use up a credential or take a lease. Only a resolver
  * also sees the imports inside the files. In any other environment, this resolver does nothing.
  */
 final class RemoteImportSkipper implements ConfigDataLocationResolver<ConfigDataResource>, Ordered {
-    private static final String ENABLED = "rollcall-internal.skip-remote-imports";
+    private static final String PROPERTY = "rollcall-internal.skip-remote-imports";
 
     /** Matches a prefix that is neither Spring Boot's own nor a drive letter. */
     private static final Pattern THIRD_PARTY_PREFIX = Pattern.compile("(?!(file|configtree|env):)[\\w.+-]{2,}:");
 
-    private final boolean enabled;
-
-    RemoteImportSkipper(Binder binder) {
-        this.enabled = binder.bind(ENABLED, Boolean.class).orElseGet(() -> false);
+    /** The remote imports to skip. */
+    enum Scope {
+        NONE,
+        CONFIG_SERVER,
+        ALL
     }
 
-    static void enableIn(ConfigurableEnvironment environment) {
-        Map<String, Object> properties = Map.of(ENABLED, true, "spring.config.on-not-found", "ignore");
-        environment.getPropertySources().addFirst(new MapPropertySource(ENABLED, properties));
+    private final Scope scope;
+
+    RemoteImportSkipper(Binder binder) {
+        this.scope = binder.bind(PROPERTY, Scope.class).orElseGet(() -> Scope.NONE);
+    }
+
+    static void enableIn(ConfigurableEnvironment environment, Scope scope) {
+        Map<String, Object> properties = Map.of(PROPERTY, scope, "spring.config.on-not-found", "ignore");
+        environment.getPropertySources().addFirst(new MapPropertySource(PROPERTY, properties));
     }
 
     @Override
@@ -43,7 +50,11 @@ final class RemoteImportSkipper implements ConfigDataLocationResolver<ConfigData
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         String value = location.getValue();
-        return enabled && THIRD_PARTY_PREFIX.matcher(value).lookingAt() && !ResourceUtils.isUrl(value);
+        return switch (scope) {
+            case NONE -> false;
+            case CONFIG_SERVER -> location.hasPrefix("configserver:");
+            case ALL -> THIRD_PARTY_PREFIX.matcher(value).lookingAt() && !ResourceUtils.isUrl(value);
+        };
     }
 
     @Override
