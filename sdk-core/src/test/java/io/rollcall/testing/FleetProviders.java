@@ -9,9 +9,11 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 import io.rollcall.testing.process.ChildProcess;
+import io.rollcall.testing.process.RealTime;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,12 +29,12 @@ final class FleetProviders {
      * Providers change one after another, as in a rollout. All nodes share one machine, on which twelve concurrent
      * writes to Consul can exceed the registry timeout.
      */
-    private static final long ROLLOUT_DELAY_MILLIS = 2_000;
+    private static final Duration ROLLOUT_DELAY = Duration.ofSeconds(2);
 
     private FleetProviders() {}
 
     /** @param args the service, the first provider's port, and each provider's space-separated registry URLs */
-    public static void main(String[] args) throws IOException, InterruptedException {
+    public static void main(String[] args) throws IOException {
         String service = args[0];
         int port = Integer.parseInt(args[1]);
         List<Registration> registrations = new ArrayList<>();
@@ -46,14 +48,14 @@ final class FleetProviders {
                     .weight(50)
                     .metadata("owner", OWNER)
                     .build()));
-            Thread.sleep(ROLLOUT_DELAY_MILLIS);
+            RealTime.sleep(ROLLOUT_DELAY);
         }
         System.out.println(ChildProcess.READY);
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         for (String command = commands.readLine(); command != null; command = commands.readLine()) {
             for (Registration registration : registrations) {
                 runCommand(command, registration);
-                Thread.sleep(ROLLOUT_DELAY_MILLIS);
+                RealTime.sleep(ROLLOUT_DELAY);
             }
         }
     }
