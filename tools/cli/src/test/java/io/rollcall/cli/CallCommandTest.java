@@ -73,6 +73,18 @@ class CallCommandTest {
         assertThat(terminal.err()).hasLineCount(1).contains("\"nobody\"");
     }
 
+    @Test
+    void treatsDottedHttpsHostAsService() {
+        registry.register(RegistrationRequest.of("orders.invalid", "127.0.0.1", first.getAddress().getPort())
+                .id("orders-1")
+                .build());
+        first.stop(0);
+
+        call("https://orders.invalid/");
+
+        assertThat(terminal.out()).contains("orders-1");
+    }
+
     private int call(String url, String... options) {
         String[] args = new String[options.length + 4];
         args[0] = "call";
