@@ -49,6 +49,14 @@ class SecretMetadataTest {
     }
 
     @Test
+    void masksPasswordAndTokenParameters() {
+        assertThat(instanceWith("db", "jdbc:mysql://db/shop?user=app&password=marker&ssl=true").toString())
+                .endsWith("?user=app&password=******&ssl=true}");
+        assertThat(instanceWith("hook", "https://hooks/a?access_token=marker").toString())
+                .endsWith("?access_token=******}");
+    }
+
+    @Test
     void masksInvalidSecret() {
         assertThatThrownBy(() -> instanceWith("user.password", "marker\n"))
                 .hasMessageStartingWith("metadata.user.password: \"******\"");
