@@ -18,6 +18,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 import org.springframework.http.HttpStatus;
+import org.springframework.util.ClassUtils;
 import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
@@ -30,12 +31,17 @@ class WebFluxGateway {
 
     static final String NO_TIME_LIMITER = "spring.cloud.circuitbreaker.resilience4j.disable-time-limiter=true";
 
+    /** Spring Boot 3 would prefer the Tomcat of the other tests, but Gateway requires Netty. */
+    private static final String BOOT_3_NETTY =
+            "org.springframework.boot.web.embedded.netty.NettyReactiveWebServerFactory";
+
     static ConfigurableApplicationContext start(URI registry, Class<?>... configurations) {
         return new SpringApplicationBuilder(WebFluxGateway.class)
                 .sources(configurations)
                 .web(WebApplicationType.REACTIVE)
                 .properties(
                         "test.gateway=webflux",
+                        "spring.main.sources=" + (ClassUtils.isPresent(BOOT_3_NETTY, null) ? BOOT_3_NETTY : ""),
                         "test.circuit-breakers=true",
                         NO_TIME_LIMITER,
                         "spring.application.name=gateway",
