@@ -48,7 +48,10 @@ class ClosedConnectionsTest {
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> !greet(channel).isEmpty());
 
-        assertThat(fleet.outcomes).containsOnly("a SUCCESS", "b SUCCESS");
+        // If a connection closes between a pick and its stream, gRPC picks again, and the first pick is cancelled.
+        assertThat(fleet.outcomes)
+                .filteredOn(outcome -> !outcome.endsWith("CANCELLED"))
+                .containsOnly("a SUCCESS", "b SUCCESS");
     }
 
     @Test
