@@ -59,128 +59,61 @@ public record CallConfig(
     }
 
     public CallConfig withTcpTable(@Nullable TcpTable tcpTable) {
-        return new CallConfig(
-                threads,
-                keepAlive,
-                portInUrl,
-                networks,
-                tls,
-                attemptListener,
-                observer,
-                deadlineHeaders,
-                circuitBreaker,
-                tcpTable);
+        return copyWith(builder -> builder.tcpTable = tcpTable);
     }
 
     public CallConfig withKeepAlive(Duration keepAlive) {
-        return new CallConfig(
-                threads,
-                keepAlive,
-                portInUrl,
-                networks,
-                tls,
-                attemptListener,
-                observer,
-                deadlineHeaders,
-                circuitBreaker,
-                tcpTable);
+        return copyWith(builder -> builder.keepAlive = keepAlive);
     }
 
     public CallConfig withPortInUrl(PortInUrl portInUrl) {
-        return new CallConfig(
-                threads,
-                keepAlive,
-                portInUrl,
-                networks,
-                tls,
-                attemptListener,
-                observer,
-                deadlineHeaders,
-                circuitBreaker,
-                tcpTable);
+        return copyWith(builder -> builder.portInUrl = portInUrl);
     }
 
     public CallConfig withNetworks(AllowedNetworks networks) {
-        return new CallConfig(
-                threads,
-                keepAlive,
-                portInUrl,
-                networks,
-                tls,
-                attemptListener,
-                observer,
-                deadlineHeaders,
-                circuitBreaker,
-                tcpTable);
+        return copyWith(builder -> builder.networks = networks);
     }
 
     public CallConfig withTls(ServiceTls tls) {
-        return new CallConfig(
-                threads,
-                keepAlive,
-                portInUrl,
-                networks,
-                tls,
-                attemptListener,
-                observer,
-                deadlineHeaders,
-                circuitBreaker,
-                tcpTable);
+        return copyWith(builder -> builder.tls = tls);
     }
 
     public CallConfig withAttemptListener(@Nullable Consumer<CallAttemptEvent> attemptListener) {
-        return new CallConfig(
-                threads,
-                keepAlive,
-                portInUrl,
-                networks,
-                tls,
-                attemptListener,
-                observer,
-                deadlineHeaders,
-                circuitBreaker,
-                tcpTable);
+        return copyWith(builder -> builder.attemptListener = attemptListener);
     }
 
     public CallConfig withObserver(@Nullable CallObserver observer) {
-        return new CallConfig(
-                threads,
-                keepAlive,
-                portInUrl,
-                networks,
-                tls,
-                attemptListener,
-                observer,
-                deadlineHeaders,
-                circuitBreaker,
-                tcpTable);
+        return copyWith(builder -> builder.observer = observer);
     }
 
     public CallConfig withDeadlineHeaders(List<String> deadlineHeaders) {
-        return new CallConfig(
-                threads,
-                keepAlive,
-                portInUrl,
-                networks,
-                tls,
-                attemptListener,
-                observer,
-                deadlineHeaders,
-                circuitBreaker,
-                tcpTable);
+        return copyWith(builder -> builder.deadlineHeaders = deadlineHeaders);
     }
 
     public CallConfig withCircuitBreaker(@Nullable CircuitBreakers circuitBreaker) {
-        return new CallConfig(
-                threads,
-                keepAlive,
-                portInUrl,
-                networks,
-                tls,
-                attemptListener,
-                observer,
-                deadlineHeaders,
-                circuitBreaker,
-                tcpTable);
+        return copyWith(builder -> builder.circuitBreaker = circuitBreaker);
+    }
+
+    private CallConfig copyWith(Consumer<Builder> change) {
+        Builder builder = new Builder();
+        change.accept(builder);
+        return builder.build();
+    }
+
+    /** A mutable copy of the enclosing configuration. */
+    private final class Builder {
+        private Duration keepAlive = keepAlive();
+        private PortInUrl portInUrl = portInUrl();
+        private AllowedNetworks networks = networks();
+        private ServiceTls tls = tls();
+        private @Nullable Consumer<CallAttemptEvent> attemptListener = attemptListener();
+        private @Nullable CallObserver observer = observer();
+        private List<String> deadlineHeaders = deadlineHeaders();
+        private @Nullable CircuitBreakers circuitBreaker = circuitBreaker();
+        private @Nullable TcpTable tcpTable = tcpTable();
+
+        CallConfig build() {
+            return new CallConfig(threads, keepAlive, portInUrl, networks, tls, attemptListener, observer, deadlineHeaders, circuitBreaker, tcpTable);
+        }
     }
 }
