@@ -58,6 +58,23 @@ class ScoreSafeguardsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"SERVER_ERROR, true", "SERVER_ERROR, false", "CLIENT_ERROR, true", "CLIENT_ERROR, false"})
+    void countsErrorsOnceIfTheyOverlap(Outcome outcome, boolean overlap) {
+        service = createWarmService("least-request");
+
+        if (overlap) {
+            List<Selection> calls =
+                    Stream.generate(() -> service.startCall(0)).limit(21).toList();
+            calls.subList(0, 20).forEach(call -> call.complete(outcome));
+        } else {
+            service.call(0, 20, 0.001, outcome);
+        }
+        service.advanceTime(0.25);
+
+        assertThat(service.explanation().contains("of its last")).isEqualTo(!overlap);
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, false", "false, true"})
     void countsSlowCallsOnceIfTheyOverlap(boolean overlap, boolean penalized) {
         service = createWarmService("least-request");
