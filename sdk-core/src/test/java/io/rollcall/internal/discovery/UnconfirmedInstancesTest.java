@@ -90,6 +90,17 @@ class UnconfirmedInstancesTest {
     }
 
     @Test
+    void keepsOrderOfLostInstancesIfOneWasBrieflyUnlisted() {
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+        push(view(2, Map.of("c", Departure.DEREGISTERED), Set.of(), up("a")));
+        push(view(3, Map.of(), Set.of(), up("a"), up("b")));
+
+        registry.setAndPush("incarnation-2", 0);
+
+        assertThat(users.balancer().snapshot().instances()).containsExactly(up("a"), up("b"));
+    }
+
+    @Test
     void dropsManyUnreachableInstancesTogether() {
         CachedService users =
                 watchWith(IntStream.range(0, 300).mapToObj(i -> up("i" + i)).toArray(ServiceInstance[]::new));
