@@ -49,15 +49,17 @@ public final class Metadata {
     private Metadata() {}
 
     /**
-     * Returns a metadata value as logs and messages may show it. A secret is replaced by {@code ******}. So are a
-     * URL's user information, and its parameters that end with {@code password}, {@code secret} or {@code token}.
+     * Returns a metadata value as logs and messages may show it. A secret is replaced by {@code ******}. So are a URL's
+     * user information, and its parameters that end with {@code password}, {@code secret} or {@code token}.
      *
      * <p>A value is a secret if its key contains {@code password}, {@code passwd}, {@code passphrase}, {@code secret}
      * or {@code credential}, or ends with {@code token}, {@code key}, {@code pwd} or {@code authorization}. Case is
      * ignored.
      */
     public static String maskSecret(String key, String value) {
-        return SECRET_KEY.matcher(key).find() ? MASK : SECRET_IN_URL.matcher(value).replaceAll(MASK);
+        return SECRET_KEY.matcher(key).find()
+                ? MASK
+                : SECRET_IN_URL.matcher(value).replaceAll(MASK);
     }
 
     /** Returns a copy of {@code metadata} that is sorted by key, with {@linkplain #maskSecret secrets masked}. */

@@ -50,7 +50,8 @@ class SecretMetadataTest {
 
     @Test
     void masksPasswordAndTokenParameters() {
-        assertThat(instanceWith("db", "jdbc:mysql://db/shop?user=app&password=marker&ssl=true").toString())
+        assertThat(instanceWith("db", "jdbc:mysql://db/shop?user=app&password=marker&ssl=true")
+                        .toString())
                 .endsWith("?user=app&password=******&ssl=true}");
         assertThat(instanceWith("hook", "https://hooks/a?access_token=marker").toString())
                 .endsWith("?access_token=******}");

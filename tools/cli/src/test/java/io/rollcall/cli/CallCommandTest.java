@@ -75,7 +75,8 @@ class CallCommandTest {
 
     @Test
     void treatsDottedHttpsHostAsService() {
-        registry.register(RegistrationRequest.of("orders.invalid", "127.0.0.1", first.getAddress().getPort())
+        registry.register(RegistrationRequest.of(
+                        "orders.invalid", "127.0.0.1", first.getAddress().getPort())
                 .id("orders-1")
                 .build());
         first.stop(0);

@@ -113,7 +113,17 @@ public record CallConfig(
         private @Nullable TcpTable tcpTable = tcpTable();
 
         CallConfig build() {
-            return new CallConfig(threads, keepAlive, portInUrl, networks, tls, attemptListener, observer, deadlineHeaders, circuitBreaker, tcpTable);
+            return new CallConfig(
+                    threads,
+                    keepAlive,
+                    portInUrl,
+                    networks,
+                    tls,
+                    attemptListener,
+                    observer,
+                    deadlineHeaders,
+                    circuitBreaker,
+                    tcpTable);
         }
     }
 }

@@ -14,9 +14,9 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ResourceUtils;
 
 /**
- * Skips imports such as {@code vault://} while {@link EarlyConfiguration} reads the application's files ahead of
- * Spring Boot. Such an import should run only once, because it may use up a credential or take a lease. Only a resolver
- * also sees the imports inside the files. In any other environment, this resolver does nothing.
+ * Skips imports such as {@code vault://} while {@link EarlyConfiguration} reads the application's files ahead of Spring
+ * Boot. Such an import should run only once, because it may use up a credential or take a lease. Only a resolver also
+ * sees the imports inside the files. In any other environment, this resolver does nothing.
  */
 final class RemoteImportSkipper implements ConfigDataLocationResolver<ConfigDataResource>, Ordered {
     private static final String PROPERTY = "rollcall-internal.skip-remote-imports";

@@ -100,7 +100,9 @@ class AbortedRequestsTest {
                 .timeout(AWAIT_TIMEOUT)
                 .build();
 
-        String page = HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
+        String page = HttpClient.newHttpClient()
+                .send(request, BodyHandlers.ofString())
+                .body();
 
         assertThat(page).isEqualTo("error page");
         assertAttemptsCancelled(kind, 1);
