@@ -78,6 +78,7 @@ class CallCommandTest {
         registry.register(RegistrationRequest.of(
                         "orders.invalid", "127.0.0.1", first.getAddress().getPort())
                 .id("orders-1")
+                .secure(true)
                 .build());
         first.stop(0);
 
