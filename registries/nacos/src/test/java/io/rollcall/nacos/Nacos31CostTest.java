@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import com.alibaba.nacos.api.exception.NacosException;
 import com.alibaba.nacos.api.naming.NamingFactory;
 import com.alibaba.nacos.api.naming.NamingService;
+import com.alibaba.nacos.api.naming.pojo.Instance;
 import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.RegistryBackend;
@@ -14,6 +15,8 @@ import io.rollcall.testing.process.NacosProcess;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 
@@ -21,9 +24,39 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 class Nacos31CostTest extends RegistryCostContract {
     private static final int GRPC_OFFSET = 1_000;
+    private static final int LARGE_SERVICE_SIZE = 100;
 
     @AutoClose
     private final NacosProcess nacos = NacosProcess.start(NacosProcess.Version.V3_1);
+
+    private @Nullable NamingService batchWriter;
+
+    @AfterEach
+    void closeBatchWriter() throws NacosException {
+        if (batchWriter != null) {
+            batchWriter.shutDown();
+        }
+    }
+
+    /** Writes a large service in one batch, because 2,000 single writes can outlast Nacos' longest lease. */
+    @Override
+    protected void addService(String service, List<ServiceInstance> instances) {
+        if (instances.size() < LARGE_SERVICE_SIZE) {
+            super.addService(service, instances);
+        } else {
+            assertDoesNotThrow(() -> writeBatch(service, instances));
+        }
+    }
+
+    private void writeBatch(String service, List<ServiceInstance> instances) throws NacosException {
+        if (batchWriter == null) {
+            batchWriter = NamingFactory.createNamingService("127.0.0.1:" + nacos.port());
+        }
+        List<Instance> batch = instances.stream()
+                .map(instance -> NacosFleetContract.instanceAt(instance.host()))
+                .toList();
+        batchWriter.batchRegisterInstance(service, "DEFAULT_GROUP", batch);
+    }
 
     @Override
     protected RegistryBackendProvider provider() {

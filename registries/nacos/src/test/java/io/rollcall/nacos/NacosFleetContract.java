@@ -62,7 +62,7 @@ abstract class NacosFleetContract extends HealthyFleetContract {
                 hosts.stream().map(NacosFleetContract::instanceAt).toList());
     }
 
-    private static Instance instanceAt(String host) {
+    static Instance instanceAt(String host) {
         Instance instance = new Instance();
         instance.setIp(host);
         instance.setPort(80);
