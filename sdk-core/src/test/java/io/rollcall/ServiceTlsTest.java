@@ -9,7 +9,6 @@ import com.sun.net.httpserver.HttpsExchange;
 import io.rollcall.call.AttemptSender;
 import io.rollcall.call.CallRequest;
 import io.rollcall.http.ServiceCallException;
-import io.rollcall.internal.okhttp.request.OnlyInstance;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.security.Tls;
 import io.rollcall.testing.Certificate;
@@ -224,17 +223,11 @@ class ServiceTlsTest {
         HttpInstance cleartext = startCleartextInstance();
         OkHttpClient client = connect("users=" + authority(cleartext), builder -> builder.expectedTlsName(USERS_ID))
                 .httpClient();
-        ServiceInstance instance = cleartext.instance().build();
-        Request poll = new Request.Builder()
-                .url("http://users/")
-                .tag(OnlyInstance.class, new OnlyInstance(instance))
-                .build();
 
         assertThatThrownBy(() -> call(client, "http://users/"))
                 .isInstanceOfSatisfying(
                         ServiceCallException.class,
                         e -> assertThat(e.reason()).isEqualTo(ServiceCallException.Reason.NO_INSTANCE));
-        assertThatThrownBy(() -> client.newCall(poll).execute()).isInstanceOf(UnknownServiceException.class);
         assertThat(cleartext.requests()).isEmpty();
     }
 

@@ -103,19 +103,4 @@ class BoundedLoadTest {
                 .doesNotContain(ownerCall.instance().id())
                 .hasSize(300);
     }
-
-    /** Simulates load that is read from a separate endpoint of the instance. */
-    @ParameterizedTest
-    @MethodSource("boundedStrategies")
-    void countsLoadReportedOutsideCalls(Strategy strategy) {
-        LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3));
-        ServiceInstance owner = balancer.choose(HOT_REQUEST);
-
-        balancer.reportLoad(owner, 50);
-        balancer.reportLoad(ServiceInstance.named("gone").id("gone").port(1).build(), 50);
-
-        assertThat(IntStream.range(0, 100)
-                        .mapToObj(i -> balancer.choose(HOT_REQUEST).id()))
-                .doesNotContain(owner.id());
-    }
 }

@@ -42,7 +42,7 @@ class ReportedLoadTest {
         }
     }
 
-    /** Servers such as vLLM and Triton report their load only on request. */
+    /** Some servers report their load only on request. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void requestsLoadReportsIfPolicyUsesThem(boolean usesReports) throws IOException {

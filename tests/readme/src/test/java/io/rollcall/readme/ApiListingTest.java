@@ -42,7 +42,6 @@ class ApiListingTest {
             "mock-registry/junit",
             "mock-registry/contract",
             "tools/relay",
-            "integrations/ai",
             "integrations/grpc",
             "sdk-spring-starter",
             "sdk-spring-starter/test");

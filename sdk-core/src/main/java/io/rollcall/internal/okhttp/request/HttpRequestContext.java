@@ -77,11 +77,6 @@ public record HttpRequestContext(
     }
 
     @Override
-    public boolean isPinned() {
-        return request.tag(Pinned.class) != null;
-    }
-
-    @Override
     public @Nullable String attribute(String name) {
         String tagAttribute = tag == null ? null : tag.attribute(name);
         return tagAttribute != null ? tagAttribute : readFromRequest(name);

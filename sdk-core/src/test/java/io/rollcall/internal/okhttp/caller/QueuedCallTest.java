@@ -11,7 +11,6 @@ import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.okhttp.CallRuntime;
 import io.rollcall.internal.okhttp.TestedService;
-import io.rollcall.internal.okhttp.request.OnlyInstance;
 import io.rollcall.loadbalancer.policy.Bulkhead;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;
@@ -116,17 +115,6 @@ class QueuedCallTest {
 
         assertThat(reason(queuedCall)).isEqualTo(Reason.TIMEOUT);
         assertThat(users.outcomes).containsOnly(Outcome.CANCELLED);
-    }
-
-    @Test
-    void pollOfOneInstanceNeedsNoPermit() {
-        OnlyInstance target = new OnlyInstance(hangingInstance.instance().build());
-
-        enqueue(client.newCall(
-                TestedService.request().tag(OnlyInstance.class, target).build()));
-
-        assertThat(users.clients.environment().bulkheads().queuedCalls("users")).isZero();
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 2);
     }
 
     @Test

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
         name = "overload",
         description = {
             "Compares Rollcall with other load balancers on overloaded, cold and slow instances.",
-            "Exits with 1 if a target is missed. Experiments: refusals, full, cold, zones, models."
+            "Exits with 1 if a target is missed. Experiments: refusals, full, cold, zones."
         },
         mixinStandardHelpOptions = true)
 public final class OverloadCommand extends ExperimentsCommand {
@@ -22,7 +22,6 @@ public final class OverloadCommand extends ExperimentsCommand {
         EXPERIMENTS.put("full", new FullFleet());
         EXPERIMENTS.put("cold", new ColdInstance());
         EXPERIMENTS.put("zones", new LostZone());
-        EXPERIMENTS.put("models", new ModelFleet());
     }
 
     /** Creates the command with its defaults. */

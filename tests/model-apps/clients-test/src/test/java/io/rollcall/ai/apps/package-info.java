@@ -1,4 +1,0 @@
-@NullMarked
-package io.rollcall.ai.apps;
-
-import org.jspecify.annotations.NullMarked;
