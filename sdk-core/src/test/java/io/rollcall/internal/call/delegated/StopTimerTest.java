@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class TimedAttemptTest extends DelegatedCallFixture {
+class StopTimerTest extends DelegatedCallFixture {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
