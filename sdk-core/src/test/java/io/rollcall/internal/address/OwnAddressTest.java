@@ -249,7 +249,10 @@ class OwnAddressTest {
 
     private static OwnAddress ownAddress(
             @Nullable String host, List<String> networks, @Nullable String nic, @Nullable String route) {
-        return new OwnAddress(host, networks, nic, () -> INTERFACES, () -> route == null ? null : address(route));
+        List<NetworkRange> ranges = networks.stream()
+                .map(cidr -> NetworkRange.parse("preferredNetworks", cidr))
+                .toList();
+        return new OwnAddress(host, ranges, nic, () -> INTERFACES, () -> route == null ? null : address(route));
     }
 
     private static NetworkInterfaceInfo nic(String name, boolean loopback, String... addresses) {
