@@ -40,7 +40,7 @@ class ArchitectureTest {
             .and()
             .resideOutsideOfPackages("io.rollcall.relay", "io.rollcall.wasm..")
             .and()
-            .haveNameNotMatching(".*\\.FleetMembers.*") // FleetMembers belongs to this module.
+            .haveNameNotMatching(".*\\.FleetMembers.*") // The gossip command uses this class.
             .should()
             .implement(RegistryBackendProvider.class);
 

@@ -11,7 +11,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** Joins a gossip cluster without announcing an instance, in order to list the members. Thread-safe. */
+/**
+ * Joins a gossip cluster without announcing an instance, in order to list the members. This class is thread-safe. It is
+ * public for the command line, and is not API.
+ */
 public final class FleetMembers implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
