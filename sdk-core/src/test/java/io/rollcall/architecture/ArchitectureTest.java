@@ -46,6 +46,13 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAnyPackage("io.rollcall.internal.registry..", "okhttp3..", "tools.jackson.."));
 
     @ArchTest
+    static final ArchRule leasesAndDiscoveryDoNotDependOnCalls = noClasses()
+            .that()
+            .resideInAnyPackage("io.rollcall.internal.lease..", "io.rollcall.internal.discovery..")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("io.rollcall.internal.call..", "io.rollcall.call.."));
+
+    @ArchTest
     static final ArchRule spiDoesNotDependOnImplementations = noClasses()
             .that()
             .resideInAPackage("io.rollcall.registry")

@@ -1,6 +1,6 @@
 package io.rollcall.internal.call;
 
-import io.rollcall.internal.call.failure.ConnectErrors;
+import io.rollcall.internal.failure.ConnectErrors;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;

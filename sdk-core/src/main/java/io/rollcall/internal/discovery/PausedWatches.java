@@ -1,7 +1,7 @@
 package io.rollcall.internal.discovery;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.rollcall.internal.call.CallTimer;
+import io.rollcall.internal.timer.CallTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.http.ServiceCallException;
-import io.rollcall.internal.call.failure.OkHttpFailures;
+import io.rollcall.internal.failure.OkHttpFailures;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.Certificate;

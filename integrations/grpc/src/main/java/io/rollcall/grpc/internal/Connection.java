@@ -12,7 +12,7 @@ import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.rollcall.DiscoveredService;
-import io.rollcall.internal.call.failure.ConnectErrors;
+import io.rollcall.internal.failure.ConnectErrors;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;

@@ -1,7 +1,7 @@
 package io.rollcall.internal.call.shared;
 
 import io.rollcall.internal.address.AllowedNetworks;
-import io.rollcall.internal.call.failure.ConnectErrors;
+import io.rollcall.internal.failure.ConnectErrors;
 import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
 import java.net.InetAddress;

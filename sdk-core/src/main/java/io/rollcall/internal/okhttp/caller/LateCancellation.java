@@ -2,8 +2,8 @@ package io.rollcall.internal.okhttp.caller;
 
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
-import io.rollcall.internal.call.failure.OkHttpFailures;
 import io.rollcall.internal.call.shared.OutgoingCalls;
+import io.rollcall.internal.failure.OkHttpFailures;
 import java.io.IOException;
 import okhttp3.Call;
 import okhttp3.EventListener;

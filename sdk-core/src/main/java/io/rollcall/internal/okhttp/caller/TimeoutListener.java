@@ -2,7 +2,7 @@ package io.rollcall.internal.okhttp.caller;
 
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.http.ServiceCallException.Reason;
-import io.rollcall.internal.call.failure.OkHttpFailures;
+import io.rollcall.internal.failure.OkHttpFailures;
 import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.rollcall.spring.cloud.loadbalancer;
 
 import io.rollcall.http.RollcallHeaders;
-import io.rollcall.internal.call.failure.ConnectErrors;
-import io.rollcall.internal.call.failure.ConnectionFailures;
+import io.rollcall.internal.failure.ConnectErrors;
+import io.rollcall.internal.failure.ConnectionFailures;
 import io.rollcall.internal.header.LoadHeaders;
 import io.rollcall.loadbalancer.Selection;
 import io.rollcall.model.Outcome;

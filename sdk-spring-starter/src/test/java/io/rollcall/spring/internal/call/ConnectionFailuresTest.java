@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.rollcall.call.AttemptFailure;
-import io.rollcall.internal.call.failure.ConnectionFailures;
+import io.rollcall.internal.failure.ConnectionFailures;
 import java.io.IOException;
 import java.net.HttpRetryException;
 import java.net.HttpURLConnection;

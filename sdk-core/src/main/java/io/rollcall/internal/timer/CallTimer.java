@@ -1,10 +1,8 @@
-package io.rollcall.internal.call;
+package io.rollcall.internal.timer;
 
 import io.rollcall.loadbalancer.internal.concurrent.DaemonThreads;
-import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

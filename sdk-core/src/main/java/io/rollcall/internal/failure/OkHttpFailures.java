@@ -1,4 +1,4 @@
-package io.rollcall.internal.call.failure;
+package io.rollcall.internal.failure;
 
 import io.rollcall.call.AttemptFailure;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.rollcall.internal.call.failure;
+package io.rollcall.internal.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.rollcall.internal.call.failure;
+package io.rollcall.internal.failure;
 
 import io.rollcall.model.ServiceInstance;
 import java.net.BindException;

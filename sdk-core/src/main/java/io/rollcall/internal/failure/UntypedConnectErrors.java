@@ -1,4 +1,4 @@
-package io.rollcall.internal.call.failure;
+package io.rollcall.internal.failure;
 
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;

@@ -1,5 +1,5 @@
 /** Tests of how the exceptions of clients are classified. */
 @NullMarked
-package io.rollcall.internal.call.failure;
+package io.rollcall.internal.failure;
 
 import org.jspecify.annotations.NullMarked;
