@@ -37,7 +37,7 @@ class ExternalHostsTest {
 
     @BeforeEach
     void start() throws Exception {
-        Certificate certificate = Certificate.of(SERVICE);
+        Certificate certificate = Certificate.shared(SERVICE);
         instance = HttpInstance.secure(SERVICE, "o-1", certificate, ExternalHostsTest::redirectToQuery);
         base = new OkHttpClient.Builder()
                 .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust())

@@ -53,7 +53,7 @@ class ServiceTlsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void allClientsPresentCertificateOnOneConnection(boolean separateAttempts) throws Exception {
-        Certificate certificate = Certificate.of("users");
+        Certificate certificate = Certificate.shared("users");
         HttpInstance users = startSecureInstance(certificate);
         Rollcall rollcall = connect(
                 entry(users, "secure=true"),
@@ -70,8 +70,8 @@ class ServiceTlsTest {
 
     @Test
     void overridesBaseClientOnlyForServices() throws Exception {
-        Certificate serviceCertificate = Certificate.of("users");
-        Certificate partnerCertificate = Certificate.of("127.0.0.1");
+        Certificate serviceCertificate = Certificate.shared("users");
+        Certificate partnerCertificate = Certificate.shared("127.0.0.1");
         Rollcall rollcall = connect(
                 entry(startSecureInstance(serviceCertificate), "secure=true"),
                 builder -> builder.serviceTls(tls(serviceCertificate)));
@@ -85,7 +85,7 @@ class ServiceTlsTest {
     @ParameterizedTest
     @CsvSource({"users, USERS", "users, *", "users.shop, users.shop"})
     void callsSecureServiceOverTlsWithoutSecureEntry(String service, String setting) throws Exception {
-        Certificate certificate = Certificate.of(service);
+        Certificate certificate = Certificate.shared(service);
         Rollcall rollcall = connect(
                 service + "=" + authority(startSecureInstance(certificate)),
                 builder -> builder.serviceTls(tls(certificate))
@@ -114,7 +114,7 @@ class ServiceTlsTest {
     @ParameterizedTest
     @CsvSource({"users, false", "billing, true"})
     void givesAdviceIfCertificateIsRejected(String certifiedName, boolean trusted) {
-        Certificate certificate = Certificate.of(certifiedName);
+        Certificate certificate = Certificate.shared(certifiedName);
         Rollcall rollcall = connect(
                 entry(startSecureInstance(certificate), "secure=true"),
                 builder -> trusted ? builder.serviceTls(tls(certificate)) : builder);
@@ -125,7 +125,7 @@ class ServiceTlsTest {
 
     @Test
     void otherHostsDoNotTrustAuthorityOfServices() {
-        Certificate certificate = Certificate.of("127.0.0.1");
+        Certificate certificate = Certificate.shared("127.0.0.1");
         HttpInstance other = startSecureInstance(certificate);
         Rollcall rollcall = connect("users=127.0.0.1:1", builder -> builder.serviceTls(tls(certificate)));
 
@@ -136,7 +136,7 @@ class ServiceTlsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void eitherSettingReplacesLenientVerifierOfBaseClient(boolean expectsName) {
-        Certificate billing = Certificate.of("billing");
+        Certificate billing = Certificate.shared("billing");
         Rollcall rollcall = connect(
                 entry(startSecureInstance(billing), "secure=true"),
                 builder -> expectsName ? builder.expectedTlsName("{service}") : builder.serviceTls(tls(billing)));
@@ -149,7 +149,7 @@ class ServiceTlsTest {
 
     @Test
     void registryChoosesNameUnlessCallerExpectsOne() throws Exception {
-        Certificate certificate = Certificate.of("billing");
+        Certificate certificate = Certificate.shared("billing");
         HttpInstance billing = startSecureInstance(certificate);
         String entry = entry(billing, "secure=true&tls.name=billing");
         Rollcall trustingCaller =
@@ -165,7 +165,7 @@ class ServiceTlsTest {
 
     @Test
     void nameOfServiceTakesPrecedenceOverDefaultAndRegistry() throws Exception {
-        Certificate certificate = Certificate.of("users.prod.internal");
+        Certificate certificate = Certificate.shared("users.prod.internal");
         Rollcall rollcall = connect(
                 entry(startSecureInstance(certificate), "secure=true&tls.name=billing"),
                 builder -> builder.serviceTls(tls(certificate))
@@ -202,7 +202,7 @@ class ServiceTlsTest {
 
     @Test
     void httpUrlReachesOnlySecureInstancesIfNameIsExpected() throws Exception {
-        Certificate certificate = Certificate.of("users");
+        Certificate certificate = Certificate.shared("users");
         HttpInstance cleartext = startCleartextInstance();
         String entries = entry(startSecureInstance(certificate), "secure=true") + "," + authority(cleartext);
         Rollcall rollcall = connect(
@@ -288,7 +288,7 @@ class ServiceTlsTest {
     @ParameterizedTest
     @ValueSource(strings = {"users.v2", "Users.V2"})
     void dottedHostWithExpectedNameIsAService(String registeredName) throws Exception {
-        Certificate certificate = Certificate.of("users");
+        Certificate certificate = Certificate.shared("users");
         Rollcall rollcall = connect(
                 registeredName + "=" + authority(startSecureInstance(certificate)) + "?secure=true",
                 builder -> builder.expectedTlsName("users.v2", "users"));
@@ -310,7 +310,7 @@ class ServiceTlsTest {
         "http://orders/?http://users/, 401"
     })
     void judgesRedirectByUpgradedUrls(String url, int status) throws Exception {
-        Certificate certificate = Certificate.of("users");
+        Certificate certificate = Certificate.shared("users");
         try (HttpInstance users = HttpInstance.secure("users", "u-1", certificate, ServiceTlsTest::redirectToQuery);
                 HttpInstance orders = HttpInstance.start("orders", "o-1", ServiceTlsTest::redirectToQuery)) {
             Rollcall rollcall = connect(

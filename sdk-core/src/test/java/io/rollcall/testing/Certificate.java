@@ -7,6 +7,8 @@ import java.security.KeyPair;
 import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
@@ -15,6 +17,8 @@ import okhttp3.tls.HeldCertificate;
 
 /** A self-signed certificate. Immutable. */
 public final class Certificate {
+    private static final Map<String, Certificate> SHARED = new ConcurrentHashMap<>();
+
     private final HeldCertificate certificate;
     private final HandshakeCertificates certificates;
 
@@ -30,6 +34,16 @@ public final class Certificate {
     public static Certificate of(String name) {
         return new Certificate(
                 new HeldCertificate.Builder().addSubjectAlternativeName(name).build());
+    }
+
+    /** Returns the same certificate each time for {@code name}, because creating one takes much CPU time. */
+    public static Certificate shared(String name) {
+        return SHARED.computeIfAbsent(name, Certificate::of);
+    }
+
+    /** Returns an RSA key pair that all tests share. */
+    public static KeyPair rsaKeyPair() {
+        return RsaKey.PAIR;
     }
 
     /**

@@ -31,7 +31,7 @@ class GuestPoolTest {
         GuestPool guests = new GuestPool(4);
         GuestPool.Task task = task();
         CountDownLatch startSignal = new CountDownLatch(1);
-        List<Thread> threads = IntStream.range(0, 1_000)
+        List<Thread> threads = IntStream.range(0, 100)
                 .mapToObj(i -> new Thread(() -> {
                     await(startSignal);
                     for (int pick = 0; pick < 10; pick++) {

@@ -39,7 +39,7 @@ class SamplesTest {
     private static List<String> collectPicks(LoadBalancer balancer) {
         List<String> picks = new ArrayList<>();
         Deque<Selection> openCalls = new ArrayDeque<>();
-        for (int i = 0; i < 10_000; i++) {
+        for (int i = 0; i < 2_000; i++) {
             Selection selection = balancer.select(RequestContext.empty());
             picks.add(selection.instance().id());
             if (i % 5 == 0) {

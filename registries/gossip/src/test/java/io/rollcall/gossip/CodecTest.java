@@ -174,7 +174,7 @@ class CodecTest {
 
     /** Each input is a valid packet with a few bytes changed, removed or repeated. */
     @ParameterizedTest
-    @ValueSource(ints = 100_000)
+    @ValueSource(ints = 10_000)
     void rejectsCorruptPacketsCleanly(int count) {
         Packets packets = new Packets(new Keyring(List.of()));
         Streams streams = new Streams(new Keyring(List.of()));
@@ -212,6 +212,12 @@ class CodecTest {
             }
         }
         assertThat(readCount).isBetween(count / 100, count / 2);
+    }
+
+    @Test
+    @Tag("extended")
+    void rejectsMoreCorruptPacketsCleanly() {
+        rejectsCorruptPacketsCleanly(100_000);
     }
 
     @Test

@@ -85,7 +85,7 @@ class ClientMessagesTest {
 
     @Test
     void recognizesRefusedStreamOfJdkClient() throws IOException {
-        Certificate certificate = Certificate.of("127.0.0.1");
+        Certificate certificate = Certificate.shared("127.0.0.1");
         server.useHttps(certificate.context().getSocketFactory());
         start(new SocketEffect.CloseStream(REFUSED_STREAM));
         HttpClient client =

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the balanced JDK client sends a POST to a host that is not a service only once, as the JDK's does. */
 class OrdinaryHostTest {
-    private static final Certificate CERTIFICATE = Certificate.of("127.0.0.1");
+    private static final Certificate CERTIFICATE = Certificate.shared("127.0.0.1");
 
     private final Rollcall rollcall = Rollcall.builder()
             .registry("static:users=127.0.0.1:1")

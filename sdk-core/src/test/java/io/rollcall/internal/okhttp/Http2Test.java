@@ -243,7 +243,7 @@ class Http2Test {
 
     @Test
     void allCallsToAnInstanceShareOneConnectionOverTls() throws Exception {
-        Certificate certificate = Certificate.of("users");
+        Certificate certificate = Certificate.shared("users");
         MockWebServer server = new MockWebServer();
         server.useHttps(certificate.context().getSocketFactory());
         for (int i = 0; i < 4; i++) {

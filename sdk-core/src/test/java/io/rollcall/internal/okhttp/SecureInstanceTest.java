@@ -60,7 +60,7 @@ class SecureInstanceTest {
 
     @Test
     void presentsClientCertificateOfBaseClient() throws Exception {
-        Certificate certificate = Certificate.of("user-service");
+        Certificate certificate = Certificate.shared("user-service");
         instance.close();
         instance = HttpInstance.secure("user-service", "u-1", certificate, exchange -> {
             String caller = ((HttpsExchange) exchange)
@@ -96,7 +96,7 @@ class SecureInstanceTest {
 
     @Test
     void ignoresTlsNameOfInstanceAfterRedirect() throws Exception {
-        Certificate certificate = Certificate.of("fleet.internal");
+        Certificate certificate = Certificate.shared("fleet.internal");
         OkHttpClient client = trustingClient(certificate);
         HttpInstance otherHost = HttpInstance.secure("elsewhere", "e-1", certificate);
         String targetUrl = "https://localhost:" + otherHost.instance().build().port() + "/";
@@ -157,7 +157,7 @@ class SecureInstanceTest {
 
     @Test
     void builtInClientExposesTrustedIssuers() {
-        Certificate certificate = Certificate.of("user-service");
+        Certificate certificate = Certificate.shared("user-service");
 
         X509TrustManager trust = requireNonNull(
                 clients.builtInClient(() -> plainClient(certificate)).x509TrustManager());
@@ -208,7 +208,7 @@ class SecureInstanceTest {
     }
 
     private Certificate start(String subjectName) {
-        Certificate certificate = Certificate.of(subjectName);
+        Certificate certificate = Certificate.shared(subjectName);
         instance.close();
         instance = HttpInstance.secure("user-service", "u-1", certificate);
         setSecureInstance(instance.instance());
@@ -216,7 +216,7 @@ class SecureInstanceTest {
     }
 
     private OkHttpClient serve(String subjectName) {
-        Certificate certificate = Certificate.of(subjectName);
+        Certificate certificate = Certificate.shared(subjectName);
         instance.close();
         instance = HttpInstance.secure("user-service", "u-1", certificate);
         return trustingClient(certificate);

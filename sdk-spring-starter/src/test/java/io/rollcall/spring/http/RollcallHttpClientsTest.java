@@ -374,7 +374,7 @@ class RollcallHttpClientsTest {
 
     @Test
     void buildersUseApplicationSslBundle() {
-        Certificate certificate = Certificate.of("127.0.0.1");
+        Certificate certificate = Certificate.shared("127.0.0.1");
         try (HttpInstance tlsInstance = HttpInstance.secure("vault", "v-1", certificate)) {
             String url = "https://" + tlsInstance.instance().build().authority() + "/";
             app.withConfiguration(AutoConfigurations.of(HttpClientAutoConfiguration.class, SslAutoConfiguration.class))

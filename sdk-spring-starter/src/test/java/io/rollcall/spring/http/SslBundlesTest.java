@@ -37,8 +37,8 @@ class SslBundlesTest {
     private static final List<String> ALL_ANONYMOUS = List.of("anonymous", "anonymous", "anonymous");
     private static final List<String> ALL_AUTHENTICATED = List.of("authenticated", "authenticated", "authenticated");
 
-    private final Certificate usersCertificate = Certificate.of("users.prod.internal");
-    private final Certificate partnerCertificate = Certificate.of("127.0.0.1");
+    private final Certificate usersCertificate = Certificate.shared("users.prod.internal");
+    private final Certificate partnerCertificate = Certificate.shared("127.0.0.1");
     private final HttpInstance users = start(usersCertificate);
     private final HttpInstance partner = start(partnerCertificate);
     private final DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();

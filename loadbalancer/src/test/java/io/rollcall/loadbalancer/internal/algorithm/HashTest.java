@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HashTest {
     @Test
@@ -25,9 +25,16 @@ class HashTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"%d", "user-%d", "%d@example.org", "%08x-0000-4000-8000-000000000000", "session/%o"})
-    void spreadsCommonKeyFormatsEvenly(String form) {
-        assertEven(IntStream.range(0, 97_000).mapToLong(i -> Hash.ofKey(form.formatted(i), 1)));
+    @CsvSource({
+        "'', 10, ''",
+        "user-, 10, ''",
+        "'', 10, @example.org",
+        "000, 16, -0000-4000-8000-000000000000",
+        "session/, 8, ''"
+    })
+    void spreadsCommonKeyFormatsEvenly(String prefix, int radix, String suffix) {
+        assertEven(IntStream.range(0, 97_000)
+                .mapToLong(i -> Hash.ofKey(prefix + Integer.toString(i, radix) + suffix, 1)));
     }
 
     @Test

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link CacheSimulation}. {@code -Drollcall.fuzz.only=SEED} repeats one run. */
 class CacheSimulationTest {
+    private static final int DEFAULT_SEEDS = 20;
+    private static final int EXTENDED_SEEDS = 200;
     private static final int NIGHTLY_SEEDS = 20_000;
 
     @TempDir
@@ -21,7 +23,13 @@ class CacheSimulationTest {
     @Tag("F91")
     void keepsPromises() {
         Long singleSeed = Long.getLong("rollcall.fuzz.only");
-        runSeeds(singleSeed == null ? LongStream.range(0, 200) : LongStream.of(singleSeed));
+        runSeeds(singleSeed == null ? LongStream.range(0, DEFAULT_SEEDS) : LongStream.of(singleSeed));
+    }
+
+    @Test
+    @Tag("extended")
+    void keepsPromisesWithMoreSeeds() {
+        runSeeds(LongStream.range(DEFAULT_SEEDS, EXTENDED_SEEDS));
     }
 
     @Test

@@ -156,7 +156,7 @@ class RedirectTest {
     @Test
     @Tag("F47")
     void followsHttpsRedirectOnlyToSecureInstance() throws Exception {
-        Certificate certificate = Certificate.of("users");
+        Certificate certificate = Certificate.shared("users");
         HttpInstance plainInstance = startRedirector(302, "https://users/");
         setInstances(users, plainInstance);
 

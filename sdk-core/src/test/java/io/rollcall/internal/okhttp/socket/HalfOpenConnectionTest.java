@@ -229,7 +229,7 @@ class HalfOpenConnectionTest {
     private void startInstance(boolean secure, UnaryOperator<ServicePolicy.Builder> policy) throws Exception {
         OkHttpClient.Builder base = new OkHttpClient.Builder();
         if (secure) {
-            Certificate certificate = Certificate.of("users");
+            Certificate certificate = Certificate.shared("users");
             server.useHttps(certificate.context().getSocketFactory());
             base.sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust());
         } else {

@@ -1,5 +1,6 @@
 package io.rollcall.internal.registry.http;
 
+import io.rollcall.testing.Certificate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -122,7 +123,7 @@ class RegistryTlsTest {
 
     @Test
     void readsBothKeyTypesFromFileWithChain() throws IOException {
-        HeldCertificate certificate = issueCertificate("rsa-client").rsa2048().build();
+        HeldCertificate certificate = issueCertificate("rsa-client").keyPair(Certificate.rsaKeyPair()).build();
         Path bundle = writePem(
                 "all.pem",
                 certificate.privateKeyPkcs8Pem() + certificate.certificatePem() + AUTHORITY.certificatePem());
@@ -210,7 +211,7 @@ class RegistryTlsTest {
 
     @Test
     void rejectsEncryptedKeyAndSuggestsConversionCommand() throws IOException {
-        HeldCertificate certificate = issueCertificate("orders").rsa2048().build();
+        HeldCertificate certificate = issueCertificate("orders").keyPair(Certificate.rsaKeyPair()).build();
         Path chain = writePem("own.pem", certificate.certificatePem());
         String encryptedKey =
                 certificate.privateKeyPkcs1Pem().replaceFirst("KEY-----\n", "KEY-----\nProc-Type: 4,ENCRYPTED\n\n");

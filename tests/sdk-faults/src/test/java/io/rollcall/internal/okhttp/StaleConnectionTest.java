@@ -57,7 +57,7 @@ class StaleConnectionTest {
     @CsvSource({"GET, true", "GET, false", "PUT, false", "POST, true", "POST, false"})
     @Tag("F44")
     void replacesClosedIdleConnectionTransparently(String method, boolean secure) throws Exception {
-        Certificate certificate = Certificate.of("users");
+        Certificate certificate = Certificate.shared("users");
         ClosingServer server =
                 offer(secure ? ClosingServer.afterEachResponse(certificate) : ClosingServer.afterEachResponse());
         OkHttpClient client = clientTrusting(certificate);
@@ -131,7 +131,7 @@ class StaleConnectionTest {
     @ValueSource(booleans = {false, true})
     @Tag("F60")
     void postSkipsClosedConnections(boolean secure) throws Exception {
-        Certificate certificate = Certificate.of("users");
+        Certificate certificate = Certificate.shared("users");
         ClosingServer server = offer(secure ? ClosingServer.onDemand(certificate) : ClosingServer.onDemand());
         OkHttpClient client = clientTrusting(certificate);
         server.holdResponsesUntil(3);

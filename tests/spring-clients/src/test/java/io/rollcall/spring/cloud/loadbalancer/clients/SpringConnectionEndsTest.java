@@ -172,7 +172,7 @@ class SpringConnectionEndsTest {
 
     @BeforeAll
     static void createCertificate() throws Exception {
-        certificate = Certificate.of("127.0.0.1");
+        certificate = Certificate.shared("127.0.0.1");
     }
 
     static Stream<Cell> cells() {
