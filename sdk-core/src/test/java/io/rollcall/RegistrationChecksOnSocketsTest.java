@@ -57,6 +57,7 @@ class RegistrationChecksOnSocketsTest {
 
     @Test
     @Tag("F11")
+    @Tag("extended")
     void hungChecksAffectOnlyTheirService() {
         Registration users = register("users", options -> options.healthCheck("ldap", HealthCheck.isTrue(() -> true)));
         users.awaitUp(AWAIT_TIMEOUT);

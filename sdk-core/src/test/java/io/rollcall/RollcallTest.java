@@ -134,6 +134,7 @@ class RollcallTest {
 
     @Test
     @Tag("F11")
+    @Tag("extended")
     void hangingListenersDelayNoHeartbeat() {
         MockRegistry fastRegistry = startRegistry(MockRegistry.builder()
                 .refreshCallers(false)

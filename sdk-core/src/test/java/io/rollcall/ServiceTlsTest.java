@@ -9,7 +9,6 @@ import com.sun.net.httpserver.HttpsExchange;
 import io.rollcall.call.AttemptSender;
 import io.rollcall.call.CallRequest;
 import io.rollcall.http.ServiceCallException;
-import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.security.Tls;
 import io.rollcall.testing.Certificate;
 import io.rollcall.testing.HttpInstance;
@@ -17,7 +16,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
-import java.net.UnknownServiceException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -32,6 +30,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -186,6 +185,7 @@ class ServiceTlsTest {
         "spiffe://example.org/users https://example.org/, false",
         "users, false"
     })
+    @Tag("extended")
     void spiffeIdMustBeOnlyUriOfCertificate(String names, boolean accepted) throws Exception {
         Certificate certificate = Certificate.withNames(names.split(" "));
         Rollcall rollcall = connect(
@@ -233,6 +233,7 @@ class ServiceTlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"billing", "spiffe://example.org/billing"})
+    @Tag("extended")
     void callsThatExpectDifferentNamesShareNoConnection(String otherName) throws Exception {
         Certificate certificate = Certificate.withNames(USERS_ID, "users");
         HttpInstance users = startSecureInstance(certificate);

@@ -49,6 +49,7 @@ class FailureRatesTest {
     @ParameterizedTest(name = "{0} instances")
     @ValueSource(ints = {2, 3, 4, 10})
     @Tag("F57")
+    @Tag("extended")
     void ejectsNoInstanceIfAllFailEqually(int instances) {
         for (double share : new double[] {0.01, 0.1, 0.3, 0.5, 0.9}) {
             int failures = countFailuresInOneMinute(

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InstancesPerCallerTest {
@@ -59,6 +60,7 @@ class InstancesPerCallerTest {
     }
 
     @Test
+    @Tag("extended")
     void movesFewConnectionsWhenInstanceOrKnownCallerLeaves() {
         List<ServiceInstance> callers = Fleet.inZone("caller", 200);
         List<ServiceInstance> remainingCallers = callers.subList(1, 200);

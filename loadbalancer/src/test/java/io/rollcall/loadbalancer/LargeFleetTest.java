@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -84,6 +85,7 @@ class LargeFleetTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
+    @Tag("extended")
     void callsEachDeadInstanceOnce(String strategy) {
         Map<String, Integer> refusals = countRefusals(balancer(strategy, Fleet.of(SIZE)), 5 * SIZE);
 
@@ -121,6 +123,7 @@ class LargeFleetTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
+    @Tag("extended")
     void stopsCallingDrainingOrRemovedInstanceImmediately(String strategy) {
         List<ServiceInstance> fleet = new ArrayList<>(Fleet.of(SIZE));
         LoadBalancer balancer = balancer(strategy, fleet);

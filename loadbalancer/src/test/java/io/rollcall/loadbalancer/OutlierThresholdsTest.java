@@ -12,6 +12,7 @@ import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.Outcome;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,7 @@ class OutlierThresholdsTest {
     /** The routing guide makes these two claims. */
     @ParameterizedTest
     @CsvSource({"50, 0.2, 0, 0.02", "200, 0.2, 0, 0.01", "50, 0.05, 0.06, 0.11", "200, 0.05, 0.06, 0.11"})
+    @Tag("extended")
     void canaryLosesItsShareOnlyIfManyCallsFail(
             int callsPerSecond, double failureRate, double minShare, double maxShare) {
         Route split = Route.split().add(90, Subset.version("1.x")).add(10, Subset.version("2.x"));

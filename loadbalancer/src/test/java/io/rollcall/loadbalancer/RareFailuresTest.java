@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ class RareFailuresTest {
 
     @ParameterizedTest
     @CsvSource({"least-request, 3, 0.02", "least-request, 8, 0.05", "round-robin, 2, 0.03", "peak-ewma, 3, 0.03"})
+    @Tag("extended")
     void avoidsTwoThirdsOfFailuresWithoutEjecting(String strategy, int instances, double rate) {
         service = new SimulatedService(instances, strategy);
         failRandomly(rate);
@@ -71,6 +73,7 @@ class RareFailuresTest {
 
     @ParameterizedTest
     @CsvSource({"50, 300", "12000, 5"})
+    @Tag("extended")
     void toleratesHalfAPercentOfFailuresAtAnyCallRate(int callsPerSecond, int seconds) {
         failEvery(200);
 

@@ -102,6 +102,7 @@ class PreservationTest {
 
     @Test
     @Tag("F36")
+    @Tag("extended")
     void preservesServiceWhenMostHeartbeatsAreLost() {
         register("orders", 3);
         register("users", 100);
@@ -127,6 +128,7 @@ class PreservationTest {
 
     @Test
     @Tag("F36")
+    @Tag("extended")
     void expiresInstancesOfSmallServices() {
         register("orders", 1);
         register("bills", 2);
@@ -191,6 +193,7 @@ class PreservationTest {
 
     @Test
     @Tag("F36")
+    @Tag("extended")
     void expiresNormallyAfterServicePreservationEnds() {
         registry.close();
         registry = builder().selfPreservation(Duration.ofSeconds(20)).start();

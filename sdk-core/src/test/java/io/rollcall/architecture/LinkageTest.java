@@ -8,6 +8,7 @@ import io.rollcall.registry.RegistryBackend;
 import io.rollcall.testing.Linkage;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,6 +17,7 @@ class LinkageTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Rollcall.class, RegistryBackend.class, LoadBalancer.class})
+    @Tag("extended")
     void everyReferencedLibraryMemberExists(Class<?> moduleClass) throws URISyntaxException {
         Path classes = Path.of(
                 moduleClass.getProtectionDomain().getCodeSource().getLocation().toURI());

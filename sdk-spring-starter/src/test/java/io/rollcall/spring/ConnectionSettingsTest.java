@@ -36,6 +36,7 @@ import javax.net.ssl.SSLParameters;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.tls.HeldCertificate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,6 +168,7 @@ class ConnectionSettingsTest {
 
     /** Simulates what Spring Boot does when the files of a bundle with {@code reload-on-update} change. */
     @Test
+    @Tag("extended")
     void usesReloadedSslBundleForNextConnection(@TempDir Path folder) throws Exception {
         Certificate newCertificate = Certificate.of("127.0.0.1");
         Path expiredStore = writeKeyStore(Certificate.of("127.0.0.1").heldCertificate(), folder.resolve("expired.p12"));

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests connections that receive no data, because they are half-open or the server is slow. */
@@ -121,6 +122,7 @@ class UnresponsiveChannelTest {
 
     /** Each timeout looks like a call on a half-open connection. */
     @Test
+    @Tag("extended")
     void limitsReconnectsIfServerIsOnlySlow() {
         for (int i = 0; i < 20; i++) {
             assertThatThrownBy(() -> greetWithin(50, "never")).hasMessageContaining("DEADLINE_EXCEEDED");

@@ -31,6 +31,7 @@ class GossipTest {
     }
 
     @Test
+    @Tag("extended")
     void allMembersKnowEachOtherAndStaySo() {
         List<Node> fleet = network.startFleet(50);
         fleet.forEach(node -> node.changes.clear());

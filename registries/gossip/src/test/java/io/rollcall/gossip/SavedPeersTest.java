@@ -18,6 +18,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class SavedPeersTest {
     }
 
     @Test
+    @Tag("extended")
     void savesOnlyPeerEveryTime(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("peers");
         VirtualScheduler saveTimer = new VirtualScheduler();

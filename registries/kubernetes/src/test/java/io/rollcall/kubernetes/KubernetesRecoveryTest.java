@@ -142,6 +142,7 @@ class KubernetesRecoveryTest {
 
     @ParameterizedTest
     @CsvSource({"429", "503"})
+    @Tag("extended")
     void resumesStreamFromItsVersionAfterRejection(int status) {
         server.reject("watch", status);
         backend.watch(Set.of("orders"), listener);

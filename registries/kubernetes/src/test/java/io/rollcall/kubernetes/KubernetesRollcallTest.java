@@ -55,6 +55,7 @@ class KubernetesRollcallTest {
     @Test
     @Tag("F12")
     @Tag("F26")
+    @Tag("extended")
     void noCallFailsIfApiServerLosesData() throws Exception {
         try (TcpProxy network = network();
                 Fleet fleet = new Fleet(3, () -> clientBuilder(network))) {

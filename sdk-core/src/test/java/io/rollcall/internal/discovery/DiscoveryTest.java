@@ -332,6 +332,7 @@ class DiscoveryTest {
 
     @Test
     @Tag("F29")
+    @Tag("extended")
     void retainsNoStateOfRemovedInstances() {
         CachedService users = watchWith(up("stays"));
         List<WeakReference<ServiceInstance>> references = new ArrayList<>();

@@ -94,6 +94,7 @@ class UnusablePushesTest {
 
     @Test
     @Tag("F37")
+    @Tag("extended")
     void staggersFetchesOfAllServicesIfAffectedServiceIsUnknown() {
         IntStream.range(0, 100).forEach(i -> {
             registry.setView("s-" + i, "incarnation-1", 1, up("a"));

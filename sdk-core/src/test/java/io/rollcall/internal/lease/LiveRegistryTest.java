@@ -199,6 +199,7 @@ class LiveRegistryTest {
     }
 
     @Test
+    @Tag("extended")
     void thousandRegistrationsNeedNoExtraThreads() {
         backend.watch(Set.of("orders"), new RecordingListener());
         register(registrar, orders(80));

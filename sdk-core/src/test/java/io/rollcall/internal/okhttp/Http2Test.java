@@ -225,6 +225,7 @@ class Http2Test {
     }
 
     @Test
+    @Tag("extended")
     void retryUsesTheOtherInstancesConnection() throws IOException {
         MockWebServer hangingServer = start(new MockResponse.Builder()
                 .headersDelay(30, java.util.concurrent.TimeUnit.SECONDS)

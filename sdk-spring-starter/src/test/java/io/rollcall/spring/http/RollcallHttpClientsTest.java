@@ -349,6 +349,7 @@ class RollcallHttpClientsTest {
     /** If the timeouts were ignored, a call would time out after the built-in client's 10 seconds. */
     @ParameterizedTest
     @ValueSource(strings = {"rollcallRestClientBuilder", "rollcallWebClientBuilder"})
+    @Tag("extended")
     void buildersHaveTheApplicationsTimeouts(String builder) throws IOException {
         try (ServerSocket unresponsiveServer = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
             registry.register(RegistrationRequest.of("report-service", "127.0.0.1", unresponsiveServer.getLocalPort())

@@ -2,12 +2,14 @@ package io.rollcall.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WasmCommandTest {
     private final Terminal terminal = new Terminal();
 
     @Test
+    @Tag("extended")
     void printsPickTimeOfValidModule() {
         assertThat(terminal.run("wasm", "check", "../../loadbalancer/wasm/samples/p2c.wasm"))
                 .isZero();

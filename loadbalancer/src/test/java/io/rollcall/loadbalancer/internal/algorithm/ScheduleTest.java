@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.Seeds;
 import java.util.Arrays;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
@@ -58,6 +59,7 @@ class ScheduleTest {
     }
 
     @Seeds(20)
+    @Tag("extended")
     void longRoundsAreBoundedAndOffByOneTurnAtMost(Seeds.Generator generator) {
         double[] weights = IntStream.range(0, 1_000)
                 .mapToDouble(i -> generator.between(1, 10_000))

@@ -211,6 +211,7 @@ class InstanceStoreTest {
 
     @Test
     @Tag("F38")
+    @Tag("extended")
     void departuresAreBounded() {
         int services = 1_000;
         for (int i = 0; i < 40 * services; i++) {

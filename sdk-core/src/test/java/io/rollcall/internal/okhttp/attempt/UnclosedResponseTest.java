@@ -34,6 +34,7 @@ class UnclosedResponseTest {
 
     @Test
     @Tag("F87")
+    @Tag("extended")
     void leakedBodyDoesNotReachOtherCalls() throws IOException {
         users.start();
 

@@ -206,6 +206,7 @@ class DeadlineTest {
 
     @Test
     @Tag("F32")
+    @Tag("extended")
     void retriesOnOtherInstanceAfterReadTimeout() throws IOException {
         users.startHanging();
         users.start();
@@ -234,6 +235,7 @@ class DeadlineTest {
     }
 
     @Test
+    @Tag("extended")
     void okHttpCallTimeoutCoversBodyOfRetry() throws IOException {
         users.start(503);
         users.start(exchange -> respondInTwoParts(exchange, new CountDownLatch(1)));

@@ -30,6 +30,7 @@ import okhttp3.Dispatcher;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -144,6 +145,7 @@ class QueuedCallTest {
     }
 
     @Test
+    @Tag("extended")
     void callsToManyOrdinaryHostsShareOneLimit() {
         AtomicInteger threads = new AtomicInteger();
         ExecutorService executor = new ScheduledThreadPoolExecutor(0) {

@@ -1,5 +1,6 @@
 package io.rollcall.internal.registry.http;
 
+import org.junit.jupiter.api.Tag;
 import io.rollcall.testing.Certificate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -122,6 +123,7 @@ class RegistryTlsTest {
     }
 
     @Test
+    @Tag("extended")
     void readsBothKeyTypesFromFileWithChain() throws IOException {
         HeldCertificate certificate = issueCertificate("rsa-client").keyPair(Certificate.rsaKeyPair()).build();
         Path bundle = writePem(
@@ -210,6 +212,7 @@ class RegistryTlsTest {
     }
 
     @Test
+    @Tag("extended")
     void rejectsEncryptedKeyAndSuggestsConversionCommand() throws IOException {
         HeldCertificate certificate = issueCertificate("orders").keyPair(Certificate.rsaKeyPair()).build();
         Path chain = writePem("own.pem", certificate.certificatePem());
