@@ -56,6 +56,16 @@ class LoggedEventsTest {
     }
 
     @Test
+    void announcesNoRetryIfRegistrationFailsFast() {
+        List<String> options = List.of("-Dorg.slf4j.simpleLogger.log.io.rollcall.internal.lease=info");
+        try (ChildProcess application = ChildProcess.start(Application.class, options, "http://127.0.0.1:1")) {
+            application.awaitLine("Exception in thread \"main\" io.rollcall.registry.RegistryException");
+
+            assertThat(application.lines()).noneMatch(line -> line.contains("Retrying"));
+        }
+    }
+
+    @Test
     void logsStatusEjectionAndNewPoliciesOnLogThread() {
         List<String> options = List.of(
                 "-Dorg.slf4j.simpleLogger.log.io.rollcall.events=info", "-Dorg.slf4j.simpleLogger.showThreadName=true");
