@@ -1,12 +1,14 @@
 package io.rollcall.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.rollcall.loadbalancer.SimulatedService.Traffic;
 import io.rollcall.model.Outcome;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -73,6 +75,36 @@ class SpareCapacityTest {
 
         assertThat(traffic.failedShare()).isZero();
         assertThat(traffic.shareOf(0)).isGreaterThan(0.04);
+    }
+
+    /** An instance that sheds load has no queue, so its latency does not show the overload. */
+    @Test
+    void returnsCallsToSlowInstanceIfHealthyInstancesRejectCalls() {
+        service.serviceTime = instance -> instance == 0 ? 2 : 0.2;
+        service.sendTraffic(10, 120);
+        assertThat(service.sendTraffic(10, 30).shareOf(0)).isLessThan(0.03);
+
+        for (int i = 0; i < 5; i++) {
+            service.call(1, 1, 0.1, Outcome.OVERLOADED);
+            service.call(2, 1, 0.1, Outcome.OVERLOADED);
+        }
+
+        assertThat(service.explanation()).contains("the other instances are overloaded");
+    }
+
+    /** If the degraded instance is just as slow, the cause is shared, such as a database, and is no overload. */
+    @ParameterizedTest
+    @CsvSource({"0.2, true", "6, false"})
+    void keepsReturningCallsOnlyIfDegradedInstanceIsFaster(double degradedSeconds, boolean returnsCalls) {
+        SimulatedService fleet = new SimulatedService(3, "round-robin");
+        fleet.serviceTime = instance -> 0.2;
+        fleet.status = instance -> instance == 0 && fleet.random.nextDouble() < 0.3 ? 500 : 200;
+        fleet.sendTraffic(30, 60);
+
+        fleet.serviceTime = instance -> instance == 0 ? degradedSeconds : 6;
+        fleet.sendTraffic(30, 90);
+
+        assertThat(fleet.sendTraffic(30, 60).shareOf(0)).isCloseTo(returnsCalls ? 0.33 : 0, within(0.1));
     }
 
     /** Returns a log-normal service time with a mean of 200 ms. */
