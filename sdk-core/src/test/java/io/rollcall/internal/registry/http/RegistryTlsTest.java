@@ -1,7 +1,5 @@
 package io.rollcall.internal.registry.http;
 
-import org.junit.jupiter.api.Tag;
-import io.rollcall.testing.Certificate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +13,7 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.security.Tls;
+import io.rollcall.testing.Certificate;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,6 +28,7 @@ import okhttp3.tls.HeldCertificate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +38,8 @@ class RegistryTlsTest {
             new HeldCertificate.Builder().certificateAuthority(0).build();
     private static final HeldCertificate UNKNOWN_AUTHORITY =
             new HeldCertificate.Builder().certificateAuthority(0).build();
+    private static final HandshakeCertificates SERVER_CERTIFICATES =
+            serverCertificates(issueCertificate("registry").addSubjectAlternativeName("localhost"));
 
     @TempDir
     Path directory;
@@ -46,9 +48,7 @@ class RegistryTlsTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = startServer(issueCertificate("registry")
-                .addSubjectAlternativeName("localhost")
-                .build());
+        server = startServer(SERVER_CERTIFICATES);
     }
 
     @AfterEach
@@ -60,11 +60,14 @@ class RegistryTlsTest {
         return new HeldCertificate.Builder().commonName(name).signedBy(AUTHORITY);
     }
 
-    private static HttpsServer startServer(HeldCertificate certificate) throws IOException {
-        HandshakeCertificates handshake = new HandshakeCertificates.Builder()
-                .heldCertificate(certificate)
+    private static HandshakeCertificates serverCertificates(HeldCertificate.Builder certificate) {
+        return new HandshakeCertificates.Builder()
+                .heldCertificate(certificate.build())
                 .addTrustedCertificate(AUTHORITY.certificate())
                 .build();
+    }
+
+    private static HttpsServer startServer(HandshakeCertificates handshake) throws IOException {
         HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getByName("localhost"), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(handshake.sslContext()) {
             @Override
@@ -125,7 +128,8 @@ class RegistryTlsTest {
     @Test
     @Tag("extended")
     void readsBothKeyTypesFromFileWithChain() throws IOException {
-        HeldCertificate certificate = issueCertificate("rsa-client").keyPair(Certificate.rsaKeyPair()).build();
+        HeldCertificate certificate =
+                issueCertificate("rsa-client").keyPair(Certificate.rsaKeyPair()).build();
         Path bundle = writePem(
                 "all.pem",
                 certificate.privateKeyPkcs8Pem() + certificate.certificatePem() + AUTHORITY.certificatePem());
@@ -174,9 +178,7 @@ class RegistryTlsTest {
     @Test
     void verifiesHostNameEvenIfCaIsTrusted() throws IOException {
         server.stop(0);
-        server = startServer(issueCertificate("x")
-                .addSubjectAlternativeName("elsewhere.example")
-                .build());
+        server = startServer(serverCertificates(issueCertificate("x").addSubjectAlternativeName("elsewhere.example")));
         try (RegistryBackend backend =
                 connect(tls(AUTHORITY, issueCertificate("orders").build()))) {
             assertThatThrownBy(backend::services).hasMessageContaining("Hostname localhost not verified");
@@ -214,7 +216,8 @@ class RegistryTlsTest {
     @Test
     @Tag("extended")
     void rejectsEncryptedKeyAndSuggestsConversionCommand() throws IOException {
-        HeldCertificate certificate = issueCertificate("orders").keyPair(Certificate.rsaKeyPair()).build();
+        HeldCertificate certificate =
+                issueCertificate("orders").keyPair(Certificate.rsaKeyPair()).build();
         Path chain = writePem("own.pem", certificate.certificatePem());
         String encryptedKey =
                 certificate.privateKeyPkcs1Pem().replaceFirst("KEY-----\n", "KEY-----\nProc-Type: 4,ENCRYPTED\n\n");
