@@ -1,5 +1,7 @@
 package io.rollcall.loadbalancer.strategy;
 
+import static io.rollcall.loadbalancer.strategy.RingHashOptions.DEFAULT_MAX_POINTS;
+import static io.rollcall.loadbalancer.strategy.RingHashOptions.DEFAULT_MIN_POINTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.Seeds;
@@ -32,6 +34,25 @@ class HashRingTest {
     @ValueSource(ints = {8, 17, 32})
     void keepsPointsPerMemberIndependentOfFleetSize(int members) {
         assertThat(ring(members, 100, 1_024, 4_096).size()).isEqualTo(members * HashRing.POINTS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10, 100, 300})
+    void movesOnlyKeysOfDepartedMemberIfWeightsAreEqual(int weight) {
+        for (int members = 2; members <= 12; members++) {
+            HashRing fullRing = ring(members, weight, DEFAULT_MIN_POINTS, DEFAULT_MAX_POINTS);
+            HashRing smallerRing = ring(members - 1, weight, DEFAULT_MIN_POINTS, DEFAULT_MAX_POINTS);
+            int departedMember = members - 1;
+
+            long movedKeys = new SplittableRandom(1)
+                    .longs(2_000)
+                    .filter(hash -> fullRing.ownerOf(hash) != departedMember)
+                    .filter(hash -> fullRing.ownerOf(hash) != smallerRing.ownerOf(hash))
+                    .count();
+
+            assertThat(movedKeys).as("with %d members", members).isZero();
+            assertThat(fullRing.size()).isGreaterThanOrEqualTo(members * HashRing.POINTS);
+        }
     }
 
     @Seeds(30)
