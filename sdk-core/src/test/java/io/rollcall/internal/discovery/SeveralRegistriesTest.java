@@ -14,6 +14,10 @@ import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.discovery.disk.SnapshotFile;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.RequestMatch;
+import io.rollcall.loadbalancer.route.Route;
+import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
@@ -22,9 +26,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Uses two registries on virtual time, while instances migrate from the old registry to the new registry. */
 class SeveralRegistriesTest {
@@ -33,6 +40,7 @@ class SeveralRegistriesTest {
     private final FakeDiscoveryBackend second = new FakeDiscoveryBackend(time);
     private final List<Boolean> watchStates = new ArrayList<>();
     private final List<Runnable> stalledRequests = new ArrayList<>();
+    private final ServicePolicy.Builder policy = ServicePolicy.builder();
     private boolean firstHangs;
     private final Discovery discovery = new Discovery(
             List.of(
@@ -55,6 +63,7 @@ class SeveralRegistriesTest {
             service -> LoadBalancer.builder(service)
                     .randomness(Randomness.seeded(1))
                     .clock(time)
+                    .policy(policy.build())
                     .build(),
             new Listeners(List.of(new RollcallListener() {
                 @Override
@@ -119,6 +128,40 @@ class SeveralRegistriesTest {
 
         assertThat(ready).isDone();
         assertThat(ids(discovery.getOrCreate("users"))).containsExactly("a");
+    }
+
+    static Stream<ServiceInstance> ineligibleInstances() {
+        return Stream.of(
+                        instance("staging").env("staging"),
+                        instance("preview").env("prod").metadata("lane", "pr-1"),
+                        instance("standby").env("prod").weight(0),
+                        instance("starting").env("prod").status(InstanceStatus.STARTING),
+                        instance("draining").env("prod").status(InstanceStatus.DRAINING))
+                .map(ServiceInstance.Builder::build);
+    }
+
+    @ParameterizedTest
+    @MethodSource("ineligibleInstances")
+    void waitsBrieflyForOtherRegistryIfNoInstanceIsEligible(ServiceInstance instance) {
+        policy.require(Subset.env("prod")).laneHeader("x-lane");
+        firstHangs = true;
+        second.setView("y", 3, instance);
+
+        CachedService users = watchService();
+
+        assertThat(users.hasSnapshot()).isFalse();
+        time.advance(ofSeconds(1));
+        assertThat(users.hasSnapshot()).isTrue();
+    }
+
+    @Test
+    void doesNotWaitForOtherRegistryIfOnlyConditionalRouteReachesInstance() {
+        policy.route(Route.when(RequestMatch.attribute("x-tenant").is("a")).to(Subset.all()))
+                .route(Route.to(Subset.env("none")).strict());
+        firstHangs = true;
+        second.setView("y", 3, up("a"));
+
+        assertThat(watchService().hasSnapshot()).isTrue();
     }
 
     @Test

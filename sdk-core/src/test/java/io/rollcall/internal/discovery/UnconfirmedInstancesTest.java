@@ -100,6 +100,39 @@ class UnconfirmedInstancesTest {
         assertThat(users.balancer().snapshot().instances()).containsExactly(up("a"), up("b"));
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"DOWN", "STARTING", "DRAINING"})
+    void doesNotRetainInstanceThatReturnedWithAnotherStatus(InstanceStatus status) {
+        CachedService users = watchWith(up("a"), up("b"), down("c"), up("d"));
+        push(view(2, Map.of("d", Departure.DEREGISTERED), Set.of(), up("b"), down("c")));
+        push(view(3, Map.of(), Set.of(), instance("a").status(status).build(), up("b"), down("c")));
+
+        expire(4, List.of(down("c")), "a", "b");
+
+        assertThat(ids(users)).containsExactly("c");
+    }
+
+    @Test
+    void retainsLostInstanceThatReturnsWithExpiredLease() {
+        CachedService users = watchWith(up("a"), up("b"));
+        push(view(2, Map.of(), Set.of()));
+
+        pushSuspects(3, Set.of("a"), down("a"), up("b"));
+
+        assertThat(statuses(users)).containsEntry("a", InstanceStatus.UP);
+        fixture.advance(TIME_WITHIN_RETENTION.plus(RETENTION_MARGIN));
+        assertThat(statuses(users)).containsEntry("a", InstanceStatus.DOWN);
+    }
+
+    @Test
+    void expiredLeaseDoesNotMarkInstanceDown() {
+        CachedService users = watchWith(up("a"), up("b"), up("c"));
+
+        pushSuspects(2, Set.of("a"), down("a"), down("b"), up("c"));
+
+        assertThat(ids(users)).filteredOn(users::isMarkedDown).containsExactly("b");
+    }
+
     @Test
     void dropsManyUnreachableInstancesTogether() {
         CachedService users =
