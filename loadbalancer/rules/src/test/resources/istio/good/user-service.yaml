@@ -35,9 +35,6 @@ spec:
   host: user-service
   trafficPolicy:
     outlierDetection:
-      consecutive5xxErrors: 5
-      interval: 10s
-      baseEjectionTime: 30s
       maxEjectionPercent: 50
   subsets:
     - name: v1

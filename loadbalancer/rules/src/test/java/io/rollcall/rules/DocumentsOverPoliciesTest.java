@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Subset;
+import io.rollcall.model.ServiceInstance;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +20,9 @@ class DocumentsOverPoliciesTest {
     private static final ServicePolicy BASE = ServicePolicy.builder()
             .strategy("random")
             .require(Subset.env("prod"))
+            .timeout(Duration.ofSeconds(3))
+            .attemptTimeout(Duration.ofSeconds(1))
+            .bulkhead(bulkhead -> bulkhead.maxConcurrentCalls(5))
             .retry(retry -> retry.attempts(5).budget(0.1))
             .outlierDetection(detection -> detection.slowness(false).maxEjected(0.2))
             .build();
@@ -41,6 +47,51 @@ class DocumentsOverPoliciesTest {
 
         assertThat(policy.required()).hasToString("[env test]");
         assertThat(policy.routes()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            name: plain;                                             PT3S;  PT1S
+            retries: {attempts: 1};                                  PT3S;  PT1S
+            retries: {attempts: 1, perTryTimeout: 2s};               PT3S;  PT2S
+            timeout: 30s;                                            PT30S;
+            timeout: 30s, retries: {attempts: 1, perTryTimeout: 2s}; PT30S; PT2S
+            """)
+    void istioDocumentInheritsLimitsThatItDoesNotSet(
+            String settings, Duration timeout, @Nullable Duration attemptTimeout) {
+        ServicePolicy policy = parseOverBase("""
+                apiVersion: networking.istio.io/v1
+                kind: VirtualService
+                spec: {hosts: [users], http: [{%s, route: [{destination: {host: users}}]}]}
+                """.formatted(settings));
+
+        assertThat(policy.timeout()).isEqualTo(timeout);
+        assertThat(policy.attemptTimeout()).isEqualTo(attemptTimeout);
+        assertThat(policy.bulkhead()).isEqualTo(BASE.bulkhead());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            strategy: random;                                                                          true
+            require: {env: test};                                                                      false
+            routes: [{to: {zone: b}}];                                                                 true
+            routes: [{to: {zone: b}, strict: true}];                                                   false
+            routes: [{to: {zone: b}, orElse: [{zone: a}], strict: true}];                              true
+            routes: [{when: {x: y}, to: {zone: b}, strict: true}];                                     true
+            routes: [{when: {x: y}, to: {zone: a}}, {to: {zone: b}, strict: true}];                    true
+            routes: [{to: {zone: {sameAs: x}}, strict: true}];                                         true
+            routes: [{split: [{weight: 0, to: {zone: a}}, {weight: 1, to: {zone: b}}], strict: true}]; false
+            """)
+    void allowsInstanceThatSomeRequestCanReach(String settings, boolean isAllowed) {
+        ServiceInstance instance = ServiceInstance.named("users")
+                .host("10.0.0.1")
+                .port(80)
+                .env("prod")
+                .zone("a")
+                .build();
+
+        assertThat(parseOverBase("services: {users: {" + settings + "}}").allows(instance))
+                .isEqualTo(isAllowed);
     }
 
     @Test

@@ -31,6 +31,11 @@ class IstioDocumentTest {
     }
 
     @Test
+    void sampleCausesNoWarnings() {
+        assertThat(parseExample("istio/good/user-service.yaml").warnings()).isEmpty();
+    }
+
+    @Test
     void documentationSampleMatchesTestSample() throws IOException {
         assertThat(Files.readString(Path.of("../../docs/examples/istio-user-service.yaml")))
                 .isEqualTo(Examples.text("istio/good/user-service.yaml"));
