@@ -41,6 +41,11 @@ final class Forwarding implements AutoCloseable {
         return serviceFilter.test(service);
     }
 
+    /** Returns whether the target registry lists {@code instance} as DOWN, and not just for an expired lease. */
+    boolean isMarkedDown(ServiceInstance instance) {
+        return registry.service(instance.service()).isMarkedDown(instance.id());
+    }
+
     /**
      * Registers, updates and removes the instances of {@code service} in the target registry.
      *

@@ -1,0 +1,90 @@
+package io.rollcall.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.Rollcall;
+import io.rollcall.model.InstanceStatus;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.testing.LongTimeouts;
+import io.rollcall.testing.process.ConsulAgent;
+import io.rollcall.testing.process.ServerProcess;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests a site's two relays with a real Consul, which lists an instance as DOWN after its lease has expired. */
+@Tag("process")
+class ConsulUpstreamTest {
+    @Test
+    void bothRelaysObeyCriticalCheckButNotExpiredLease() {
+        int activePort = ServerProcess.freePort();
+        int standbyPort = ServerProcess.freePort();
+        try (ConsulAgent consul = ConsulAgent.inMemory();
+                Relay activeRelay = startRelay(consul, activePort, standbyPort);
+                Relay standbyRelay = startRelay(consul, standbyPort, activePort);
+                Rollcall activeClient = connect(activeRelay);
+                Rollcall standbyClient = connect(standbyRelay)) {
+            List<Rollcall> clients = List.of(activeClient, standbyClient);
+            activeClient.register(ServiceInstance.named("till")
+                    .id("expired")
+                    .host("127.0.0.1")
+                    .port(1)
+                    .build());
+            activeClient.register(ServiceInstance.named("till")
+                    .id("held")
+                    .host("127.0.0.1")
+                    .port(2)
+                    .build());
+            await().until(() -> consul.get("/v1/health/service/till?passing").size() == 2);
+
+            // Consul fails this check when the TTL has passed.
+            consul.put("/v1/agent/check/fail/rollcall-lease:" + findConsulId(consul, "expired"), "");
+            await().until(() -> consul.get("/v1/health/service/till?passing").size() == 1);
+            consul.put("/v1/agent/check/register", """
+                    {"Name": "hold", "ServiceID": "%s", "TTL": "1h", "Status": "critical"}
+                    """.formatted(findConsulId(consul, "held")));
+            awaitStatuses(clients, Map.of("expired", InstanceStatus.UP, "held", InstanceStatus.DRAINING));
+
+            consul.put("/v1/agent/check/deregister/hold", "");
+            awaitStatuses(clients, Map.of("expired", InstanceStatus.UP, "held", InstanceStatus.UP));
+            assertThat(consul.get("/v1/health/service/till?passing"))
+                    .as("the lease was not renewed")
+                    .hasSize(1);
+        }
+    }
+
+    private static Relay startRelay(ConsulAgent consul, int port, int otherPort) {
+        return Relay.to(LongTimeouts.builder(consul.uri("ttl=60m")).heartbeatInterval(Duration.ofMinutes(20)))
+                .server(options -> options.port(port))
+                .register("till")
+                .otherRelay(LongTimeouts.builder(URI.create("http://127.0.0.1:" + otherPort + "/relayed")))
+                .start();
+    }
+
+    private static Rollcall connect(Relay relay) {
+        return LongTimeouts.builder(relay.uri()).drainDelay(Duration.ZERO).build();
+    }
+
+    private static String findConsulId(ConsulAgent consul, String id) {
+        return consul.get("/v1/agent/services").propertyNames().stream()
+                .filter(name -> name.contains(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void awaitStatuses(List<Rollcall> clients, Map<String, InstanceStatus> statuses) {
+        for (Rollcall client : clients) {
+            await().untilAsserted(() -> assertThat(readStatuses(client)).isEqualTo(statuses));
+        }
+    }
+
+    private static Map<String, InstanceStatus> readStatuses(Rollcall client) {
+        return client.service("till").instances().stream()
+                .collect(Collectors.toMap(ServiceInstance::id, ServiceInstance::status));
+    }
+}
