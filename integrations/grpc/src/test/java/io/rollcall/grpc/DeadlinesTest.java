@@ -4,6 +4,8 @@ import static io.rollcall.grpc.GreeterServer.greet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.ServerBuilder;
 import io.grpc.stub.ClientCalls;
 import io.rollcall.call.Deadline;
@@ -13,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests deadline propagation through a service that uses both HTTP and gRPC. */
 class DeadlinesTest {
@@ -26,7 +30,7 @@ class DeadlinesTest {
     /** The deadline that the handler's outgoing calls would have. */
     private final AtomicReference<Deadline> handlerDeadline = new AtomicReference<>();
 
-    private void startServer() throws Exception {
+    private GreeterServer startServer() throws Exception {
         GreeterServer server =
                 fleet.add(GreeterServer.start("a", ServerBuilder.forPort(0).intercept(RollcallGrpc.deadlines())));
         server.onRequest("deadline", response -> {
@@ -36,6 +40,7 @@ class DeadlinesTest {
         });
         server.register(fleet.rollcall);
         fleet.rollcall.service("greeter").awaitInstances(1, Duration.ofMinutes(1));
+        return server;
     }
 
     @Test
@@ -74,6 +79,52 @@ class DeadlinesTest {
 
         assertThat(Duration.parse(greet(fleet.channel(), "deadline")))
                 .isBetween(Duration.ofSeconds(1), Duration.ofMinutes(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "current, true",
+        "fork, false",
+        "root, false",
+        "fork on other thread, false",
+        "other thread, true",
+        "fork with new deadline, true"
+    })
+    void grpcContextDecidesWhetherHandlerPassesDeadlineOn(String context, boolean hasDeadline) throws Exception {
+        GreeterServer server = startServer();
+        Channel channel = fleet.channel();
+        server.onRequest(
+                "forward",
+                response -> runIn(context, () -> {
+                    response.onNext(greet(channel, "deadline"));
+                    response.onCompleted();
+                }));
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES);
+
+        String timeLeft = ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, options, "forward");
+
+        assertThat(timeLeft).startsWith(hasDeadline ? "PT" : "null");
+    }
+
+    private static void runIn(String context, Runnable task) {
+        Context fork = Context.current().fork();
+        switch (context) {
+            case "current" -> task.run();
+            case "fork" -> fork.run(task);
+            case "root" -> Context.ROOT.run(task);
+            case "fork on other thread" -> new Thread(fork.wrap(withDeadline(Deadline.current(), task))).start();
+            case "other thread" -> new Thread(withDeadline(Deadline.current(), task)).start();
+            case "fork with new deadline" -> fork.run(withDeadline(Deadline.after(Duration.ofMinutes(1)), task));
+            default -> throw new IllegalArgumentException(context);
+        }
+    }
+
+    private static Runnable withDeadline(Deadline deadline, Runnable task) {
+        return () -> {
+            try (Deadline.Scope scope = deadline.open()) {
+                task.run();
+            }
+        };
     }
 
     @Test

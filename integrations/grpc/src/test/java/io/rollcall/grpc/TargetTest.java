@@ -6,21 +6,33 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ConnectivityState;
+import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.NameResolverRegistry;
+import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
+import io.rollcall.DiscoveredService;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.Route;
+import io.rollcall.loadbalancer.route.Subset;
+import io.rollcall.mock.instance.RegisteredStatus;
+import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.ServiceInstance;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how a channel resolves {@code rollcall:///greeter}. */
 class TargetTest {
@@ -79,16 +91,90 @@ class TargetTest {
     }
 
     @Test
-    void callsGrpcPrefixedServiceOfThirdPartyStarter() throws Exception {
-        GreeterServer server = fleet.add(GreeterServer.start("a"));
-        fleet.rollcall.register(instance("web").build());
-        fleet.rollcall.register(ServiceInstance.named("grpc-greeter")
-                .host("127.0.0.1")
-                .port(server.port())
-                .build());
+    void ignoresServiceWithGrpcPrefix() throws Exception {
+        fleet.startServer("a");
+        GreeterServer otherServer = fleet.add(GreeterServer.start("other"));
+        fleet.registry.add("grpc-greeter", "http://127.0.0.1:" + otherServer.port());
         fleet.rollcall.service("grpc-greeter").awaitInstances(1, Duration.ofMinutes(1));
 
         assertThat(greet(fleet.channel())).isEqualTo("a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UP, env, staging",
+        "UP, lane, pr-1",
+        "UP, weight, 0",
+        "UP, zone, b",
+        "STARTING, env, prod",
+        "DRAINING, env, prod"
+    })
+    void ignoresGrpcPortOfInstanceThatGetsNoCalls(RegisteredStatus status, String key, String value) throws Exception {
+        DiscoveredService greeter = fleet.rollcall.service("greeter");
+        greeter.setPolicy(ServicePolicy.builder()
+                .require(Subset.env("prod"))
+                .laneHeader("x-lane")
+                .route(Route.to(Subset.metadata("zone").absent()).strict())
+                .build());
+        fleet.registry.register(RegistrationRequest.of("greeter", "127.0.0.1", 1)
+                .status(status)
+                .metadata("port.grpc", "2")
+                .metadata("env", "prod")
+                .metadata(key, value)
+                .build());
+        fleet.startServer("a", instance -> instance.env("prod"));
+        await().pollDelay(Duration.ZERO).until(() -> greeter.instances().size() == 2);
+
+        assertThat(greet(fleet.channel())).isEqualTo("a");
+    }
+
+    @Test
+    void callsMainPortAfterNewPolicyExcludesCanaryWithGrpcPort() throws Exception {
+        fleet.startServer("stable", instance -> instance.version("1.0.0"));
+        GreeterServer canary = fleet.add(GreeterServer.start("canary"));
+        canary.register(fleet.rollcall, instance -> instance.port("grpc", canary.port()));
+        DiscoveredService greeter = fleet.rollcall.service("greeter");
+        greeter.awaitInstances(2, Duration.ofMinutes(1));
+        ManagedChannel channel = fleet.channel();
+        assertThat(GreeterFleet.call(channel, 10)).containsOnlyKeys("canary");
+
+        greeter.setPolicy(ServicePolicy.builder()
+                .require(Subset.version("1.x"))
+                .timeout(Duration.ofMinutes(1))
+                .build());
+
+        assertThat(greet(channel)).isEqualTo("stable");
+    }
+
+    /** Since 1.85, grpc-java sets a channel's service config aside while the channel is idle. */
+    @Test
+    void keepsPolicyAndRetriesAfterChannelWasIdle() throws Exception {
+        AtomicInteger attempts = new AtomicInteger();
+        fleet.startServer("staging", instance -> instance.env("staging"));
+        fleet.startServer("prod", instance -> instance.env("prod")).onRequest("hello", response -> {
+            if (attempts.incrementAndGet() % 2 == 1) {
+                response.onError(Status.ABORTED.asException());
+            } else {
+                response.onNext(Context.current().getDeadline() == null ? "no timeout" : "prod with timeout");
+                response.onCompleted();
+            }
+        });
+        fleet.rollcall
+                .service("greeter")
+                .setPolicy(ServicePolicy.builder()
+                        .require(Subset.env("prod"))
+                        .timeout(Duration.ofMinutes(1))
+                        .build());
+        ManagedChannel channel =
+                fleet.channel(builder -> builder.defaultServiceConfig(GreeterFleet.retries("ABORTED")));
+
+        for (int i = 0; i < 4; i++) {
+            assertThat(greet(channel)).isEqualTo("prod with timeout");
+            await().until(() -> {
+                channel.enterIdle();
+                return channel.getState(false) == ConnectivityState.IDLE;
+            });
+        }
     }
 
     /** Returns an instance whose main port does not serve gRPC. */

@@ -118,10 +118,8 @@ final class Connection extends ClientStreamTracer.Factory {
         return failure;
     }
 
-    boolean hasTarget(DiscoveredService otherService, EquivalentAddressGroup group) {
-        return service == otherService
-                && address.getAddresses().equals(group.getAddresses())
-                && Objects.equals(tlsName(address), tlsName(group));
+    boolean hasTarget(EquivalentAddressGroup group) {
+        return address.getAddresses().equals(group.getAddresses()) && Objects.equals(tlsName(address), tlsName(group));
     }
 
     private static @Nullable String tlsName(EquivalentAddressGroup group) {

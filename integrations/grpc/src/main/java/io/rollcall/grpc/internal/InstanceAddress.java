@@ -2,6 +2,8 @@ package io.rollcall.grpc.internal;
 
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.Metadata;
 import io.rollcall.model.ServiceInstance;
 import java.net.InetAddress;
@@ -25,6 +27,20 @@ final class InstanceAddress {
     /** Returns whether the instance declares a gRPC port. */
     static boolean declaresPort(ServiceInstance instance) {
         return declaredPort(instance) != null;
+    }
+
+    /**
+     * Returns whether instances without a gRPC port are assumed not to serve gRPC. Only the instances that get calls
+     * decide, so a draining instance counts only if no instance is UP.
+     */
+    static boolean isPortRequired(List<ServiceInstance> instances, ServicePolicy policy) {
+        List<ServiceInstance> allowedInstances = instances.stream()
+                .filter(instance -> instance.weight() > 0 && policy.allows(instance))
+                .toList();
+        boolean isAnyUp = allowedInstances.stream().anyMatch(instance -> instance.status() == InstanceStatus.UP);
+        InstanceStatus calledStatus = isAnyUp ? InstanceStatus.UP : InstanceStatus.DRAINING;
+        return allowedInstances.stream()
+                .anyMatch(instance -> instance.status() == calledStatus && declaresPort(instance));
     }
 
     /**

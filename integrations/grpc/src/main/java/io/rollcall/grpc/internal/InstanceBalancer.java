@@ -82,7 +82,7 @@ final class InstanceBalancer extends LoadBalancer {
             ServiceInstance instance = address.getAttributes().get(InstanceAddress.INSTANCE);
             if (instance != null) {
                 Connection oldConnection = connections.get(instance.id());
-                boolean reusable = oldConnection != null && oldConnection.hasTarget(resolvedService, address);
+                boolean reusable = oldConnection != null && oldConnection.hasTarget(address);
                 newConnections.put(
                         instance.id(),
                         reusable ? oldConnection : new Connection(this, helper, resolvedService, instance, address));
@@ -176,12 +176,17 @@ final class InstanceBalancer extends LoadBalancer {
             if (repickTask == null || !repickTask.isPending()) {
                 repickTask = helper.getSynchronizationContext()
                         .schedule(
-                                this::publishPicker,
+                                this::repick,
                                 REPICK_DELAY_MILLIS,
                                 TimeUnit.MILLISECONDS,
                                 helper.getScheduledExecutorService());
             }
         });
+    }
+
+    private void repick() {
+        helper.refreshNameResolution(); // A new policy may need instances that the resolver has left out.
+        publishPicker();
     }
 
     @Override

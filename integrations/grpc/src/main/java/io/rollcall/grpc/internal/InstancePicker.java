@@ -142,7 +142,7 @@ final class InstancePicker extends SubchannelPicker {
      * lookup is still running.
      */
     private boolean hasGrpcInstance(GrpcCall call) {
-        return service.instances().stream().noneMatch(InstanceAddress::declaresPort)
+        return !InstanceAddress.isPortRequired(service.instances(), service.policy())
                 || service.choose(call, instance -> !InstanceAddress.declaresPort(instance))
                         .isPresent();
     }
