@@ -37,9 +37,13 @@ public final class ConnectErrors {
 
     /**
      * Returns whether {@code failure} refers to {@code instance} or to another address, such as a redirect target.
-     * Clients include the address only in the exception message. The JDK's and Jetty's clients omit the address.
+     * Clients include the address only in the exception message. The JDK's and Jetty's clients omit the address. If the
+     * client has already sent the request on an earlier connection, the result is {@code OTHER}, as for a redirect.
      */
     public static Target findTarget(Throwable failure, ServiceInstance instance) {
+        if (causes(failure).anyMatch(e -> isConnectError(e) && UntypedConnectErrors.isAfterSending(e))) {
+            return Target.OTHER;
+        }
         Throwable connectError = causes(failure)
                 .filter(ConnectErrors::isConnectError)
                 .findFirst()
@@ -63,7 +67,10 @@ public final class ConnectErrors {
         return sameHost && ports.contains(Integer.toString(instance.port())) ? Target.INSTANCE : Target.OTHER;
     }
 
-    /** Returns whether {@code failure} names an address that does not belong to {@code instance}. */
+    /**
+     * Returns whether {@code failure} names an address that does not belong to {@code instance}, or a second
+     * connection.
+     */
     public static boolean namesOtherAddress(Throwable failure, ServiceInstance instance) {
         return findTarget(failure, instance) == Target.OTHER;
     }

@@ -22,12 +22,13 @@ final class UntypedConnectErrors {
         return frames.length > 0
                 && frames[0].getClassName().equals("sun.nio.ch.Net")
                 && List.of("connect0", "pollConnect").contains(frames[0].getMethodName())
-                && Stream.of(frames).noneMatch(UntypedConnectErrors::isReconnectAfterSending);
+                && !isAfterSending(e);
     }
 
     /** {@code HttpURLConnection} connects again after a redirect, and after a request that got no response. */
-    private static boolean isReconnectAfterSending(StackTraceElement frame) {
-        return frame.getClassName().startsWith("sun.net.www.")
-                && List.of("followRedirect", "parseHTTP").contains(frame.getMethodName());
+    static boolean isAfterSending(Throwable connectError) {
+        return Stream.of(connectError.getStackTrace())
+                .filter(frame -> frame.getClassName().startsWith("sun.net.www."))
+                .anyMatch(frame -> List.of("followRedirect", "parseHTTP").contains(frame.getMethodName()));
     }
 }

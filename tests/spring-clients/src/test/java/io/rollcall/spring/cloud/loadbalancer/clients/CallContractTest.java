@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -217,6 +218,21 @@ class CallContractTest {
         assertThat(apps.attempts(client.app(), service))
                 .extracting(CallAttemptEvent::outcome)
                 .doesNotContain(Outcome.CONNECTION_REFUSED, Outcome.UNREACHABLE);
+    }
+
+    @ParameterizedTest
+    @MethodSource(CLIENTS)
+    void postWithoutBodyIsStoredOnceWhenInstanceCrashes(ContractClient client) throws Exception {
+        AtomicInteger orders = new AtomicInteger();
+        startOneShotInstance(orders, null);
+        startOneShotInstance(orders, null);
+        configure(client, 2, policy -> policy);
+        String body = client.name().equals("`httpClient()`") ? "" : null; // OkHttp requires a body.
+
+        Throwable thrown =
+                catchThrowable(() -> client.client().apply(apps).send("POST", service, "/order", Map.of(), body));
+
+        assertThat(orders).as("after %s", thrown).hasValue(1);
     }
 
     @ParameterizedTest
@@ -416,8 +432,11 @@ class CallContractTest {
         }
     }
 
-    /** Starts an instance that stores one order, stops listening, and then redirects to {@code target}. */
-    private void startOneShotInstance(AtomicInteger orders, String target) throws IOException {
+    /**
+     * Starts an instance that stores one order, stops listening, and then redirects to {@code target}. Without a
+     * target, the instance closes the connection.
+     */
+    private void startOneShotInstance(AtomicInteger orders, @Nullable String target) throws IOException {
         ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         sockets.add(server);
         apps.registry()
@@ -432,6 +451,11 @@ class CallContractTest {
                             request.append((char) next);
                         }
                         orders.incrementAndGet();
+                        if (target == null) {
+                            socket.shutdownOutput();
+                            socket.getInputStream().readAllBytes();
+                            return;
+                        }
                         socket.getOutputStream()
                                 .write(("HTTP/1.1 303 See Other\r\nLocation: " + target
                                                 + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")

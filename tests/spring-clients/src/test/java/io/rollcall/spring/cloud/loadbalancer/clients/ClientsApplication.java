@@ -73,8 +73,11 @@ class ClientsApplication {
             HttpClients.custom().disableAutomaticRetries().build();
 
     static ConfigurableApplicationContext start(URI registry, Class<?>... configurations) {
+        return builder(registry).sources(configurations).run();
+    }
+
+    static SpringApplicationBuilder builder(URI registry) {
         return new SpringApplicationBuilder(ClientsApplication.class)
-                .sources(configurations)
                 .web(WebApplicationType.NONE)
                 .properties(
                         "spring.application.name=caller",
@@ -83,8 +86,7 @@ class ClientsApplication {
                         "spring.http.clients.imperative.factory=jdk",
                         "spring.http.client.factory=jdk", // the name in Spring Boot 3.5
                         "spring.http.serviceclient.blocking.base-url=lb://user-service",
-                        "spring.http.serviceclient.reactive.base-url=lb://user-service")
-                .run();
+                        "spring.http.serviceclient.reactive.base-url=lb://user-service");
     }
 
     @Bean
@@ -138,6 +140,9 @@ class ClientsApplication {
 
         @PostMapping
         Response post(URI uri, @RequestHeader Map<String, String> headers, @RequestBody String body);
+
+        @PostMapping
+        Response postWithoutBody(URI uri, @RequestHeader Map<String, String> headers);
 
         @PutMapping
         Response put(URI uri, @RequestHeader Map<String, String> headers, @RequestBody String body);
@@ -248,9 +253,7 @@ class ClientsApplication {
     static TestedClient feign(FeignUsers users) {
         return (method, service, path, headers, body) -> {
             URI uri = URI.create("http://" + service + path);
-            try (Response response = body == null
-                    ? users.get(uri, headers)
-                    : method.equals("PUT") ? users.put(uri, headers, body) : users.post(uri, headers, body)) {
+            try (Response response = sendWithFeign(users, method, uri, headers, body)) {
                 byte[] bytes = response.body().asInputStream().readAllBytes();
                 String retryAfter = response.headers().getOrDefault(RETRY_AFTER, List.of()).stream()
                         .findFirst()
@@ -258,6 +261,14 @@ class ClientsApplication {
                 return new Reply(response.status(), new String(bytes, StandardCharsets.UTF_8), retryAfter);
             }
         };
+    }
+
+    private static Response sendWithFeign(
+            FeignUsers users, String method, URI uri, Map<String, String> headers, @Nullable String body) {
+        if (body == null) {
+            return method.equals("POST") ? users.postWithoutBody(uri, headers) : users.get(uri, headers);
+        }
+        return method.equals("PUT") ? users.put(uri, headers, body) : users.post(uri, headers, body);
     }
 
     /** Returns a plain HTTP client that sends its requests to the gateway. */
