@@ -36,8 +36,11 @@ class WebFluxGateway {
             "org.springframework.boot.web.embedded.netty.NettyReactiveWebServerFactory";
 
     static ConfigurableApplicationContext start(URI registry, Class<?>... configurations) {
+        return builder(registry).sources(configurations).run();
+    }
+
+    static SpringApplicationBuilder builder(URI registry) {
         return new SpringApplicationBuilder(WebFluxGateway.class)
-                .sources(configurations)
                 .web(WebApplicationType.REACTIVE)
                 .properties(
                         "test.gateway=webflux",
@@ -51,8 +54,7 @@ class WebFluxGateway {
                         "rollcall.registration.enabled=false",
                         "spring.web.error.include-message=always",
                         "server.address=127.0.0.1",
-                        "server.port=0")
-                .run();
+                        "server.port=0");
     }
 
     @Bean

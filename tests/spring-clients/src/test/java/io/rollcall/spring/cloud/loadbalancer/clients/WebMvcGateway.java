@@ -24,8 +24,11 @@ class WebMvcGateway {
     static final String SERVICE_HEADER = "X-Catch-All-Service";
 
     static ConfigurableApplicationContext start(URI registry, Class<?>... configurations) {
+        return builder(registry).sources(configurations).run();
+    }
+
+    static SpringApplicationBuilder builder(URI registry) {
         return new SpringApplicationBuilder(WebMvcGateway.class)
-                .sources(configurations)
                 .web(WebApplicationType.SERVLET)
                 .properties(
                         "test.gateway=webmvc",
@@ -38,8 +41,7 @@ class WebMvcGateway {
                         "rollcall.registration.enabled=false",
                         "spring.web.error.include-message=always",
                         "server.address=127.0.0.1",
-                        "server.port=0")
-                .run();
+                        "server.port=0");
     }
 
     @Bean
