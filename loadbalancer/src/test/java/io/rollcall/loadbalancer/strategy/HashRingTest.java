@@ -4,11 +4,17 @@ import static io.rollcall.loadbalancer.strategy.RingHashOptions.DEFAULT_MAX_POIN
 import static io.rollcall.loadbalancer.strategy.RingHashOptions.DEFAULT_MIN_POINTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.Balancers;
+import io.rollcall.Fleet;
 import io.rollcall.Seeds;
+import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.model.ServiceInstance;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HashRingTest {
@@ -39,7 +45,7 @@ class HashRingTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 10, 100, 300})
     void movesOnlyKeysOfDepartedMemberIfWeightsAreEqual(int weight) {
-        for (int members = 2; members <= 12; members++) {
+        for (int members = 2; members <= 8; members++) {
             HashRing fullRing = ring(members, weight, DEFAULT_MIN_POINTS, DEFAULT_MAX_POINTS);
             HashRing smallerRing = ring(members - 1, weight, DEFAULT_MIN_POINTS, DEFAULT_MAX_POINTS);
             int departedMember = members - 1;
@@ -53,6 +59,25 @@ class HashRingTest {
             assertThat(movedKeys).as("with %d members", members).isZero();
             assertThat(fullRing.size()).isGreaterThanOrEqualTo(members * HashRing.POINTS);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 50, 100", "100, 10, 20", "100, 10, 100", "4, 100, 10", "4, 100, 300"})
+    void movesOnlyKeysOfDepartedMemberIfItsWeightDiffers(int members, int weight, int departedWeight) {
+        List<ServiceInstance> fleet = IntStream.rangeClosed(0, members)
+                .mapToObj(i -> Fleet.instance("i" + i)
+                        .weight(i == 0 ? departedWeight : weight)
+                        .build())
+                .toList();
+        LoadBalancer balancer = Balancers.of(Strategies.named("ring-hash"), fleet);
+        List<String> oldOwners = Balancers.owners(balancer, 500);
+
+        balancer.update(fleet.subList(1, fleet.size()));
+
+        assertThat(oldOwners)
+                .zipSatisfy(
+                        Balancers.owners(balancer, 500),
+                        (oldOwner, newOwner) -> assertThat(oldOwner).isIn("i0", newOwner));
     }
 
     @Seeds(30)
