@@ -54,6 +54,7 @@ class DocumentsOverPoliciesTest {
             name: plain;                                             PT3S;  PT1S
             retries: {attempts: 1};                                  PT3S;  PT1S
             retries: {attempts: 1, perTryTimeout: 2s};               PT3S;  PT2S
+            retries: {attempts: 1, perTryTimeout: 30s};              PT30S; PT30S
             timeout: 30s;                                            PT30S;
             timeout: 30s, retries: {attempts: 1, perTryTimeout: 2s}; PT30S; PT2S
             """)
