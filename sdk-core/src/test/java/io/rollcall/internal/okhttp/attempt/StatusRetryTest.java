@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests retries after a retryable status. */
@@ -49,6 +50,20 @@ class StatusRetryTest {
         assertThat(users.fetchBody(TestedService.request().build())).isEqualTo("u-2");
         assertThat(users.outcomes).containsExactly(Outcome.GATEWAY_ERROR, Outcome.SUCCESS);
         assertThat(users.inFlight()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"QUERY, 200", "PUT, 200", "DELETE, 200", "POST, 503", "PATCH, 503"})
+    void retriesOnlyIdempotentMethods(String method, int status) throws IOException {
+        users.start(503);
+        users.start();
+        Request request = TestedService.request()
+                .method(method, RequestBody.create("open", null))
+                .build();
+
+        try (Response response = users.call(request)) {
+            assertThat(response.code()).isEqualTo(status);
+        }
     }
 
     @ParameterizedTest
