@@ -14,8 +14,10 @@ import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +126,46 @@ class RollcallServiceRegistryTest {
             assertThat(instance.metadata()).containsEntry("lang", "python");
 
             serviceRegistry.deregister(sidecar);
+            assertThat(registry.instances("sidecar")).isEmpty();
+        });
+    }
+
+    @Test
+    void findsRegistrationThatHasChanged() {
+        List<Consumer<Sidecar>> changes = List.of(
+                sidecar -> sidecar.getMetadata().put("users", "12"),
+                sidecar -> sidecar.setPort(9001),
+                sidecar -> sidecar.setInstanceId("renamed"));
+        app.run(context -> {
+            ServiceRegistry<Registration> serviceRegistry = castRegistry(context.getBean(ServiceRegistry.class));
+            for (Consumer<Sidecar> change : changes) {
+                Sidecar sidecar = new Sidecar("sidecar-1", "sidecar", "10.0.0.9", 9000, false, new HashMap<>());
+                serviceRegistry.register(sidecar);
+                await().atMost(AWAIT_TIMEOUT)
+                        .until(() -> registry.instances("sidecar").size() == 1);
+
+                change.accept(sidecar);
+
+                assertThat(serviceRegistry.<Map<String, String>>getStatus(sidecar))
+                        .containsEntry("status", "UP");
+                serviceRegistry.deregister(sidecar);
+                assertThat(registry.instances("sidecar")).isEmpty();
+            }
+        });
+    }
+
+    @Test
+    void updatesAndDeregistersInstanceThroughOtherObjects() {
+        app.run(context -> {
+            ServiceRegistry<Registration> serviceRegistry = castRegistry(context.getBean(ServiceRegistry.class));
+            serviceRegistry.register(new Sidecar(null, "sidecar", "10.0.0.9", 9000, false, Map.of("users", "1")));
+            serviceRegistry.register(new Sidecar(null, "sidecar", "10.0.0.9", 9000, false, Map.of("users", "2")));
+            await().atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() -> assertThat(registry.instances("sidecar"))
+                            .extracting(instance -> instance.metadata().get("users"))
+                            .containsExactly("2"));
+
+            serviceRegistry.deregister(new Sidecar(null, "sidecar", "10.0.0.9", 9000, false, Map.of()));
             assertThat(registry.instances("sidecar")).isEmpty();
         });
     }
