@@ -154,6 +154,21 @@ class OldStarterBehaviorTest {
                 .hasSize(warnings);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "eureka.client.healthcheck.enabled=true, 1",
+        "eureka.client.register-with-eureka=false, 0",
+        "rollcall.migration.ignore=eureka.client.status.mapping, 0"
+    })
+    void warnsOnceIfEurekaStatusMappingIsLost(String setting, int warnings, CapturedOutput output) {
+        smallApplication(eureka, "eureka.client.status.mapping.FATAL=DOWN", setting)
+                .run()
+                .close();
+
+        assertThat(output.getOut().lines().filter(line -> line.contains("status.mapping has no effect")))
+                .hasSize(warnings);
+    }
+
     @Test
     void showsNacosMetadataWithoutRegisteringIt(CapturedOutput output) {
         String nacos = "spring.cloud.nacos.discovery.";

@@ -22,7 +22,7 @@ public abstract class OldClient {
         HARMLESS,
         /**
          * Rollcall does not support the property. Startup fails if the property's value changed the old client's
-         * behavior.
+         * behavior. Eureka's status mapping only causes a warning.
          */
         UNSUPPORTED,
         UNKNOWN
