@@ -57,4 +57,9 @@ final class RollcallGatewayAutoConfiguration {
     static WebSocketClientInjector rollcallGatewayWebSockets() {
         return new WebSocketClientInjector();
     }
+
+    @Bean
+    static HttpClientFactoryReplacement rollcallGatewayPools() {
+        return new HttpClientFactoryReplacement();
+    }
 }
