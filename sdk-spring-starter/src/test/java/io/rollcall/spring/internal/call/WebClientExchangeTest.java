@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.http.RollcallHeaders;
+import java.lang.ref.WeakReference;
 import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.io.buffer.DataBuffer;
+import org.springframework.core.io.buffer.DefaultDataBuffer;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
@@ -113,6 +115,46 @@ class WebClientExchangeTest {
             arrival.tryEmitValue(rawResponse);
 
             assertThat(signals).containsExactly("released");
+        }
+    }
+
+    /** Reactor Netty keeps the first request to each address. */
+    @ParameterizedTest
+    @ValueSource(strings = {"response", "failure", "cancellation"})
+    void releasesCopyOfBodyWhenCallEnds(String ending) {
+        List<ClientRequest> keptRequests = new CopyOnWriteArrayList<>();
+        List<WeakReference<byte[]>> copies = new CopyOnWriteArrayList<>();
+        ExchangeFunction transport = request -> {
+            keptRequests.add(request);
+            MockClientHttpRequest output = new MockClientHttpRequest(request.method(), request.url());
+            output.setWriteHandler(body -> body.cast(DefaultDataBuffer.class)
+                    .doOnNext(buffer -> copies.add(
+                            new WeakReference<>(buffer.getNativeBuffer().array())))
+                    .then());
+            request.writeTo(output, ExchangeStrategies.withDefaults()).subscribe();
+            return switch (ending) {
+                case "response" ->
+                    Mono.just(ClientResponse.create(HttpStatus.OK).build());
+                case "failure" -> Mono.error(new IllegalStateException("of this test"));
+                default -> Mono.never();
+            };
+        };
+        ClientRequest post = ClientRequest.create(HttpMethod.POST, URI.create("http://users/"))
+                .body(BodyInserters.fromValue("the body"))
+                .build();
+
+        try (Rollcall rollcall = Rollcall.connect("static:users=127.0.0.1:1")) {
+            DiscoveredService users = rollcall.service("users");
+            users.awaitInstances(1, AWAIT_TIMEOUT);
+            new WebClientExchange(BalancedService.of(users), (attempt, sentRequest) -> sentRequest, post, transport)
+                    .execute(Context.empty())
+                    .onErrorComplete()
+                    .subscribe()
+                    .dispose();
+            System.gc();
+
+            assertThat(copies).singleElement().matches(copy -> copy.get() == null, "is collected");
+            assertThat(keptRequests).hasSize(1);
         }
     }
 
