@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -87,6 +88,30 @@ class HealthScoresTest {
         latencyMillis = id -> id.equals("i0") ? 100 : 2;
 
         assertThat(makeCalls(balancer, 3_000)).isBetween(0.28, 0.38);
+    }
+
+    /** Each phase has the form {@code seconds:latency of i0/latency of the others}. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "slow before an incident,              true,  60:20/20 120:400/20 30:600/220 600:400/20",
+        "slow since an incident,               true,  180:20/20 60:400/400 600:400/20",
+        "incident after a cold start,          true,  20:500/500 180:20/20 60:400/400 600:400/20",
+        "incident after a lasting slowdown,    true,  60:10/10 400:50/50 60:900/900 600:900/50",
+        "others become fast,                   false, 180:200/200 900:200/2",
+        "others become fast in an incident,    false, 900:40/40 60:400/400 600:400/2",
+        "others become fast after a slowdown,  false, 60:20/20 300:400/400 600:400/20",
+        "others become as fast as i0 once was, false, 300:200/200 60:2/200 60:200/200 600:200/2"
+    })
+    void judgesInstanceByItsUsualLatency(String history, boolean avoided, String phases) {
+        LoadBalancer balancer = balancer(3, ServicePolicy.builder());
+        for (String phase : phases.split(" ")) {
+            int[] values =
+                    Stream.of(phase.split("[:/]")).mapToInt(Integer::parseInt).toArray();
+            latencyMillis = id -> id.equals("i0") ? values[1] : values[2];
+            callFor(balancer, Duration.ofSeconds(values[0]));
+        }
+
+        assertThat(makeCalls(balancer, 1_000)).isBetween(avoided ? 0 : 0.28, avoided ? 0.02 : 0.38);
     }
 
     @Test
