@@ -35,6 +35,11 @@ public abstract class Waiters<T extends Waiters.Waiter> implements ChangeListene
         return waiters;
     }
 
+    /** Returns whether a client waits for this service by name. */
+    public final boolean hasWaiter(String service) {
+        return waitersByService.containsKey(service);
+    }
+
     final void addWaiter(T waiter) {
         waiters.add(waiter);
         for (String service : waiter.services()) {

@@ -1,6 +1,7 @@
 package io.rollcall.mock.internal.relay;
 
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * An external source of instances for a registry. For example, a relay uses its upstream registry as a source. The
@@ -8,6 +9,14 @@ import java.util.concurrent.CompletionStage;
  * and must not block.
  */
 public interface InstanceSource {
+    /**
+     * Notifies the source that the registry is starting.
+     *
+     * @param hasWaitingClient tests whether an event stream or a blocking query is open for a service. Such a client
+     *     causes only one call of {@link #load}, however long it waits.
+     */
+    default void onRegistryStart(Predicate<String> hasWaitingClient) {}
+
     /**
      * Loads the instances of a service when a client requests them. The registry delays its response until the returned
      * stage completes. If the source has not published an instance list when the stage completes, the registry responds
