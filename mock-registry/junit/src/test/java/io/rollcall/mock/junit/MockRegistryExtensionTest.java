@@ -15,9 +15,12 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 class MockRegistryExtensionTest {
@@ -71,6 +74,11 @@ class MockRegistryExtensionTest {
     }
 
     @Test
+    void leavesUriOfParameterizedTestToArgumentSource() {
+        run(UriParameters.class, 2);
+    }
+
+    @Test
     void failsIfExtensionIsNotRegistered() {
         MockRegistryExtension extension = MockRegistryExtension.create(registry -> registry.ttl(Duration.ofSeconds(6)));
 
@@ -109,6 +117,26 @@ class MockRegistryExtensionTest {
         assertThat(registry.faults().active()).isEmpty();
         registry.register(RegistrationRequest.of("orders", "10.0.0.1", 1).build());
         registry.faults().on(Operation.HEARTBEAT).reset().untilCleared();
+    }
+
+    @WithMockRegistry
+    static class UriParameters {
+        @BeforeEach
+        void setUp(URI uri, MockRegistry registry) {
+            assertThat(uri).isEqualTo(registry.uri());
+        }
+
+        @ParameterizedTest
+        @CsvSource("orders, http://orders/42")
+        void parameterized(String service, URI uri, MockRegistry registry) {
+            assertThat(uri).hasHost(service);
+            assertThat(registry.running()).isTrue();
+        }
+
+        @RepeatedTest(1)
+        void repeated(URI uri, MockRegistry registry) {
+            assertThat(uri).isEqualTo(registry.uri());
+        }
     }
 
     static class StaticField {
