@@ -453,6 +453,25 @@ class PageBrowserTest {
         }
     }
 
+    @Test
+    void showsIdOnOneLineInNarrowWindow() {
+        register("orders", "orders-10.0.0.1-8080");
+        open(registry);
+        eventually(() -> assertThat(browser.texts("tbody tr")).hasSize(1));
+
+        browser.resize(390, 844);
+        try {
+            assertThat(browser.run("""
+                    const cell = document.querySelector('.rows tbody th');
+                    const id = document.createRange();
+                    id.selectNode(document.createTreeWalker(cell, NodeFilter.SHOW_TEXT).nextNode());
+                    return `${id}: ${id.getClientRects().length} line`;
+                    """)).isEqualTo("orders-10.0.0.1-8080: 1 line");
+        } finally {
+            browser.resize(1280, 900);
+        }
+    }
+
     private static void open(MockRegistry target) {
         browser.open(target.uri() + "/");
         eventually(() -> assertThat(browser.texts("#state")).containsExactly("live"));
