@@ -118,6 +118,6 @@ final class Code {
     String describeFault(RuntimeException exception) {
         return (int) budget.getValue() < 0
                 ? "too many instructions (expected: at most " + instructionLimit + "). Next: look for an endless loop"
-                : "trap: " + exception.getMessage() + ". Next: ./rollcall wasm check FILE";
+                : "trap: " + exception.getMessage() + ". Next: look for a panic or an invalid memory access";
     }
 }

@@ -46,7 +46,7 @@ final class CallCommand extends ReadingCommand implements Callable<Integer> {
                 headers.addTo(new Request.Builder().url(parseTarget())).build();
         Map<String, Integer> callsByInstance = new TreeMap<>();
         int failures = 0;
-        try (Rollcall rollcall = registry.connect(request.url().host())) {
+        try (Rollcall rollcall = registry.connectAsCaller(request.url().host())) {
             registry.requireInstances(rollcall.service(request.url().host()));
             OkHttpClient http = rollcall.httpClient();
             for (int i = 0; i < count && !output.isBroken(); i++) {

@@ -71,6 +71,10 @@ final class RelayCommand implements Runnable {
     }
 
     private Relay start() {
+        if (server.listensAt(upstream.toString())) {
+            throw new IllegalArgumentException("--registry: " + upstream + " (expected: not the relay's own URL)."
+                    + " Next: pass the upstream registry's URL with --registry");
+        }
         RelayBuilder relay = Relay.to(upstream.builder())
                 .server(server::applyTo)
                 .lease(server.ttl, server.heartbeat)

@@ -52,6 +52,12 @@ final class ServerOptions {
             description = "The heartbeat interval for instances. Must be shorter than the TTL. Default: 10s.")
     Duration heartbeat = Duration.ZERO;
 
+    /** Returns whether {@code url} is this server's own loopback URL. */
+    boolean listensAt(String url) {
+        return url.equals("http://127.0.0.1:" + port)
+                && List.of("127.0.0.1", "localhost", "0.0.0.0").contains(host);
+    }
+
     void applyTo(RelayServerOptions relay) {
         relay.host(host).port(port).allowedHosts(allowedHosts.toArray(String[]::new));
         if (!tls.isEmpty()) {

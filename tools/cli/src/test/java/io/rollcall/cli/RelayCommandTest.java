@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
 class RelayCommandTest {
@@ -19,6 +21,15 @@ class RelayCommandTest {
     private Path directory;
 
     private final Terminal terminal = new Terminal();
+
+    @Test
+    @Timeout(60)
+    @DisabledIfEnvironmentVariable(named = "ROLLCALL_REGISTRY", matches = ".+")
+    void rejectsItselfAsUpstreamRegistry() {
+        assertThat(terminal.run("relay")).isNotZero();
+
+        assertThat(terminal.err()).contains("--registry: http://127.0.0.1:8848 (expected: not the relay's own URL)");
+    }
 
     @Test
     void requiresSiteToken() throws IOException {

@@ -32,6 +32,14 @@ class WasmCommandTest {
     }
 
     @Test
+    void advisesWhatToLookForAfterTrap() {
+        assertThat(terminal.run("wasm", "check", "../../loadbalancer/wasm/src/test/modules/trap.wasm"))
+                .isEqualTo(1);
+
+        assertThat(terminal.out()).contains("Next: look for a panic").doesNotContain("wasm check");
+    }
+
+    @Test
     void explainsModuleThatWouldBeDisabled() {
         assertThat(terminal.run("wasm", "check", "../../loadbalancer/wasm/src/test/modules/endless.wasm", "--json"))
                 .isEqualTo(1);
