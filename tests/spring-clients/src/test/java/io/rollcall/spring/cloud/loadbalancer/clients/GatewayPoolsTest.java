@@ -7,11 +7,14 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.cloud.gateway.config.HttpClientCustomizer;
 import org.springframework.cloud.gateway.config.HttpClientFactory;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.client.ReactorResourceFactory;
 import reactor.netty.http.client.HttpClient;
 import reactor.netty.resources.ConnectionProvider;
@@ -84,7 +87,12 @@ class GatewayPoolsTest {
 
     @Test
     void keepsCustomFactoryWithDefaultName() {
-        gateway.withBean("gatewayHttpClientFactory", HttpClientFactory.class)
+        // The constructor's parameter types depend on the version of Spring Boot.
+        RootBeanDefinition factory = new RootBeanDefinition(HttpClientFactory.class);
+        factory.setAutowireMode(RootBeanDefinition.AUTOWIRE_CONSTRUCTOR);
+
+        gateway.withInitializer((ConfigurableApplicationContext context) ->
+                        ((BeanDefinitionRegistry) context).registerBeanDefinition("gatewayHttpClientFactory", factory))
                 .run(context -> assertThat(poolOf(context).mutate())
                         .hasFieldOrPropertyWithValue("evictionInterval", Duration.ZERO));
     }
