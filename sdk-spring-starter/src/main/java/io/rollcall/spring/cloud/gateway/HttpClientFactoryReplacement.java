@@ -1,10 +1,12 @@
 package io.rollcall.spring.cloud.gateway;
 
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.cloud.gateway.config.GatewayAutoConfiguration;
+import reactor.netty.http.client.HttpClient;
 
 /**
  * Replaces Gateway's default HTTP client factory with an {@link EvictingHttpClientFactory}. A conditional bean would
@@ -23,6 +25,8 @@ class HttpClientFactoryReplacement implements BeanDefinitionRegistryPostProcesso
         if (configuration != null && configuration.startsWith(GatewayAutoConfiguration.class.getName())) {
             RootBeanDefinition factory = new RootBeanDefinition(EvictingHttpClientFactory.class);
             factory.setAutowireMode(AbstractBeanDefinition.AUTOWIRE_CONSTRUCTOR);
+            // Otherwise, Spring creates the factory and its customizers too early, just to learn the type.
+            factory.setAttribute(FactoryBean.OBJECT_TYPE_ATTRIBUTE, HttpClient.class);
             beans.removeBeanDefinition(FACTORY_BEAN);
             beans.registerBeanDefinition(FACTORY_BEAN, factory);
         }

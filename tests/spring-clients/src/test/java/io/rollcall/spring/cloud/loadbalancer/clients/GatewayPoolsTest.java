@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -36,7 +37,18 @@ class GatewayPoolsTest {
 
     @Test
     void removesIdlePoolsAndKeepsCustomizers() {
-        gateway.withBean(HttpClientCustomizer.class, () -> client -> client.baseUrl("/customized"))
+        // A customizer that is created too early would miss this post-processor.
+        BeanPostProcessor processor = new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                return name.equals("customizer")
+                        ? (HttpClientCustomizer) client -> client.baseUrl("/customized")
+                        : bean;
+            }
+        };
+
+        gateway.withBean("customizer", HttpClientCustomizer.class, () -> client -> client)
+                .withBean(BeanPostProcessor.class, () -> processor)
                 .run(context -> {
                     assertThat(poolOf(context).mutate())
                             .hasFieldOrPropertyWithValue("evictionInterval", Duration.ofSeconds(30))
@@ -93,6 +105,7 @@ class GatewayPoolsTest {
 
         gateway.withInitializer((ConfigurableApplicationContext context) ->
                         ((BeanDefinitionRegistry) context).registerBeanDefinition("gatewayHttpClientFactory", factory))
+                .withBean(HttpClientCustomizer.class, () -> client -> client)
                 .run(context -> assertThat(poolOf(context).mutate())
                         .hasFieldOrPropertyWithValue("evictionInterval", Duration.ZERO));
     }
