@@ -51,6 +51,7 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.ResourceAccessException;
+import org.springframework.web.client.RestClientException;
 import org.springframework.web.servlet.function.HandlerFilterFunction;
 import org.springframework.web.servlet.function.HandlerFunction;
 import org.springframework.web.servlet.function.RouterFunction;
@@ -321,7 +322,10 @@ class MvcRoutes implements RouteTable {
     @ExceptionHandler
     void onError(Exception error, HttpServletResponse response) throws Exception {
         reportReason(error, response);
-        throw error;
+        if (!(error instanceof RestClientException)) {
+            throw error;
+        }
+        response.sendError(500); // A typical handler does not look for a status among the causes.
     }
 
     private static void reportReason(Throwable error, HttpServletResponse response) {

@@ -3,6 +3,7 @@ package io.rollcall.spring.cloud.gateway.mvc;
 import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration;
 import io.rollcall.spring.internal.call.BalancedServices;
 import jakarta.servlet.DispatcherType;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -12,6 +13,7 @@ import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.cloud.gateway.server.mvc.GatewayServerMvcAutoConfiguration;
 import org.springframework.cloud.gateway.server.mvc.handler.ProxyExchange;
 import org.springframework.context.annotation.Bean;
+import org.springframework.web.servlet.HandlerExceptionResolver;
 
 /**
  * Makes Rollcall balance and retry the routes of Spring Cloud Gateway Server MVC that use {@code lb://} or the
@@ -26,6 +28,11 @@ final class RollcallGatewayMvcAutoConfiguration {
     @Bean
     MvcGatewayCallStarter rollcallMvcGatewayCalls() {
         return new MvcGatewayCallStarter();
+    }
+
+    @Bean
+    FailedCallResolver rollcallFailedCallResolver(ObjectProvider<HandlerExceptionResolver> resolvers) {
+        return new FailedCallResolver(resolvers);
     }
 
     @Bean
