@@ -20,6 +20,9 @@ record FailedCall(Throwable filterError, Throwable handlerError) {
         if (thrown != failure || clientError == null || failure.attempts().isEmpty()) {
             return handlerError;
         }
+        if (ServiceCallException.find(clientError).isPresent()) {
+            return handlerError; // A shared exception must not collect the failures of all calls.
+        }
         // This lets a fallback use ServiceCallException.find. The copy has no cause, which would create a cycle.
         clientError.addSuppressed(new ServiceCallException(
                 failure.service(),
