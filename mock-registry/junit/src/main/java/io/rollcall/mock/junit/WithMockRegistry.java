@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Starts a mock registry on a free port for the annotated test class. Tests can declare parameters of type
  * {@link io.rollcall.mock.MockRegistry} or {@link java.net.URI} to receive the registry or its URL. In a parameterized
- * test, a {@code URI} comes from the argument source, so use {@code registry.uri()} there.
+ * test, the argument source takes precedence.
  *
  * <pre>{@code
  * @WithMockRegistry

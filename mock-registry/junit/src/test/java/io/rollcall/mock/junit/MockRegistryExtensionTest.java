@@ -128,9 +128,9 @@ class MockRegistryExtensionTest {
 
         @ParameterizedTest
         @CsvSource("orders, http://orders/42")
-        void parameterized(String service, URI uri, MockRegistry registry) {
+        void parameterized(String service, URI uri, URI registryUri, MockRegistry registry) {
             assertThat(uri).hasHost(service);
-            assertThat(registry.running()).isTrue();
+            assertThat(registryUri).isEqualTo(registry.uri());
         }
 
         @RepeatedTest(1)
