@@ -54,7 +54,7 @@ final class ServerOptions {
 
     /** Returns whether {@code url} is this server's own loopback URL. */
     boolean listensAt(String url) {
-        return url.equals("http://127.0.0.1:" + port)
+        return url.matches("https?://(127\\.0\\.0\\.1|localhost):" + port + "/?")
                 && List.of("127.0.0.1", "localhost", "0.0.0.0").contains(host);
     }
 
