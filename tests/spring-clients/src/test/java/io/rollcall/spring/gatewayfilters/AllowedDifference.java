@@ -16,6 +16,12 @@ enum AllowedDifference {
             difference -> difference.route().equals("late beforeCommit")
                     && difference.details().equals("[x-commit: [1]] became [x-commit: [1, 1]]")),
 
+    FAILED_RETRY(
+            "Retry without a response",
+            difference -> difference.rule() == Rule.NO_LOSS
+                    && difference.situation() == Situation.FIRST_503_THEN_CLOSES
+                    && difference.route().endsWith("SetStatus")),
+
     FILTER_BODY(
             "Body from a filter",
             difference -> difference.rule() == Rule.RETRIED

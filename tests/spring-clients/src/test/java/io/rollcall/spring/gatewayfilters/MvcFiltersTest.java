@@ -32,7 +32,8 @@ class MvcFiltersTest extends FiltersContract {
         return List.of(
                 "Lb + Uri",
                 "ModifyRequestBody",
-                "Retry for the client's exception",
+                // The variant that uses Spring Retry does not retry after an exception, with either balancer.
+                builtInFilters().contains("FrameworkRetry") ? "FrameworkRetry" : "Retry",
                 "CircuitBreaker for 503 to /FallbackHeaders",
                 "wrapper with a new stream");
     }

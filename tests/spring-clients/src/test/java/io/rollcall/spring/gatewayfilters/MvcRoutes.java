@@ -196,6 +196,7 @@ class MvcRoutes implements RouteTable {
             rows.put(
                     "FrameworkRetry",
                     FrameworkRetryFilterFunctions.frameworkRetry(config).andThen(MvcRoutes::cacheBody));
+            rows.put("FrameworkRetry after a timeout", rows.get("FrameworkRetry"));
         }
         if (BUILT_IN_FILTERS.contains("StripContextPath")) {
             rows.put("StripContextPath", FilterFunctions.stripContextPath());
