@@ -18,6 +18,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import okhttp3.Request;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -36,6 +37,7 @@ class JvmSettingsTest {
     }
 
     @Test
+    @Tag("extended")
     void onlyJavaHttpClientUsesDefaultSslContext() throws Exception {
         Certificate certificate = Certificate.withNames("users", "127.0.0.1");
         SSLContext.setDefault(certificate.context());

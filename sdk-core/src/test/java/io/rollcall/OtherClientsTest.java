@@ -30,7 +30,10 @@ class OtherClientsTest {
     private final MockRegistry registry = MockRegistry.start();
     private final HttpInstance healthyInstance = HttpInstance.start("users", "u-1");
     private final HttpInstance brokenInstance = HttpInstance.start("users", "u-2", HttpInstance::dropConnection);
-    private final Rollcall rollcall = Rollcall.connect(registry.uri());
+    private final Rollcall rollcall = Rollcall.builder()
+            .registry(registry.uri().toString())
+            .drainDelay(Duration.ZERO)
+            .build();
     private final DiscoveredService users = rollcall.service("users");
     private final HttpClient client = HttpClient.newHttpClient();
 

@@ -98,6 +98,7 @@ class UnusablePushesOnSocketsTest {
 
     @Test
     @Tag("F37")
+    @Tag("extended")
     void unusableEventsDoNotAffectOtherServices() {
         RollcallListener listener = new InstrumentationListener() {
             @Override

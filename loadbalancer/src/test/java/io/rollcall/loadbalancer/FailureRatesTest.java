@@ -99,6 +99,7 @@ class FailureRatesTest {
     @ParameterizedTest(name = "{1} of {0} instances")
     @CsvSource({"3, 2", "5, 2", "10, 9", "200, 100"})
     @Tag("F57")
+    @Tag("extended")
     void avoidsAnyNumberOfFailingInstances(int instances, int failingInstances) {
         int callsPerSecond = 30 * instances;
 

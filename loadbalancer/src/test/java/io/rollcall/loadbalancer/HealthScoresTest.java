@@ -20,6 +20,7 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -247,6 +248,7 @@ class HealthScoresTest {
     }
 
     @Test
+    @Tag("extended")
     void leavesFailingZoneAlthoughTheLastCallsToOtherZonesFailed() {
         LoadBalancer balancer = createBalancerPreferringFirstOfThreeZones(20);
         outcome = id -> Outcome.SERVER_ERROR;

@@ -121,6 +121,7 @@ class OverloadTest {
     @ParameterizedTest
     @MethodSource("strategies")
     @Tag("F82")
+    @Tag("extended")
     void keepsSharesIfCallerExceedsQuota(Strategy strategy) {
         LoadBalancer balancer = Balancers.of(strategy, Fleet.of(3), time);
         retryAfter = Duration.ofSeconds(60);

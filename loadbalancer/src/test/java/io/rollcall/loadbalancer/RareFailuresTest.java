@@ -93,6 +93,7 @@ class RareFailuresTest {
     }
 
     @Test
+    @Tag("extended")
     void limitsQueueingInLargeBusyFleet() {
         assertThat(latencyAtHighLoad(ServicePolicy.builder()))
                 .isLessThan(2 * latencyAtHighLoad(policyWithoutDetection()));

@@ -43,6 +43,7 @@ class LoadShedderTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
     @Tag("F84")
+    @Tag("extended")
     void doesNotShedSlowRequests(String name, double perSecond, Function<Random, RequestCost> requests) {
         SimulatedServer server = new SimulatedServer(0, perSecond, requests);
 

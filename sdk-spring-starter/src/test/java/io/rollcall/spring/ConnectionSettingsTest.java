@@ -153,6 +153,7 @@ class ConnectionSettingsTest {
     }
 
     @Test
+    @Tag("extended")
     void callsRegistryWithKeysAndTrustOfBundle(@TempDir Path folder) throws Exception {
         Certificate certificate = Certificate.of("127.0.0.1");
         Path store = writeKeyStore(certificate.heldCertificate(), folder.resolve("own.p12"));

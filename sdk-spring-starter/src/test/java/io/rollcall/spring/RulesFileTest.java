@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -90,6 +91,7 @@ class RulesFileTest {
     }
 
     @Test
+    @Tag("extended")
     void keepsRulesIfChangedFileIsInvalid() {
         appWithRules.run(context -> {
             PolicyManager policies = context.getBean(PolicyManager.class);

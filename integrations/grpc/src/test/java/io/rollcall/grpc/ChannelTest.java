@@ -98,6 +98,7 @@ class ChannelTest {
 
     /** Otherwise the first calls would try each unknown host in turn. */
     @Test
+    @Tag("extended")
     void reportsUnresolvableHostsBeforeCallsTryThem() throws Exception {
         fleet.startServer("a");
         for (int i = 0; i < 30; i++) {

@@ -183,6 +183,7 @@ class TargetTest {
     }
 
     @Test
+    @Tag("extended")
     void verifiesCertificateAgainstServiceOrTlsName() throws Exception {
         HeldCertificate certificate = new HeldCertificate.Builder()
                 .addSubjectAlternativeName("greeter")

@@ -10,6 +10,7 @@ import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.model.ServiceInstance;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ class DistributionTest {
     }
 
     @Seeds(20)
+    @Tag("extended")
     void leastRequestWithMoreChoicesSharesIdleInstancesByWeight(Seeds.Generator generator) {
         assertDistributesByWeight(Strategies.leastRequest(generator.between(3, 6)), generator);
     }

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,6 +93,7 @@ class HashStrategiesTest {
     }
 
     @Test
+    @Tag("extended")
     void ringKeepsBusiestInstanceNearItsShare() {
         Map<String, Long> counts =
                 Balancers.owners(Balancers.of(Strategies.ringHash(), Fleet.of(500)), 500 * 1_000).stream()
@@ -116,6 +118,7 @@ class HashStrategiesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ring-hash", "maglev", "rendezvous"})
+    @Tag("extended")
     void spreadsKeysOfSmallStickyShareOverAllItsInstances(String name) {
         List<ServiceInstance> fleet = IntStream.range(0, 20)
                 .mapToObj(i -> Fleet.instance("i" + i)

@@ -53,6 +53,7 @@ class PeakEwmaTest {
 
     @ParameterizedTest(name = "{0} ms between calls")
     @ValueSource(ints = {50, 1})
+    @Tag("extended")
     void restoresShareOfRecoveredInstance(int delayMillis) {
         LoadBalancer balancer = balancer(Fleet.of(10));
         makeSpacedCalls(balancer, delayMillis, Duration.ofMinutes(1), 1_000);

@@ -186,6 +186,7 @@ class GossipTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 6, 20, 50})
+    @Tag("extended")
     void newProcessFindsTheFleetByASeedThatWasKilledAndStartedAgain(int size) {
         List<Node> fleet = new ArrayList<>(network.startFleet(size));
 

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -81,6 +82,7 @@ class MemberFootprintTest {
     }
 
     @Test
+    @Tag("extended")
     void memberKeepsAtMostAKilobyteAboutAnother() throws IOException {
         int port = ServerProcess.freePort();
         URI url = URI.create("gossip://127.0.0.1:" + port + "?port=" + port);

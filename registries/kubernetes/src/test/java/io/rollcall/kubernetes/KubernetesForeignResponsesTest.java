@@ -2,8 +2,10 @@ package io.rollcall.kubernetes;
 
 import io.rollcall.registry.test.ForeignResponsesContract;
 import java.net.URI;
+import org.junit.jupiter.api.Tag;
 
 /** Tests responses from a server that is not a Kubernetes API server. */
+@Tag("extended")
 class KubernetesForeignResponsesTest extends ForeignResponsesContract {
     @Override
     protected URI uri(String authority) {

@@ -186,6 +186,7 @@ class KubernetesRecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void usesServerCacheOnlyAfterOtherEndpointsHaveFailed() {
         BackendContext context =
                 BackendContext.of(TimeSource.system(), Duration.ofSeconds(1)).withScope(new RegistryScope());
@@ -251,6 +252,7 @@ class KubernetesRecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void readsServerCacheOnlyWithoutConsistentView() {
         ServiceView consistentView = backend.fetch("orders", null).orElseThrow();
         server.setEtcdReachable(false);

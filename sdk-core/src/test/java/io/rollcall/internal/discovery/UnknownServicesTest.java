@@ -57,6 +57,7 @@ class UnknownServicesTest {
 
     @Test
     @Tag("F29")
+    @Tag("extended")
     void boundsMemoryForManyDistinctNames() {
         registry.setView("incarnation-1", 1, up("a"));
         CachedService users = fixture.watchService("users");

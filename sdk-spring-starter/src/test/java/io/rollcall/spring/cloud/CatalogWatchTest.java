@@ -111,6 +111,7 @@ class CatalogWatchTest {
     }
 
     @Test
+    @Tag("extended")
     void publishesNoEventDuringRegistryOutage() {
         register("user-service", "u-1", "1.0.0");
         app.run(context -> {

@@ -18,6 +18,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,6 +80,7 @@ class SslBundlesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"spring.http.clients.ssl.bundle", "rollcall.service-tls.bundle"})
+    @Tag("extended")
     void allClientsFollowReloadOfBundle(String property) {
         bundles.registerBundle("services", bundle(usersCertificate, false));
 

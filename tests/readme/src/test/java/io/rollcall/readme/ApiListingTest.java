@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares docs/reference/api.txt with the compiled classes of the packages that versioning.md promises. */
@@ -47,6 +48,7 @@ class ApiListingTest {
             "sdk-spring-starter/test");
 
     @Test
+    @Tag("extended")
     void listingMatchesCompiledClasses() throws IOException {
         List<String> actual = buildListing();
         Files.write(Path.of("target/api.txt"), actual);

@@ -15,6 +15,7 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import okhttp3.tls.HeldCertificate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,7 @@ class RegistryCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void servesClientCommandsWithTokenAndTls() throws IOException {
         HeldCertificate serverCertificate = new HeldCertificate.Builder()
                 .addSubjectAlternativeName("127.0.0.1")

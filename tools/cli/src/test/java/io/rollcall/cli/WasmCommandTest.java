@@ -40,6 +40,7 @@ class WasmCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void explainsModuleThatWouldBeDisabled() {
         assertThat(terminal.run("wasm", "check", "../../loadbalancer/wasm/src/test/modules/endless.wasm", "--json"))
                 .isEqualTo(1);

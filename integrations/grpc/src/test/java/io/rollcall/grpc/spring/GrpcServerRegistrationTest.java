@@ -10,6 +10,7 @@ import io.rollcall.spring.RollcallRegistration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -40,6 +41,7 @@ class GrpcServerRegistrationTest {
     }
 
     @Test
+    @Tag("extended")
     void registersGrpcPortAsMetadataIfWebServerExists() {
         try (ConfigurableApplicationContext context = start()) {
             int port = context.getBean(GrpcServerLifecycle.class).getPort();
@@ -54,6 +56,7 @@ class GrpcServerRegistrationTest {
     }
 
     @Test
+    @Tag("extended")
     void propagatesDeadlinesUnlessDisabled() {
         try (ConfigurableApplicationContext context = start()) {
             assertThat(context.containsBean("rollcallGrpcDeadlines")).isTrue();
@@ -64,6 +67,7 @@ class GrpcServerRegistrationTest {
     }
 
     @Test
+    @Tag("extended")
     void deregistersBeforeServerTerminates() {
         List<Integer> instanceCounts = new CopyOnWriteArrayList<>();
         ConfigurableApplicationContext context = start("spring.main.web-application-type=none");

@@ -10,6 +10,7 @@ import io.rollcall.spring.http.RollcallBalanced;
 import io.rollcall.spring.test.AutoConfigureMockRegistry;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -39,6 +40,7 @@ class LaneThroughGrpcTest {
     private int port;
 
     @Test
+    @Tag("extended")
     void propagatesLaneAcrossHttpAndGrpcHops(@Autowired Rollcall rollcall) {
         rollcall.service("relay").awaitInstances(1, Duration.ofMinutes(1));
 

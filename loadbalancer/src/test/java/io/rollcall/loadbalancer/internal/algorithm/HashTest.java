@@ -7,6 +7,7 @@ import java.nio.CharBuffer;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,7 @@ class HashTest {
     }
 
     @Test
+    @Tag("extended")
     void saltsMakeIndependentHashes() {
         assertEven(IntStream.range(0, 970_000)
                 .mapToObj(i -> "user-" + i)

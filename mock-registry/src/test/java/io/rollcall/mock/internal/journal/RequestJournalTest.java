@@ -17,6 +17,7 @@ class RequestJournalTest {
 
     @Test
     @Tag("F38")
+    @Tag("extended")
     void shortNamesAreBoundedToo() {
         RequestJournal journal = new RequestJournal(VirtualClock.create(), 10_000);
         List<String> names = IntStream.range(0, 1_024).mapToObj(i -> "s" + i).toList();

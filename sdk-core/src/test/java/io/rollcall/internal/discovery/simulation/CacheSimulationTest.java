@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link CacheSimulation}. {@code -Drollcall.fuzz.only=SEED} repeats one run. */
 class CacheSimulationTest {
-    private static final int DEFAULT_SEEDS = 20;
+    private static final int DEFAULT_SEEDS = 10;
     private static final int EXTENDED_SEEDS = 200;
     private static final int NIGHTLY_SEEDS = 20_000;
 

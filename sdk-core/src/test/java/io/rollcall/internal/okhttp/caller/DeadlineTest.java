@@ -250,6 +250,7 @@ class DeadlineTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("extended")
     void countsOkHttpCallTimeoutAgainstInstance(boolean separateAttempts) {
         useVirtualTime(policy -> policy.attemptTimeout(separateAttempts ? Duration.ofDays(1) : null));
         users.startHanging();

@@ -12,6 +12,7 @@ import okio.Buffer;
 import okio.ForwardingSource;
 import okio.Okio;
 import okio.Source;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -97,6 +98,7 @@ class EventReaderTest {
     }
 
     @Test
+    @Tag("extended")
     void failsStreamOnEndlessEvent() {
         assertThatThrownBy(() -> read(lines(161)))
                 .isInstanceOf(UnreadableException.class)

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.rollcall.registry.security.Credentials;
 import io.rollcall.registry.support.RegistryFailures;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JsonTest {
@@ -13,6 +14,7 @@ class JsonTest {
             new RegistryFailures("test", new RegistryFailures.Advice("", "Check the URL.", ""), Credentials.none());
 
     @Test
+    @Tag("extended")
     void namesHeapIfContentHasTooManyTokens() {
         int tokens = Math.toIntExact(Runtime.getRuntime().maxMemory() / 200);
 
