@@ -1,7 +1,6 @@
 package io.rollcall.spring.cloud.gateway;
 
 import org.springframework.beans.factory.FactoryBean;
-import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -24,7 +23,7 @@ class HttpClientFactoryReplacement implements BeanDefinitionRegistryPostProcesso
         String configuration = beans.getBeanDefinition(FACTORY_BEAN).getFactoryBeanName();
         if (configuration != null && configuration.startsWith(GatewayAutoConfiguration.class.getName())) {
             RootBeanDefinition factory = new RootBeanDefinition(EvictingHttpClientFactory.class);
-            factory.setAutowireMode(AbstractBeanDefinition.AUTOWIRE_CONSTRUCTOR);
+            factory.setAutowireMode(RootBeanDefinition.AUTOWIRE_CONSTRUCTOR);
             // Otherwise, Spring creates the factory and its customizers too early, just to learn the type.
             factory.setAttribute(FactoryBean.OBJECT_TYPE_ATTRIBUTE, HttpClient.class);
             beans.removeBeanDefinition(FACTORY_BEAN);
