@@ -57,11 +57,13 @@ class LoggedEventsTest {
 
     @Test
     void announcesNoRetryIfRegistrationFailsFast() {
-        List<String> options = List.of("-Dorg.slf4j.simpleLogger.log.io.rollcall.internal.lease=info");
+        List<String> options = List.of("-Dorg.slf4j.simpleLogger.log.io.rollcall.internal.lease=debug");
         try (ChildProcess application = ChildProcess.start(Application.class, options, "http://127.0.0.1:1")) {
             application.awaitLine("Exception in thread \"main\" io.rollcall.registry.RegistryException");
 
-            assertThat(application.lines()).noneMatch(line -> line.contains("Retrying"));
+            assertThat(application.lines())
+                    .noneMatch(line -> line.contains("Retrying"))
+                    .anyMatch(line -> line.contains("orders/o-1: REGISTER failed: "));
         }
     }
 
