@@ -68,10 +68,10 @@ public final class ConnectErrors {
     }
 
     /**
-     * Returns whether {@code failure} names an address that does not belong to {@code instance}, or a second
-     * connection.
+     * Returns whether {@code failure} belongs to a connection to another address than that of {@code instance}, or to a
+     * connection that the client opened after it had sent the request.
      */
-    public static boolean namesOtherAddress(Throwable failure, ServiceInstance instance) {
+    public static boolean isFromOtherConnection(Throwable failure, ServiceInstance instance) {
         return findTarget(failure, instance) == Target.OTHER;
     }
 
