@@ -27,6 +27,9 @@ public interface InstanceSource {
      */
     CompletionStage<?> load(String service);
 
+    /** Notifies the source that a client has requested the instances of all services, as Eureka clients do. */
+    default void onFullFetch() {}
+
     /**
      * Notifies the source that an instance has registered, changed, left, or sent its first heartbeat to this registry.
      *
