@@ -1,6 +1,7 @@
 package io.rollcall.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Balancers;
 import io.rollcall.Fleet;
@@ -116,19 +117,10 @@ class UpdateTest {
         }
         balancer.update(List.of(INSTANCE));
 
-        assertThat(countReachable(removedInstances)).isZero();
-        assertThat(balancer.choose()).isEqualTo(INSTANCE);
-    }
-
-    /** Counts the instances that are still reachable after a limited number of garbage collections. */
-    private static long countReachable(List<WeakReference<ServiceInstance>> references) {
-        long reachableCount = references.size();
-        for (int i = 0; i < 20 && reachableCount > 0; i++) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
             System.gc();
-            reachableCount = references.stream()
-                    .filter(reference -> reference.get() != null)
-                    .count();
-        }
-        return reachableCount;
+            return removedInstances.stream().allMatch(instance -> instance.get() == null);
+        });
+        assertThat(balancer.choose()).isEqualTo(INSTANCE);
     }
 }

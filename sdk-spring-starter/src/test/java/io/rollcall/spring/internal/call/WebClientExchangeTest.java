@@ -2,6 +2,7 @@ package io.rollcall.spring.internal.call;
 
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
@@ -151,9 +152,12 @@ class WebClientExchangeTest {
                     .onErrorComplete()
                     .subscribe()
                     .dispose();
-            System.gc();
 
-            assertThat(copies).singleElement().matches(copy -> copy.get() == null, "is collected");
+            // JDK 17 ignores System.gc() while another thread is decompressing a class from a jar.
+            await().atMost(AWAIT_TIMEOUT).pollDelay(Duration.ZERO).untilAsserted(() -> {
+                System.gc();
+                assertThat(copies).singleElement().matches(copy -> copy.get() == null, "is collected");
+            });
             assertThat(keptRequests).hasSize(1);
         }
     }
