@@ -31,12 +31,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code i0}.
  */
 class HealthScoresTest {
+    private static final Duration TICK_INTERVAL = Duration.ofMillis(250);
+
     private final VirtualTime time = new VirtualTime();
     private final Randomness random = Randomness.seeded(3);
     private final List<InstanceHealthChangedEvent> events = new ArrayList<>();
     private ToIntFunction<String> latencyMillis = id -> 20;
     private Function<String, Outcome> outcome = id -> Outcome.SUCCESS;
     private int failures;
+    private long nextTickNanos = time.nanoTime();
 
     @ParameterizedTest
     @ValueSource(strings = {"least-request", "peak-ewma"})
@@ -100,6 +103,7 @@ class HealthScoresTest {
         "incident after a lasting slowdown,    true,  60:10/10 400:50/50 60:900/900 600:900/50",
         "others become fast,                   false, 180:200/200 900:200/2",
         "others become fast in an incident,    false, 900:40/40 60:400/400 600:400/2",
+        "others recover soon after the start,  false, 30:20/20 10:100/100 200:100/20",
         "others become fast after a slowdown,  false, 60:20/20 300:400/400 600:400/20",
         "others become as fast as i0 once was, false, 300:200/200 60:2/200 60:200/200 600:200/2"
     })
@@ -339,8 +343,9 @@ class HealthScoresTest {
             selection.complete(result);
             failures += result.isFailure() ? 1 : 0;
             firstInstanceCalls += id.equals("i0") ? 1 : 0;
-            if (i % 10 == 0) {
+            while (time.nanoTime() - nextTickNanos >= 0) {
                 balancer.tick();
+                nextTickNanos += TICK_INTERVAL.toNanos();
             }
         }
         return (double) firstInstanceCalls / calls;
