@@ -27,6 +27,7 @@ final class StoredServices {
     private static final Logger LOG = LoggerFactory.getLogger(StoredServices.class);
 
     private final @Nullable Path file;
+    private Map<String, Set<Departure>> savedServices = Map.of();
     private boolean lastWriteFailed;
 
     /** An instance that has left the site. The address is the host and port, separated by a space. */
@@ -53,11 +54,13 @@ final class StoredServices {
         } catch (IOException | NumberFormatException e) {
             LOG.warn("{} cannot be read. Services will be watched when a client first requests them.", file, e);
         }
+        savedServices = new TreeMap<>(services);
         return services;
     }
 
+    /** Writes the file, unless it is up to date. */
     void write(Map<String, Set<Departure>> services) {
-        if (file == null) {
+        if (file == null || services.equals(savedServices)) {
             return;
         }
         List<String> lines = new ArrayList<>();
@@ -70,6 +73,7 @@ final class StoredServices {
         try {
             Files.write(tempFile, lines);
             Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            savedServices = new TreeMap<>(services);
             if (lastWriteFailed) {
                 LOG.info("{} is up to date again.", file);
             }
@@ -83,13 +87,6 @@ final class StoredServices {
                         e.toString());
             }
             lastWriteFailed = true;
-        }
-    }
-
-    /** Retries the write if the previous write failed. */
-    void retryFailedWrite(Map<String, Set<Departure>> services) {
-        if (lastWriteFailed) {
-            write(services);
         }
     }
 }
