@@ -41,6 +41,7 @@ class GatewayWebSocketTest {
     private final BalancedApps apps;
     private final String service = "users-sockets-" + SERVICE_COUNTER.incrementAndGet();
     private final List<DisposableServer> servers = new ArrayList<>();
+    private final List<WebSocket> sockets = new ArrayList<>();
     private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
 
     GatewayWebSocketTest(BalancedApps apps) {
@@ -49,6 +50,7 @@ class GatewayWebSocketTest {
 
     @AfterEach
     void stop() {
+        sockets.forEach(WebSocket::abort); // An open socket would delay the gateway's shutdown by 30 s.
         servers.forEach(DisposableServer::dispose);
     }
 
@@ -58,10 +60,9 @@ class GatewayWebSocketTest {
             apps.registry().add(service, "http://127.0.0.1:" + deadPort.port());
             startInstance("live");
             DiscoveredService discoveredService = awaitInstances(2);
-            List<WebSocket> sockets = new ArrayList<>();
 
             for (int i = 0; i < 6; i++) {
-                sockets.add(openSocket());
+                openSocket();
                 assertThat(takeMessage()).isEqualTo("live /chat?room=1");
             }
 
@@ -148,7 +149,7 @@ class GatewayWebSocketTest {
 
     private WebSocket openSocket() throws Exception {
         URI url = URI.create("ws://127.0.0.1:" + apps.port(ClientKind.GATEWAY) + "/" + service + "/chat?room=1");
-        return BROWSER.newWebSocketBuilder()
+        WebSocket openedSocket = BROWSER.newWebSocketBuilder()
                 .subprotocols("chat")
                 .buildAsync(url, new WebSocket.Listener() {
                     @Override
@@ -165,5 +166,7 @@ class GatewayWebSocketTest {
                     }
                 })
                 .get(60, TimeUnit.SECONDS);
+        sockets.add(openedSocket);
+        return openedSocket;
     }
 }
