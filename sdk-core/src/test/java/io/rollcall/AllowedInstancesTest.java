@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.tuple;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.InvalidEntriesEvent;
@@ -16,7 +15,6 @@ import io.rollcall.loadbalancer.NoInstanceException;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot.Source;
-import io.rollcall.registration.Registration;
 import io.rollcall.testing.LongTimeouts;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,19 +51,18 @@ class AllowedInstancesTest {
     @Test
     @Tag("F43")
     void excludesInstancesOutsideAllowedNetworks() {
+        // Otherwise, the first fetch could finish after the last push, and become the source of the snapshot.
+        registry.faults().on(INSTANCES).hang().untilCleared();
         try (Rollcall owner = Rollcall.connect(registry.uri());
                 Rollcall caller = builder().allowedNetworks("10.0.0.0/8").build()) {
-            Registration allowedRegistration = owner.register(user("in", "10.0.0.1"));
-            allowedRegistration.awaitUp(AWAIT_TIMEOUT);
+            owner.register(user("in", "10.0.0.1")).awaitUp(AWAIT_TIMEOUT);
             owner.register(user("out", "192.0.2.1")).awaitUp(AWAIT_TIMEOUT);
             owner.register(user("loopback", "127.0.0.1")).awaitUp(AWAIT_TIMEOUT);
             owner.register(user("name", "users.example")).awaitUp(AWAIT_TIMEOUT);
 
             DiscoveredService users = caller.service("users");
             users.awaitInstances(2, AWAIT_TIMEOUT);
-            // The first fetch response may arrive after the first push, and then stays active until the next change.
-            allowedRegistration.update(instance -> instance.weight(7));
-            await().atMost(AWAIT_TIMEOUT).until(() -> users.snapshot().source() == Source.PUSH);
+            assertThat(users.snapshot().source()).isEqualTo(Source.PUSH);
 
             assertThat(users.instances()).extracting(ServiceInstance::id).containsExactlyInAnyOrder("in", "name");
             assertThat(invalidEntryEvents).contains(new InvalidEntriesEvent("users", 2));

@@ -1,5 +1,6 @@
 package io.rollcall;
 
+import static io.rollcall.mock.request.Operation.INSTANCES;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -114,6 +115,8 @@ class RollcallTest {
 
     @Test
     void changesArePushed() {
+        // Otherwise, the first fetch could finish after the last push, and become the source of the snapshot.
+        registry.faults().on(INSTANCES).hang().untilCleared();
         DiscoveredService service = connect().service("user-service");
         List<String> changes = new CopyOnWriteArrayList<>();
         service.onChange(change -> changes.add("+" + change.added().size() + " -"

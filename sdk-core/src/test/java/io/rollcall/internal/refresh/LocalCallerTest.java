@@ -148,6 +148,8 @@ class LocalCallerTest {
         try (MockRegistry plainRegistry =
                         MockRegistry.builder().refreshCallers(false).start();
                 Rollcall caller = LongTimeouts.builder(plainRegistry.uri()).build()) {
+            // Otherwise, the first fetch could finish after the last push, and become the source of the snapshot.
+            plainRegistry.faults().on(INSTANCES).hang().untilCleared();
             plainRegistry.add("users", "http://127.0.0.1:1");
             DiscoveredService users = caller.service("users");
             users.awaitInstances(1, AWAIT_TIMEOUT);
