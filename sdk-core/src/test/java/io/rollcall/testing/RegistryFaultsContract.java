@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the backend faults from tests/faults.md against a real server, through the public API. For a backend that
- * supports registration, extend this class and supply a {@link RegistryServer}.
+ * Tests the backend faults from docs/project/faults.md against a real server, through the public API. For a backend
+ * that supports registration, extend this class and supply a {@link RegistryServer}.
  *
  * <p>All tests share the server, and each test uses its own service.
  */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Compares the failed calls through Rollcall and through a Kubernetes Service while pods are disrupted. Writes the
- * table for tests/tested-registries.md to {@code target/cluster.md}.
+ * table for docs/project/tested-registries.md to {@code target/cluster.md}.
  */
 @Tag("slow")
 @Tag("cluster")

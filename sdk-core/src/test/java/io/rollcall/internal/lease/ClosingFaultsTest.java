@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the faults in tests/faults.md that concern closing a registration. */
+/** Tests the faults in docs/project/faults.md that concern closing a registration. */
 class ClosingFaultsTest extends RegistrarFixture {
 
     @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the faults in tests/faults.md that concern keeping a registration alive. */
+/** Tests the faults in docs/project/faults.md that concern keeping a registration alive. */
 class RegistrationFaultsTest extends RegistrarFixture {
 
     @Test

@@ -22,7 +22,7 @@ class PublishedPomsTest {
             strings = {
                 "sdk-spring-starter",
                 "sdk-spring-starter/test",
-                "integrations/grpc",
+                "sdk-grpc",
                 "mock-registry/junit",
                 "mock-registry/contract"
             })

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks that every row in tests/tested-calls.md, and every gRPC fault in tests/tested-integrations.md, names tests
- * that exist.
+ * Checks that every row in docs/project/tested-calls.md, and every gRPC fault in docs/project/tested-integrations.md,
+ * names tests that exist.
  */
 class CallsPageTest {
     private static final Path ROOT = Path.of("../..");
@@ -22,8 +22,8 @@ class CallsPageTest {
 
     @ParameterizedTest
     @CsvSource({
-        "tests/tested-calls.md, ## Compared with plain OkHttp, 30",
-        "tests/tested-integrations.md, ### Tested channel faults, 10"
+        "docs/project/tested-calls.md, ## Compared with plain OkHttp, 30",
+        "docs/project/tested-integrations.md, ### Tested channel faults, 10"
     })
     void everyRowNamesTestsThatExist(String page, String heading, int minRows) throws IOException {
         List<String> rows = rows(page, heading);

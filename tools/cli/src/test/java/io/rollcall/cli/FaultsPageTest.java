@@ -27,7 +27,7 @@ class FaultsPageTest {
                 .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, rows().size())
                         .mapToObj("F%02d"::formatted)
                         .toList());
-        assertThat(Files.readString(ROOT.resolve("tests/faults.md")).split("\n## "))
+        assertThat(Files.readString(ROOT.resolve("docs/project/faults.md")).split("\n## "))
                 .allSatisfy(section -> assertThat(ROW.matcher(section).results())
                         .extracting(row -> row.group(1))
                         .isSorted());
@@ -61,7 +61,7 @@ class FaultsPageTest {
     }
 
     private static List<MatchResult> rows() throws IOException {
-        return ROW.matcher(Files.readString(ROOT.resolve("tests/faults.md")))
+        return ROW.matcher(Files.readString(ROOT.resolve("docs/project/faults.md")))
                 .results()
                 .toList();
     }
