@@ -101,6 +101,8 @@ final class SystemClock implements RegistryClock {
         }
 
         private synchronized void run() {
+            // The period starts with the run. Otherwise, a slow run could make advance() skip the next one.
+            long startNanos = nanos();
             try {
                 work.run();
             } catch (RuntimeException | Error failure) {
@@ -110,7 +112,7 @@ final class SystemClock implements RegistryClock {
                     // An error that escaped would cancel the task.
                 }
             } finally {
-                dueNanos = nanos() + periodNanos;
+                dueNanos = startNanos + periodNanos;
             }
         }
     }
