@@ -21,6 +21,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
+ * <p>A Spring application does not use this registry. In a Spring test, use {@code @AutoConfigureMockRegistry} instead.
+ *
  * <p>To change the registry's settings, use {@link MockRegistryExtension#create(java.util.function.UnaryOperator)}.
  *
  * @since 0.1
