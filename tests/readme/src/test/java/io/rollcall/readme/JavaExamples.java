@@ -48,8 +48,10 @@ record JavaExamples(String header, String members) {
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
         List<String> options =
                 List.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", classes.toString());
-        JAVAC.getTask(null, FILES, diagnostics, options, null, List.of(new Source(toCompilationUnit(example))))
-                .call();
+        synchronized (FILES) { // The file manager also holds the output folder.
+            JAVAC.getTask(null, FILES, diagnostics, options, null, List.of(new Source(toCompilationUnit(example))))
+                    .call();
+        }
         List<String> errors = new ArrayList<>();
         for (Diagnostic<?> diagnostic : diagnostics.getDiagnostics()) {
             if (diagnostic.getKind() == Diagnostic.Kind.ERROR) {
