@@ -16,6 +16,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot.Source;
 import io.rollcall.testing.LongTimeouts;
+import io.rollcall.testing.PushedSnapshots;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -51,10 +52,10 @@ class AllowedInstancesTest {
     @Test
     @Tag("F43")
     void excludesInstancesOutsideAllowedNetworks() {
-        // Otherwise, the first fetch could finish after the last push, and become the source of the snapshot.
-        registry.faults().on(INSTANCES).hang().untilCleared();
-        try (Rollcall owner = Rollcall.connect(registry.uri());
-                Rollcall caller = builder().allowedNetworks("10.0.0.0/8").build()) {
+        PushedSnapshots pushes = new PushedSnapshots();
+        try (Rollcall owner = LongTimeouts.connect(registry.uri());
+                Rollcall caller =
+                        builder().listener(pushes).allowedNetworks("10.0.0.0/8").build()) {
             owner.register(user("in", "10.0.0.1")).awaitUp(AWAIT_TIMEOUT);
             owner.register(user("out", "192.0.2.1")).awaitUp(AWAIT_TIMEOUT);
             owner.register(user("loopback", "127.0.0.1")).awaitUp(AWAIT_TIMEOUT);
@@ -62,7 +63,9 @@ class AllowedInstancesTest {
 
             DiscoveredService users = caller.service("users");
             users.awaitInstances(2, AWAIT_TIMEOUT);
-            assertThat(users.snapshot().source()).isEqualTo(Source.PUSH);
+            assertThat(pushes.awaitPush("users", 2).instances())
+                    .extracting(ServiceInstance::id)
+                    .containsExactlyInAnyOrder("in", "name");
 
             assertThat(users.instances()).extracting(ServiceInstance::id).containsExactlyInAnyOrder("in", "name");
             assertThat(invalidEntryEvents).contains(new InvalidEntriesEvent("users", 2));

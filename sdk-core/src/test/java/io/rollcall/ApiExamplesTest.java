@@ -23,6 +23,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 import io.rollcall.registry.security.Tls;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +75,7 @@ class ApiExamplesTest {
         Path pem = Files.writeString(
                 directory.resolve("all.pem"), certificate.certificatePem() + certificate.privateKeyPkcs8Pem());
         Tls tls = Tls.builder().trust(pem).identity(pem, pem).build();
-        try (Rollcall rollcall = Rollcall.builder()
+        try (Rollcall rollcall = LongTimeouts.builder()
                 .registry(url)
                 .registryTokenFile(token)
                 .registryTls(tls)
@@ -222,7 +223,7 @@ class ApiExamplesTest {
     }
 
     private Rollcall connectWithUserService() {
-        Rollcall rollcall = Rollcall.connect(url);
+        Rollcall rollcall = LongTimeouts.connect(registry.uri());
         rollcall.register(user.instance().build());
         rollcall.service("user-service").awaitInstances(1, Duration.ofSeconds(60));
         return rollcall;

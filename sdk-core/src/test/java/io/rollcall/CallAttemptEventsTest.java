@@ -10,6 +10,7 @@ import io.rollcall.event.RollcallListener;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.Outcome;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -24,8 +25,7 @@ class CallAttemptEventsTest {
         List<CallAttemptEvent> events = new CopyOnWriteArrayList<>();
         try (MockRegistry registry = MockRegistry.start();
                 HttpInstance server = HttpInstance.start("user-service", "u-1");
-                Rollcall rollcall = Rollcall.builder()
-                        .registry(registry.uri().toString())
+                Rollcall rollcall = LongTimeouts.builder(registry.uri())
                         .circuitBreaker(CircuitBreakerConfig.ofDefaults())
                         .listener(new RollcallListener() {
                             @Override

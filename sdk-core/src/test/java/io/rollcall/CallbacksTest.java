@@ -12,6 +12,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.RegistryException;
+import io.rollcall.testing.LongTimeouts;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -172,8 +173,7 @@ class CallbacksTest {
     }
 
     private Rollcall connect(RollcallListener listener) {
-        Rollcall rollcall = Rollcall.builder()
-                .registry(registry.uri().toString())
+        Rollcall rollcall = LongTimeouts.builder(registry.uri())
                 .drainDelay(Duration.ZERO)
                 .listener(listener)
                 .build();

@@ -12,6 +12,7 @@ import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.registry.Capability;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -60,7 +61,7 @@ class CapabilitiesTest {
         }
         try (MockRegistry registry = MockRegistry.start();
                 HttpInstance instance = HttpInstance.start("user-service", "u-1");
-                Rollcall rollcall = Rollcall.connect(registry.uri())) {
+                Rollcall rollcall = LongTimeouts.connect(registry.uri())) {
             rollcall.register(instance.instance().build());
             rollcall.service("user-service").awaitInstances(1, AWAIT_TIMEOUT);
             assertThat(rollcall.service("user-service").explain().toString()).doesNotContain("polled");

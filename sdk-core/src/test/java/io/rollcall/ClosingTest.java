@@ -12,6 +12,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 import io.rollcall.registration.Registration.State;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -113,7 +114,7 @@ class ClosingTest {
     @Test
     @Tag("F63")
     void interruptedCloseReturnsImmediatelyAndStillDeregisters() {
-        Rollcall rollcall = Rollcall.connect(registry.uri());
+        Rollcall rollcall = LongTimeouts.connect(registry.uri());
         Registration registration = rollcall.register(
                 ServiceInstance.named("orders").host("127.0.0.1").port(9).build());
         registration.awaitUp(AWAIT_TIMEOUT);

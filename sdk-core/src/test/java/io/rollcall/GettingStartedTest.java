@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
-import java.time.Duration;
+import io.rollcall.testing.LongTimeouts;
 import okhttp3.Request;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,10 +56,6 @@ class GettingStartedTest {
     }
 
     private static Rollcall connect(MockRegistry registry) {
-        return Rollcall.builder()
-                .registry(registry.uri().toString())
-                .registryTimeout(Duration.ofMinutes(1))
-                .lookupTimeout(Duration.ofMinutes(1))
-                .build();
+        return LongTimeouts.builder(registry.uri()).build();
     }
 }

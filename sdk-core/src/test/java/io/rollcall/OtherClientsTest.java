@@ -11,6 +11,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
@@ -30,10 +31,8 @@ class OtherClientsTest {
     private final MockRegistry registry = MockRegistry.start();
     private final HttpInstance healthyInstance = HttpInstance.start("users", "u-1");
     private final HttpInstance brokenInstance = HttpInstance.start("users", "u-2", HttpInstance::dropConnection);
-    private final Rollcall rollcall = Rollcall.builder()
-            .registry(registry.uri().toString())
-            .drainDelay(Duration.ZERO)
-            .build();
+    private final Rollcall rollcall =
+            LongTimeouts.builder(registry.uri()).drainDelay(Duration.ZERO).build();
     private final DiscoveredService users = rollcall.service("users");
     private final HttpClient client = HttpClient.newHttpClient();
 

@@ -10,6 +10,7 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
+import io.rollcall.testing.LongTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -31,12 +32,10 @@ class OwnServiceTest {
                 .findFirst()
                 .orElseThrow();
         try (MockRegistry registry = MockRegistry.start();
-                Rollcall fleet = Rollcall.builder()
-                        .registry(registry.uri().toString())
+                Rollcall fleet = LongTimeouts.builder(registry.uri())
                         .drainDelay(Duration.ZERO)
                         .build();
-                Rollcall caller = Rollcall.builder()
-                        .registry(registry.uri().toString())
+                Rollcall caller = LongTimeouts.builder(registry.uri())
                         .ownService("orders")
                         .service("users", policy)
                         .build()) {

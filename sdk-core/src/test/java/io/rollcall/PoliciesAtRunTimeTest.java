@@ -6,6 +6,7 @@ import io.rollcall.loadbalancer.policy.ServicePolicies;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.mock.MockRegistry;
+import io.rollcall.testing.LongTimeouts;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,6 @@ class PoliciesAtRunTimeTest {
     }
 
     private RollcallBuilder builder() {
-        return Rollcall.builder().registry(registry.uri().toString()).closeOnShutdown(false);
+        return LongTimeouts.builder(registry.uri()).closeOnShutdown(false);
     }
 }

@@ -14,6 +14,7 @@ import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
 import io.rollcall.registration.RegistrationOptions;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -36,8 +37,7 @@ class RegistrationChecksOnSocketsTest {
     private final MockRegistry registry =
             MockRegistry.builder().ttl(ofSeconds(2)).heartbeat(ofMillis(200)).start();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final Rollcall rollcall = Rollcall.builder()
-            .registry(registry.uri().toString())
+    private final Rollcall rollcall = LongTimeouts.builder(registry.uri())
             .drainDelay(ofMillis(50))
             .healthCheckInterval(ofMillis(50))
             .healthCheckTimeout(ofMillis(50))

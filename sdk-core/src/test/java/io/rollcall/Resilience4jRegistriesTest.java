@@ -16,6 +16,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.registration.Registration;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,9 +36,7 @@ class Resilience4jRegistriesTest {
     private final HttpInstance users = HttpInstance.start("users", "u-1");
 
     private final CircuitBreakerRegistry breakers = CircuitBreakerRegistry.ofDefaults();
-    private final RollcallBuilder builder = Rollcall.builder()
-            .registry(registry.uri().toString())
-            .registryTimeout(AWAIT_TIMEOUT)
+    private final RollcallBuilder builder = LongTimeouts.builder(registry.uri())
             .drainDelay(Duration.ZERO)
             .outgoingCallsTimeout(Duration.ZERO)
             .publishCircuitBreakersTo(breakers);
@@ -62,7 +61,7 @@ class Resilience4jRegistriesTest {
     @Test
     void givesBreakersOnlyToTheConfiguredServiceAndRemovesThemOnClose() throws IOException {
         try (HttpInstance orders = HttpInstance.start("orders", "o-1");
-                Rollcall owner = Rollcall.connect(registry.uri());
+                Rollcall owner = LongTimeouts.connect(registry.uri());
                 Rollcall caller =
                         builder.circuitBreaker("users", WINDOW_OF_SEVEN).build()) {
             owner.register(users.instance().build());
@@ -91,7 +90,7 @@ class Resilience4jRegistriesTest {
     void obeysABreakerThatAnOperatorForcesOpenUntilTheInstanceRestarts() throws IOException {
         try (Rollcall rollcall = builder.circuitBreaker(WINDOW_OF_SEVEN).build();
                 HttpInstance restarted = HttpInstance.start("users", "u-1");
-                Rollcall successor = Rollcall.connect(registry.uri())) {
+                Rollcall successor = LongTimeouts.connect(registry.uri())) {
             registerAndCall(rollcall, users);
 
             breakers.circuitBreaker("users:u-1").transitionToForcedOpenState();

@@ -1,6 +1,5 @@
 package io.rollcall;
 
-import static io.rollcall.mock.request.Operation.INSTANCES;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,11 +12,11 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.request.Operation;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
-import io.rollcall.model.ServiceSnapshot.Source;
 import io.rollcall.registration.Registration;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.testing.HttpInstance;
 import io.rollcall.testing.LongTimeouts;
+import io.rollcall.testing.PushedSnapshots;
 import io.rollcall.testing.StartedThreads;
 import java.io.IOException;
 import java.net.URI;
@@ -115,19 +114,23 @@ class RollcallTest {
 
     @Test
     void changesArePushed() {
-        // Otherwise, the first fetch could finish after the last push, and become the source of the snapshot.
-        registry.faults().on(INSTANCES).hang().untilCleared();
-        DiscoveredService service = connect().service("user-service");
+        PushedSnapshots pushes = new PushedSnapshots();
+        DiscoveredService service = closeAfterTest(
+                        LongTimeouts.builder(registry.uri()).listener(pushes).build())
+                .service("user-service");
         List<String> changes = new CopyOnWriteArrayList<>();
         service.onChange(change -> changes.add("+" + change.added().size() + " -"
                 + change.removed().size() + " ~" + change.changed().size()));
         assertThatThrownBy(service::choose).isInstanceOf(NoInstanceException.class);
 
         Registration registration = connect().register(instance("u-1"));
-        service.awaitInstances(1, AWAIT_TIMEOUT);
+        pushes.awaitPush("user-service", 1);
         registration.setStatus(InstanceStatus.DRAINING);
+        pushes.awaitPush(
+                "user-service",
+                snapshot -> snapshot.instances().stream()
+                        .anyMatch(instance -> instance.status() == InstanceStatus.DRAINING));
         await().atMost(AWAIT_TIMEOUT).until(() -> changes.size() == 2);
-        assertThat(service.snapshot().source()).isEqualTo(Source.PUSH);
         registration.close();
 
         await().atMost(AWAIT_TIMEOUT)
@@ -144,7 +147,7 @@ class RollcallTest {
                 .heartbeat(Duration.ofMillis(300))
                 .ttl(Duration.ofSeconds(1))
                 .sweepInterval(Duration.ofMillis(100)));
-        Rollcall rollcall = closeAfterTest(Rollcall.connect(fastRegistry.uri()));
+        Rollcall rollcall = closeAfterTest(LongTimeouts.connect(fastRegistry.uri()));
         CountDownLatch release = new CountDownLatch(1);
         CountDownLatch listenersBlocked = new CountDownLatch(2);
         for (String service : List.of("a", "b", "c", "d", "e")) {
@@ -193,11 +196,11 @@ class RollcallTest {
                 .refreshCallers(false)
                 .heartbeat(Duration.ofSeconds(1))
                 .ttl(Duration.ofMinutes(1)));
-        Rollcall provider = closeAfterTest(Rollcall.connect(fastRegistry.uri()));
+        Rollcall provider = closeAfterTest(LongTimeouts.connect(fastRegistry.uri()));
         for (int i = 1; i <= 4; i++) {
             provider.register(startInstance("u-" + i).instance().build());
         }
-        Rollcall caller = closeAfterTest(Rollcall.connect(fastRegistry.uri()));
+        Rollcall caller = closeAfterTest(LongTimeouts.connect(fastRegistry.uri()));
         DiscoveredService service = caller.service("user-service");
         service.awaitInstances(4, AWAIT_TIMEOUT);
         AtomicInteger calls = new AtomicInteger();
@@ -240,7 +243,7 @@ class RollcallTest {
             String deadUrl = stoppedRegistry.uri().toString();
             stoppedRegistry.stop();
 
-            RollcallBuilder builder = Rollcall.builder().registryTimeout(AWAIT_TIMEOUT);
+            RollcallBuilder builder = LongTimeouts.builder();
             Rollcall commaSeparatedClient =
                     closeAfterTest(builder.registry(deadUrl + ", " + url).build());
             Rollcall varargsClient =
@@ -299,7 +302,7 @@ class RollcallTest {
 
     private void registerCallAndClose(StartedThreads threads) {
         HttpInstance server = startInstance("u-1");
-        Rollcall rollcall = Rollcall.connect(registry.uri());
+        Rollcall rollcall = LongTimeouts.connect(registry.uri());
         rollcall.register(server.instance().build()).awaitUp(AWAIT_TIMEOUT);
         rollcall.service("user-service").awaitInstances(1, AWAIT_TIMEOUT);
         rollcall.httpClient()

@@ -48,11 +48,11 @@ class SecureRollcallTest {
                 MockRegistry.builder().token("p,@ss").start()) {
             String url = securedRegistry.uri().toString();
 
-            assertAccepted(Rollcall.builder().registry(url).registryToken("p,@ss"));
-            assertAccepted(Rollcall.builder().registry(url).registryToken(() -> "p,@ss"));
-            assertAccepted(Rollcall.builder().registry(url).registryTokenFile(file));
-            assertAccepted(Rollcall.builder().registry(url).registryBasicAuth("ann", "p,@ss"));
-            assertAccepted(Rollcall.builder().registry(url.replace("http://", "http://ann:p,%40ss@")));
+            assertAccepted(LongTimeouts.builder().registry(url).registryToken("p,@ss"));
+            assertAccepted(LongTimeouts.builder().registry(url).registryToken(() -> "p,@ss"));
+            assertAccepted(LongTimeouts.builder().registry(url).registryTokenFile(file));
+            assertAccepted(LongTimeouts.builder().registry(url).registryBasicAuth("ann", "p,@ss"));
+            assertAccepted(LongTimeouts.builder().registry(url.replace("http://", "http://ann:p,%40ss@")));
         }
     }
 
@@ -76,7 +76,7 @@ class SecureRollcallTest {
     @Test
     @Tag("F34")
     void startsFromDiskSnapshotIfRegistryIsDown() {
-        Rollcall provider = Rollcall.connect(registry.uri());
+        Rollcall provider = LongTimeouts.connect(registry.uri());
         provider.register(instance("u-1"));
         try (Rollcall first = connectWithSnapshots()) {
             first.service("users").awaitInstances(1, AWAIT_TIMEOUT);

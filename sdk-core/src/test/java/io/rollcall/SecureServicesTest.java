@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,6 @@ class SecureServicesTest {
     }
 
     private RollcallBuilder newBuilder() {
-        return Rollcall.builder().registry(registry.uri().toString()).lookupTimeout(AWAIT_TIMEOUT);
+        return LongTimeouts.builder(registry.uri());
     }
 }

@@ -63,8 +63,7 @@ class ServiceTlsTest {
         assertThat(call(rollcall.httpClient(), "https://users/")).isEqualTo("authenticated");
         assertThat(call(rollcall.httpClient(), "http://users/")).isEqualTo("authenticated");
         assertThat(call(rollcall.javaHttpClient(), "https://users/")).isEqualTo("authenticated");
-        assertThat(users.requests().stream().map(HttpExchange::getRemoteAddress).distinct())
-                .hasSize(1);
+        assertThat(users.connectionCount()).isOne();
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.Capability;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,11 +50,9 @@ class SeveralRegistriesTest {
     }
 
     private RollcallBuilder builderForBothRegistries() {
-        return Rollcall.builder()
-                .registry(oldRegistryProxy.uri().toString())
+        return LongTimeouts.builder(oldRegistryProxy.uri())
                 .alsoRegisterIn(newRegistry.uri().toString())
                 .alsoDiscoverFrom(newRegistry.uri().toString())
-                .registryTimeout(AWAIT_TIMEOUT)
                 .drainDelay(Duration.ofMillis(100));
     }
 
@@ -103,8 +102,7 @@ class SeveralRegistriesTest {
     @Test
     void usesOtherRegistryWhenRegionIsLost() throws IOException {
         try (HttpInstance remoteInstance = HttpInstance.start("user-service", "u-2");
-                Rollcall rollcall = Rollcall.builder()
-                        .registry(oldRegistryProxy.uri().toString())
+                Rollcall rollcall = LongTimeouts.builder(oldRegistryProxy.uri())
                         .alsoDiscoverFrom(newRegistry.uri().toString())
                         .defaultPolicy(
                                 policy -> policy.prefer(metadata("region").is("eu")))

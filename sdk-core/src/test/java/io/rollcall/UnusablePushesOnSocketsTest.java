@@ -13,6 +13,8 @@ import io.rollcall.event.WatchChangedEvent;
 import io.rollcall.event.WatchFailedEvent;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot.Source;
+import io.rollcall.testing.LongTimeouts;
+import io.rollcall.testing.PushedSnapshots;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -112,32 +114,35 @@ class UnusablePushesOnSocketsTest {
             }
         };
         String url = "http://127.0.0.1:" + server.getAddress().getPort();
-        try (Rollcall rollcall = Rollcall.builder()
+        PushedSnapshots pushes = new PushedSnapshots();
+        try (Rollcall rollcall = LongTimeouts.builder()
                 .registry(url)
                 .prefetch("bad", "good")
                 .discoveryTtl(Duration.ofMinutes(5))
                 .listener(listener)
+                .listener(pushes)
                 .build()) {
             DiscoveredService badService = rollcall.service("bad");
             DiscoveredService goodService = rollcall.service("good");
             badService.awaitInstances(1, AWAIT_TIMEOUT);
             goodService.awaitInstances(1, AWAIT_TIMEOUT);
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> goodService.snapshot().source() == Source.PUSH && !failures.isEmpty());
+            pushes.awaitPush("good", 1);
+            await().atMost(AWAIT_TIMEOUT).until(() -> !failures.isEmpty());
             int initialStreams = streams.get();
-            int initialFetches = fetchesOfGood.get();
+            int maxFetches = Math.max(1, fetchesOfGood.get()); // The first fetch may still be on its way.
 
             for (int change = 2; change <= 4; change++) {
                 revision.set(change);
                 String id = "i-" + change;
                 await().atMost(AWAIT_TIMEOUT)
                         .until(() -> hasOnlyInstance(goodService, id) && hasOnlyInstance(badService, id));
-                assertThat(goodService.snapshot().source()).isEqualTo(Source.PUSH);
+                pushes.awaitPush(
+                        "good", snapshot -> snapshot.instances().get(0).id().equals(id));
                 assertThat(badService.snapshot().source()).isEqualTo(Source.PULL);
             }
 
             assertThat(streams).hasValue(initialStreams);
-            assertThat(fetchesOfGood).hasValue(initialFetches);
+            assertThat(fetchesOfGood).hasValueLessThanOrEqualTo(maxFetches);
             assertThat(watchStates).containsExactly(true);
             assertThat(failures).extracting(WatchFailedEvent::service).containsOnly("bad");
         }

@@ -1,7 +1,7 @@
 package io.rollcall.loadbalancer;
 
+import static io.rollcall.testing.process.GarbageCollection.awaitCollection;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Balancers;
 import io.rollcall.Fleet;
@@ -117,10 +117,7 @@ class UpdateTest {
         }
         balancer.update(List.of(INSTANCE));
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> {
-            System.gc();
-            return removedInstances.stream().allMatch(instance -> instance.get() == null);
-        });
+        awaitCollection(removedInstances);
         assertThat(balancer.choose()).isEqualTo(INSTANCE);
     }
 }

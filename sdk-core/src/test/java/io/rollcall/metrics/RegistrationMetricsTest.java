@@ -12,6 +12,7 @@ import io.rollcall.event.RegistrationStateChangedEvent;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration;
+import io.rollcall.testing.LongTimeouts;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -22,8 +23,7 @@ class RegistrationMetricsTest {
     private final MockRegistry registry = MockRegistry.start();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final RollcallMetrics metrics = RollcallMetrics.of(meters);
-    private final Rollcall rollcall = Rollcall.builder()
-            .registry(registry.uri().toString())
+    private final Rollcall rollcall = LongTimeouts.builder(registry.uri())
             .drainDelay(Duration.ZERO)
             .listener(metrics)
             .build();

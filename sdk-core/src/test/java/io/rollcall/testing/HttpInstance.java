@@ -123,6 +123,17 @@ public final class HttpInstance implements AutoCloseable {
         return List.copyOf(requests);
     }
 
+    /**
+     * Returns how many connections have carried a request. Count connections for each server, because Linux can use one
+     * source port for several destinations.
+     */
+    public long connectionCount() {
+        return requests().stream()
+                .map(HttpExchange::getRemoteAddress)
+                .distinct()
+                .count();
+    }
+
     /** Simulates a kill by closing the socket and all connections immediately. Reserves the port if it can. */
     @Override
     public void close() {

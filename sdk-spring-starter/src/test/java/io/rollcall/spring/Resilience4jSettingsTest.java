@@ -9,6 +9,7 @@ import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.util.Map;
 import okhttp3.Request;
@@ -34,7 +35,7 @@ class Resilience4jSettingsTest {
     private final RetryRegistry retries = RetryRegistry.ofDefaults();
     private final ApplicationContextRunner bareApp = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(RollcallAutoConfiguration.class))
-            .withPropertyValues("rollcall.registry=" + registry.uri());
+            .withPropertyValues(LongTimeouts.properties(registry.uri()));
     private final ApplicationContextRunner app = bareApp.withBean(CircuitBreakerRegistry.class, () -> breakers)
             .withBean(RetryRegistry.class, () -> retries)
             .withPropertyValues(PREFIX + "circuit-breaker-configs.users=strict");

@@ -8,9 +8,9 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.model.ServiceInstance;
-import io.rollcall.model.ServiceSnapshot.Source;
 import io.rollcall.registration.Registration;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.PushedSnapshots;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
@@ -82,19 +82,16 @@ class NetworkFaultsTest {
         ShiftedTime time = new ShiftedTime();
         TcpProxy link = closeLater(TcpProxy.to(registry.uri()));
         Rollcall provider = closeLater(Rollcall.connect(registry.uri()));
-        Registration first = provider.register(instance("u-1"));
-        first.awaitUp(AWAIT_TIMEOUT);
+        provider.register(instance("u-1")).awaitUp(AWAIT_TIMEOUT);
+        PushedSnapshots pushes = new PushedSnapshots();
         DiscoveredService service = closeLater(Rollcall.builder()
                         .registry(link.uri().toString())
                         .registryTimeout(Duration.ofMillis(500))
                         .clock(time)
+                        .listener(pushes)
                         .build())
                 .service("user-service");
-        service.awaitInstances(1, AWAIT_TIMEOUT);
-        // The response to the first fetch may arrive after the first push. That response stays active until the next
-        // change.
-        first.update(instance -> instance.weight(7));
-        await().atMost(AWAIT_TIMEOUT).until(() -> service.snapshot().source() == Source.PUSH);
+        pushes.awaitPush("user-service", 1);
 
         link.stallOpenConnections();
         provider.register(instance("u-2")).awaitUp(AWAIT_TIMEOUT);
@@ -103,9 +100,7 @@ class NetworkFaultsTest {
 
         service.awaitInstances(2, AWAIT_TIMEOUT);
         provider.register(instance("u-3")).awaitUp(AWAIT_TIMEOUT);
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() ->
-                        service.instances().size() == 3 && service.snapshot().source() == Source.PUSH);
+        pushes.awaitPush("user-service", 3);
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.rollcall.consul;
 
-import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.net.URI;
 import java.time.Duration;
 
@@ -14,7 +14,7 @@ final class TestClients {
 
     /** Returns a builder with a short drain time. */
     static RollcallBuilder builder(URI uri) {
-        return Rollcall.builder().registry(uri.toString()).drainDelay(Duration.ofMillis(200));
+        return LongTimeouts.builder(uri).drainDelay(Duration.ofMillis(200));
     }
 
     static ServiceInstance orders(int port) {

@@ -2,7 +2,6 @@ package io.rollcall.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
@@ -10,6 +9,7 @@ import io.rollcall.event.RollcallListener;
 import io.rollcall.event.WatchChangedEvent;
 import io.rollcall.model.ServiceSnapshot.Source;
 import io.rollcall.registry.RegistryException;
+import io.rollcall.testing.PushedSnapshots;
 import io.rollcall.testing.process.Nginx;
 import java.time.Duration;
 import java.util.List;
@@ -27,11 +27,13 @@ class EtcdBehindProxyTest {
     static final EtcdServer ETCD = EtcdServer.shared();
 
     private final List<WatchChangedEvent> watchEvents = new CopyOnWriteArrayList<>();
+    private final PushedSnapshots pushes = new PushedSnapshots();
 
     private Rollcall connect(Nginx proxy) {
         return Rollcall.builder()
                 .registry("etcd://" + proxy.authority())
                 .registryTimeout(Duration.ofSeconds(15))
+                .listener(pushes)
                 .listener(new RollcallListener() {
                     @Override
                     public void onWatchChanged(WatchChangedEvent event) {
@@ -61,9 +63,9 @@ class EtcdBehindProxyTest {
                 Rollcall caller = connect(proxy)) {
             ETCD.put("/rollcall/services/orders/o-1", "10.0.0.1:8080");
 
-            DiscoveredService orders = caller.service("orders");
+            caller.service("orders");
 
-            await().atMost(TIMEOUT).until(() -> orders.snapshot().source() == Source.PUSH);
+            pushes.awaitPush("orders", 1);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.gossip;
 
+import static io.rollcall.testing.process.GarbageCollection.collectGarbage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -68,9 +69,7 @@ class MemberFootprintTest {
     }
 
     private static long heap() {
-        for (int i = 0; i < 3; i++) {
-            System.gc();
-        }
+        collectGarbage();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 

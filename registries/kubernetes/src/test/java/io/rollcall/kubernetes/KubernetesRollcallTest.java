@@ -9,6 +9,7 @@ import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.TwoEndpoints;
 import java.net.URI;
 import java.time.Duration;
@@ -24,7 +25,7 @@ class KubernetesRollcallTest {
     static final FakeApiServer SERVER = FakeApiServer.start();
 
     private static RollcallBuilder clientBuilder(TcpProxy network) {
-        return Rollcall.builder()
+        return LongTimeouts.builder()
                 .registry("kubernetes://127.0.0.1:" + network.address().getPort() + "?namespace=shop")
                 .retainLostInstances(Duration.ofMinutes(10)); // Longer than the calls take, even on a busy machine.
     }

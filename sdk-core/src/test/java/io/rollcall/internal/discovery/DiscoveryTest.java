@@ -3,9 +3,9 @@ package io.rollcall.internal.discovery;
 import static io.rollcall.internal.discovery.DiscoveryFixture.ids;
 import static io.rollcall.internal.discovery.DiscoveryFixture.instance;
 import static io.rollcall.internal.discovery.DiscoveryFixture.up;
+import static io.rollcall.testing.process.GarbageCollection.awaitCollection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.loadbalancer.NoInstanceException;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
@@ -345,10 +345,7 @@ class DiscoveryTest {
         fixture.time.runDue();
         fixture.events.clear();
 
-        await().atMost(Duration.ofSeconds(60)).until(() -> {
-            System.gc();
-            return references.stream().allMatch(instance -> instance.get() == null);
-        });
+        awaitCollection(references);
         assertThat(ids(users)).containsExactly("stays");
     }
 

@@ -22,7 +22,7 @@ public final class CallRuntime {
 
     /** Returns a runtime that uses the system clock. */
     public static SdkRuntime real() {
-        return new SdkRuntime(TimeSource.system(), Randomness.perThread(), SCHEDULER, Runnable::run, Runnable::run);
+        return new SdkRuntime(TimeSource.system(), Randomness.seeded(7), SCHEDULER, Runnable::run, Runnable::run);
     }
 
     /**

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -207,12 +206,8 @@ class OkHttpBehaviourTest {
 
     @Test
     void keepsIdleConnectionToEachInstance() throws IOException {
-        Set<Integer> ports = ConcurrentHashMap.newKeySet();
         for (int i = 0; i < 8; i++) {
-            users.start(exchange -> {
-                ports.add(exchange.getRemoteAddress().getPort());
-                HttpInstance.sendResponse(exchange, 200, "");
-            });
+            users.start();
         }
         OkHttpClient client = users.clients.newBalancedClient(new OkHttpClient());
         for (int round = 0; round < 3; round++) {
@@ -222,7 +217,7 @@ class OkHttpBehaviourTest {
             }
         }
 
-        assertThat(ports).hasSize(8);
+        assertThat(users.servers).extracting(HttpInstance::connectionCount).containsOnly(1L);
     }
 
     @Test

@@ -19,10 +19,13 @@ import io.rollcall.loadbalancer.event.InstanceEjectedEvent;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.policy.SlowStart;
 import io.rollcall.mock.MockRegistry;
+import io.rollcall.mock.clock.RegistryClock;
+import io.rollcall.mock.clock.VirtualClock;
 import io.rollcall.mock.fault.Fault;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.request.Operation;
+import io.rollcall.mock.upstream.UpstreamInstance;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
@@ -38,6 +41,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A test changes the registry, and the application in the same JVM uses the change without a wait. */
 class LocalCallerTest {
@@ -86,15 +91,39 @@ class LocalCallerTest {
         assertThat(users.instances()).hasSize(2);
     }
 
-    @Test
-    void dropsExpiredLeaseWhenClockAdvances() {
-        add(1);
-        registry.register(RegistrationRequest.of("users", "127.0.0.1", 2).build());
-        assertThat(ports(rollcall)).hasSize(2);
+    /** The renewal of a living upstream can remove an expired lease before the sweeper does. */
+    @ParameterizedTest(name = "virtual clock: {0}, TTL: {1} s, {2} upstreams, {3} killed")
+    @CsvSource({
+        "false, 30, 3, 1",
+        "false, 30, 1, 1",
+        "false, 30, 6, 5",
+        "false, 60, 3, 2",
+        "true, 30, 3, 1",
+        "true, 30, 4, 4",
+        "true, 3, 3, 1"
+    })
+    void dropsExpiredLeasesWhenClockAdvances(boolean virtualClock, int ttlSeconds, int upstreams, int killed) {
+        try (MockRegistry timedRegistry = MockRegistry.builder()
+                        .clock(virtualClock ? VirtualClock.create() : RegistryClock.system())
+                        .ttl(Duration.ofSeconds(ttlSeconds))
+                        .start();
+                Rollcall caller = LongTimeouts.connect(timedRegistry.uri())) {
+            List<UpstreamInstance> servers =
+                    timedRegistry.upstream("users").instances(upstreams).start().instances();
+            timedRegistry.add("users", "http://127.0.0.1:1");
+            timedRegistry.register(
+                    RegistrationRequest.of("users", "127.0.0.1", 2).build());
+            assertThat(ports(caller)).hasSize(upstreams + 2);
+            servers.subList(0, killed).forEach(UpstreamInstance::kill);
 
-        registry.clock().advance(Duration.ofSeconds(40));
+            timedRegistry.clock().advance(Duration.ofSeconds(ttlSeconds + 1));
 
-        assertThat(ports(rollcall)).containsExactly(1);
+            Stream<Integer> livingPorts =
+                    servers.stream().skip(killed).map(server -> server.uri().getPort());
+            assertThat(ports(caller))
+                    .containsExactlyInAnyOrderElementsOf(
+                            Stream.concat(Stream.of(1), livingPorts).toList());
+        }
     }
 
     @Test
@@ -148,7 +177,7 @@ class LocalCallerTest {
         try (MockRegistry plainRegistry =
                         MockRegistry.builder().refreshCallers(false).start();
                 Rollcall caller = LongTimeouts.builder(plainRegistry.uri()).build()) {
-            // Otherwise, the first fetch could finish after the last push, and become the source of the snapshot.
+            // Without fetches, only a direct refresh could change the source to PULL.
             plainRegistry.faults().on(INSTANCES).hang().untilCleared();
             plainRegistry.add("users", "http://127.0.0.1:1");
             DiscoveredService users = caller.service("users");

@@ -1,5 +1,7 @@
 package io.rollcall.grpc.internal;
 
+import static io.rollcall.testing.process.GarbageCollection.awaitCollection;
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,7 +29,11 @@ import org.junit.jupiter.api.Test;
 
 class ServiceResolverTest {
     private final MockRegistry registry = MockRegistry.start();
-    private final Rollcall rollcall = Rollcall.connect(registry.uri());
+    private final Rollcall rollcall = Rollcall.builder()
+            .registry(registry.uri().toString())
+            .registryTimeout(AWAIT_TIMEOUT)
+            .lookupTimeout(AWAIT_TIMEOUT)
+            .build();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     /** The number of instances in each resolution result, or its error. */
     private final List<Object> results = new CopyOnWriteArrayList<>();
@@ -116,10 +122,7 @@ class ServiceResolverTest {
         rollcall.service("greeter").awaitInstances(2, Duration.ofMinutes(1));
 
         assertThat(results).doesNotContain(2);
-        await().until(() -> {
-            System.gc();
-            return closedResolver.get() == null;
-        });
+        awaitCollection(List.of(closedResolver));
     }
 
     private WeakReference<NameResolver> startAndShutDown() {

@@ -35,6 +35,7 @@ class GrpcServerRegistrationTest {
                         "spring.grpc.server.port=0",
                         "server.port=0",
                         "rollcall.registry=" + registry.uri(),
+                        "rollcall.request-timeout=1m",
                         "rollcall.instance.host=127.0.0.1")
                 .properties(properties)
                 .run();

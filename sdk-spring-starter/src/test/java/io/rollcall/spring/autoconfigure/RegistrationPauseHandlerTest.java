@@ -10,6 +10,7 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.registration.Registration;
 import io.rollcall.spring.RollcallRegistration;
 import io.rollcall.spring.internal.registration.DefaultRollcallRegistration;
+import io.rollcall.testing.LongTimeouts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,11 +27,11 @@ class RegistrationPauseHandlerTest {
     private final ApplicationContextRunner app = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(RollcallAutoConfiguration.class, RollcallRegistrationAutoConfiguration.class))
-            .withPropertyValues(
+            .withPropertyValues(LongTimeouts.properties(
+                    registry.uri(),
                     "spring.application.name=orders",
-                    "rollcall.registry=" + registry.uri(),
                     "rollcall.instance.port=8080",
-                    "rollcall.drain-delay=0s");
+                    "rollcall.drain-delay=0s"));
 
     @AfterEach
     void stopRegistry() {

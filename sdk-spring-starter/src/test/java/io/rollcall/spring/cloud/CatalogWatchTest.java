@@ -9,6 +9,7 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.request.Operation;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
+import io.rollcall.testing.LongTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -43,7 +44,7 @@ class CatalogWatchTest {
                     RollcallDiscoveryClientAutoConfiguration.class,
                     UtilAutoConfiguration.class))
             .withBean("listener", ApplicationListener.class, () -> listener)
-            .withPropertyValues("rollcall.registry=" + registry.uri(), "rollcall.discovery.catalog-interval=50ms");
+            .withPropertyValues(LongTimeouts.properties(registry.uri(), "rollcall.discovery.catalog-interval=50ms"));
 
     @AfterEach
     void stopRegistry() {

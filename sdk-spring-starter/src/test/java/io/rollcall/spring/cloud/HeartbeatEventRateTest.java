@@ -8,6 +8,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.request.Operation;
 import io.rollcall.spring.testing.Fleet;
+import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,11 +23,7 @@ class HeartbeatEventRateTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final MockRegistry registry = Fleet.registry();
-    private final Rollcall rollcall = Rollcall.builder()
-            .registry(registry.uri().toString())
-            .registryTimeout(TIMEOUT)
-            .lookupTimeout(TIMEOUT)
-            .build();
+    private final Rollcall rollcall = LongTimeouts.builder(registry.uri()).build();
     private final CloudCatalog catalog = new CloudCatalog(rollcall, true);
     private final VirtualScheduler time = new VirtualScheduler();
     private final List<Long> eventMillis = new ArrayList<>();

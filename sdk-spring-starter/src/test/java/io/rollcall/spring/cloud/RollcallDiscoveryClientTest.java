@@ -11,6 +11,7 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
+import io.rollcall.testing.LongTimeouts;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,7 +48,7 @@ class RollcallDiscoveryClientTest {
                     SimpleDiscoveryClientAutoConfiguration.class,
                     CompositeDiscoveryClientAutoConfiguration.class,
                     CommonsClientAutoConfiguration.class))
-            .withPropertyValues("spring.application.name=caller", "rollcall.registry=" + registry.uri());
+            .withPropertyValues(LongTimeouts.properties(registry.uri(), "spring.application.name=caller"));
 
     @BeforeEach
     void registerUsers() {
@@ -220,7 +221,7 @@ class RollcallDiscoveryClientTest {
                 .withClassLoader(new FilteredClassLoader("org.springframework.cloud", "reactor"))
                 .withConfiguration(AutoConfigurations.of(
                         RollcallAutoConfiguration.class, RollcallDiscoveryClientAutoConfiguration.class))
-                .withPropertyValues("rollcall.registry=" + registry.uri())
+                .withPropertyValues(LongTimeouts.properties(registry.uri()))
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(Rollcall.class));
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.testing.LongTimeouts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -26,7 +27,7 @@ class RollcallLoadBalancerMissingTest {
             .withClassLoader(new FilteredClassLoader(LOAD_BALANCER))
             .withConfiguration(AutoConfigurations.of(
                     RollcallAutoConfiguration.class, RollcallLoadBalancerMissingAutoConfiguration.class))
-            .withPropertyValues("rollcall.registry=" + registry.uri());
+            .withPropertyValues(LongTimeouts.properties(registry.uri()));
 
     @AfterEach
     void stop() {

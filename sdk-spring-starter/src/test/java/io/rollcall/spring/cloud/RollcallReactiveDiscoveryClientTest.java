@@ -8,6 +8,7 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.request.Operation;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
+import io.rollcall.testing.LongTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,7 +36,7 @@ class RollcallReactiveDiscoveryClientTest {
                     RollcallAutoConfiguration.class,
                     RollcallDiscoveryClientAutoConfiguration.class,
                     UtilAutoConfiguration.class))
-            .withPropertyValues("rollcall.registry=" + registry.uri());
+            .withPropertyValues(LongTimeouts.properties(registry.uri()));
 
     @Test
     void lookupCanBeCancelled() {

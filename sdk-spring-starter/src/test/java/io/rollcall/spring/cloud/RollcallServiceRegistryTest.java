@@ -12,6 +12,7 @@ import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.spring.RollcallRegistration;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
+import io.rollcall.testing.LongTimeouts;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,13 +49,12 @@ class RollcallServiceRegistryTest {
                     RollcallServiceRegistryAutoConfiguration.class,
                     AutoServiceRegistrationAutoConfiguration.class,
                     ServiceRegistryAutoConfiguration.class))
-            .withPropertyValues(
+            .withPropertyValues(LongTimeouts.properties(
+                    registry.uri(),
                     "spring.application.name=order-service",
-                    "rollcall.registry=" + registry.uri(),
-                    "rollcall.request-timeout=1m",
                     "rollcall.drain-delay=0s",
                     "rollcall.instance.port=7000",
-                    "rollcall.instance.host=127.0.0.1");
+                    "rollcall.instance.host=127.0.0.1"));
 
     @AfterEach
     void stopRegistry() {

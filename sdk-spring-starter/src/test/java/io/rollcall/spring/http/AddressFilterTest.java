@@ -3,7 +3,6 @@ package io.rollcall.spring.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.Rollcall;
 import io.rollcall.testing.HttpInstance;
 import java.net.URI;
@@ -70,10 +69,7 @@ class AddressFilterTest {
             get(client, "http://localhost:" + port);
         });
 
-        assertThat(server.requests().stream()
-                        .map(HttpExchange::getRemoteAddress)
-                        .distinct())
-                .hasSize(1);
+        assertThat(server.connectionCount()).isOne();
     }
 
     private void run(InetAddressFilter filter, Consumer<RestClient> test) {

@@ -10,6 +10,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.List;
@@ -67,7 +68,7 @@ class GivenLibraryTest {
                     HttpServiceClientPropertiesAutoConfiguration.class,
                     HttpServiceClientAutoConfiguration.class,
                     ReactiveHttpServiceClientAutoConfiguration.class))
-            .withPropertyValues("rollcall.registry=" + registry.uri());
+            .withPropertyValues(LongTimeouts.properties(registry.uri()));
 
     @BeforeEach
     void killFirstInstance() {

@@ -14,6 +14,7 @@ import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.Certificate;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -79,7 +80,7 @@ class RollcallHttpClientsTest {
                     RestClientAutoConfiguration.class,
                     WebClientAutoConfiguration.class))
             .withBean(Clients.class)
-            .withPropertyValues("rollcall.registry=" + registry.uri());
+            .withPropertyValues(LongTimeouts.properties(registry.uri()));
 
     /** Receives the clients by injection, as an application bean would. */
     static class Clients {
@@ -125,7 +126,7 @@ class RollcallHttpClientsTest {
                         RollcallHttpClientsAutoConfiguration.BalancedRestClient.class,
                         RollcallHttpClientsAutoConfiguration.BalancedWebClient.class))
                 .withBean(Clients.class)
-                .withPropertyValues("rollcall.registry=" + registry.uri())
+                .withPropertyValues(LongTimeouts.properties(registry.uri()))
                 .run(context -> {
                     FailureAnalysis analysis = requireNonNull(
                             new MissingBuilderFailureAnalyzer().analyze(requireNonNull(context.getStartupFailure())));
@@ -409,7 +410,7 @@ class RollcallHttpClientsTest {
                         RollcallHttpClientsAutoConfiguration.OwnClients.class,
                         RollcallHttpClientsAutoConfiguration.BalancedRestClient.class,
                         RollcallHttpClientsAutoConfiguration.BalancedWebClient.class))
-                .withPropertyValues("rollcall.registry=" + registry.uri())
+                .withPropertyValues(LongTimeouts.properties(registry.uri()))
                 .run(context -> assertThat(context)
                         .hasNotFailed()
                         .hasSingleBean(Rollcall.class)

@@ -32,7 +32,9 @@ class CallCommandTest {
 
     @Test
     void balancesCallsAndPrintsInstance() {
-        assertThat(call("http://user-service/users/42", "-n", "40", "--json")).isZero();
+        assertThat(call("http://user-service/users/42", "-n", "40", "--json"))
+                .as(terminal::err)
+                .isZero();
 
         Set<String> instanceIds = terminal.lines().stream()
                 .map(line -> JsonMapper.shared().readTree(line).get("instance").asString())

@@ -1,5 +1,10 @@
 package io.rollcall.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.Rollcall;
+import io.rollcall.mock.MockRegistry;
+import io.rollcall.model.ServiceInstance;
 import java.io.IOException;
 import java.io.PipedReader;
 import java.io.PipedWriter;
@@ -18,8 +23,30 @@ public final class Terminal {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    static {
+        warmUp();
+    }
+
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
+
+    /**
+     * Registers and finds an instance once. The commands have fixed timeouts of 10 to 20 s, which a busy machine can
+     * spend on loading the classes of the first request.
+     */
+    private static void warmUp() {
+        try (MockRegistry registry =
+                        MockRegistry.builder().refreshCallers(false).start();
+                Rollcall rollcall = Rollcall.builder()
+                        .registry(registry.uri().toString())
+                        .registryTimeout(TIMEOUT)
+                        .lookupTimeout(TIMEOUT)
+                        .drainDelay(Duration.ZERO)
+                        .build()) {
+            rollcall.register(ServiceInstance.named("warm-up").port(80).build());
+            rollcall.service("warm-up").awaitInstances(1, TIMEOUT);
+        }
+    }
 
     public int run(String... args) {
         return Main.run(new PrintWriter(out, true), new PrintWriter(err, true), args);
@@ -61,7 +88,9 @@ public final class Terminal {
     }
 
     void awaitOut(String text) {
-        Awaitility.await("output " + text).atMost(TIMEOUT).until(() -> out().contains(text));
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(out()).as(this::err).contains(text));
     }
 
     /** A running command. Closing it simulates Ctrl-C. */

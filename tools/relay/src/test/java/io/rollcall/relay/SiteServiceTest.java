@@ -8,6 +8,7 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.Metadata;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -24,8 +25,7 @@ class SiteServiceTest {
             .refreshCallers(false)
             .ttl(Duration.ofHours(1))
             .start();
-    private final Rollcall connection = RelayBuilder.buildConnection(
-            Rollcall.builder().registry(upstream.uri().toString()));
+    private final Rollcall connection = RelayBuilder.buildConnection(LongTimeouts.builder(upstream.uri()));
     private final Forwarding toUpstream = new Forwarding(connection, service -> true);
     private final SiteService service = new SiteService("till", Set.of());
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.testing.LongTimeouts;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -21,8 +22,7 @@ class SiteServicesTest {
     private final MockRegistry site =
             MockRegistry.builder().refreshCallers(false).start();
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
-    private final Rollcall connection = RelayBuilder.buildConnection(
-            Rollcall.builder().registry(upstream.uri().toString()));
+    private final Rollcall connection = RelayBuilder.buildConnection(LongTimeouts.builder(upstream.uri()));
     private final AtomicInteger filterCalls = new AtomicInteger();
     private final AtomicBoolean failNext = new AtomicBoolean();
     private final Forwarding toUpstream = new Forwarding(connection, service -> {

@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.attempt;
 
+import static io.rollcall.testing.process.GarbageCollection.collectGarbage;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -183,7 +184,7 @@ class InFlightTest {
         assertThat(users.inFlight()).isEqualTo(2);
 
         await().atMost(AWAIT_TIMEOUT).until(() -> {
-            System.gc();
+            collectGarbage();
             users.fetchBody(TestedService.request().build());
             return users.inFlight() == 1;
         });

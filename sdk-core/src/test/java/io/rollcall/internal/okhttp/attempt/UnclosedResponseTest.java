@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp.attempt;
 
+import static io.rollcall.testing.process.GarbageCollection.collectGarbage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.internal.okhttp.TestedService;
@@ -42,7 +43,7 @@ class UnclosedResponseTest {
             for (int leaks = 0; leaks < 10; leaks++) {
                 Response ignored = users.call(REQUEST);
             }
-            System.gc();
+            collectGarbage();
             for (int calls = 0; calls < 10; calls++) {
                 try (Response response = users.call(REQUEST)) {
                     assertThat(response.body().string()).isEqualTo("u-1");

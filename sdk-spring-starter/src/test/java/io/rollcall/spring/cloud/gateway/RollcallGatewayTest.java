@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration;
+import io.rollcall.testing.LongTimeouts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +32,7 @@ class RollcallGatewayTest {
                     RollcallGatewayAutoConfiguration.class,
                     LoadBalancerAutoConfiguration.class,
                     GatewayReactiveLoadBalancerClientAutoConfiguration.class))
-            .withPropertyValues("rollcall.registry=" + registry.uri());
+            .withPropertyValues(LongTimeouts.properties(registry.uri()));
 
     @AfterEach
     void stop() {
@@ -80,7 +81,7 @@ class RollcallGatewayTest {
                         RollcallLoadBalancerAutoConfiguration.class,
                         RollcallGatewayAutoConfiguration.class,
                         LoadBalancerAutoConfiguration.class))
-                .withPropertyValues("rollcall.registry=" + registry.uri())
+                .withPropertyValues(LongTimeouts.properties(registry.uri()))
                 .run(context ->
                         assertThat(context).hasNotFailed().doesNotHaveBean(RollcallGatewayAutoConfiguration.class));
     }

@@ -8,6 +8,7 @@ import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.cloud.RollcallDiscoveryClientAutoConfiguration;
 import io.rollcall.spring.internal.call.BalancedServices;
 import io.rollcall.spring.testing.Fleet;
+import io.rollcall.testing.LongTimeouts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,7 @@ class EurekaServiceIdsTest {
 
     @Test
     void keepsIdsIfEurekaIsAnAdditionalRegistry() {
-        app.withPropertyValues("rollcall.registry=" + registry.uri(), "rollcall.also-discover-from=" + eurekaUrl)
+        app.withPropertyValues(LongTimeouts.properties(registry.uri(), "rollcall.also-discover-from=" + eurekaUrl))
                 .run(context -> assertThat(
                                 context.getBean(DiscoveryClient.class).getInstances("user-service"))
                         .extracting(ServiceInstance::getServiceId)

@@ -21,6 +21,7 @@ import io.rollcall.spring.internal.call.Hint;
 import io.rollcall.spring.internal.call.SpringRequest;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.spring.testing.SecondVersion;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
@@ -73,7 +74,7 @@ class RollcallLoadBalancerTest {
                     LoadBalancerAutoConfiguration.class,
                     BlockingLoadBalancerClientAutoConfiguration.class,
                     org.springframework.cloud.client.loadbalancer.LoadBalancerAutoConfiguration.class))
-            .withPropertyValues("rollcall.registry=" + registry.uri());
+            .withPropertyValues(LongTimeouts.properties(registry.uri()));
 
     @AfterEach
     void stop() {
@@ -310,7 +311,7 @@ class RollcallLoadBalancerTest {
                 .withClassLoader(new FilteredClassLoader("org.springframework.cloud", "reactor"))
                 .withConfiguration(AutoConfigurations.of(
                         RollcallAutoConfiguration.class, RollcallLoadBalancerAutoConfiguration.class))
-                .withPropertyValues("rollcall.registry=" + registry.uri())
+                .withPropertyValues(LongTimeouts.properties(registry.uri()))
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(Rollcall.class));
     }
 

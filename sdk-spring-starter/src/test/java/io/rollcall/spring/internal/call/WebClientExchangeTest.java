@@ -1,5 +1,6 @@
 package io.rollcall.spring.internal.call;
 
+import static io.rollcall.testing.process.GarbageCollection.awaitCollection;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -153,11 +154,8 @@ class WebClientExchangeTest {
                     .subscribe()
                     .dispose();
 
-            // JDK 17 ignores System.gc() while another thread is decompressing a class from a jar.
-            await().atMost(AWAIT_TIMEOUT).pollDelay(Duration.ZERO).untilAsserted(() -> {
-                System.gc();
-                assertThat(copies).singleElement().matches(copy -> copy.get() == null, "is collected");
-            });
+            await().atMost(AWAIT_TIMEOUT).pollDelay(Duration.ZERO).until(() -> copies.size() == 1);
+            awaitCollection(copies);
             assertThat(keptRequests).hasSize(1);
         }
     }

@@ -12,6 +12,7 @@ import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfigurati
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.spring.testing.RecordedLifecycle;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ class RollcallBlockingLoadBalancerTest {
                     BlockingLoadBalancerClientAutoConfiguration.class,
                     LoadBalancerAutoConfiguration.class))
             .withUserConfiguration(Clients.class)
-            .withPropertyValues("rollcall.registry=" + registry.uri());
+            .withPropertyValues(LongTimeouts.properties(registry.uri()));
 
     @AfterEach
     void stop() {

@@ -12,6 +12,7 @@ import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.spring.testing.RecordedLifecycle;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -57,8 +58,8 @@ class RollcallFeignTest {
                     FeignAutoConfiguration.class,
                     FeignLoadBalancerAutoConfiguration.class))
             .withUserConfiguration(Clients.class)
+            .withPropertyValues(LongTimeouts.properties(registry.uri()))
             .withPropertyValues(
-                    "rollcall.registry=" + registry.uri(),
                     "spring.cloud.discovery.client.simple.instances.legacy[0].uri=http://"
                             + users.instance(2).instance().build().authority(),
                     "test.fixed=http://" + users.instance(2).instance().build().authority());
@@ -195,7 +196,7 @@ class RollcallFeignTest {
                         RollcallLoadBalancerAutoConfiguration.class,
                         RollcallFeignAutoConfiguration.class,
                         org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration.class))
-                .withPropertyValues("rollcall.registry=" + registry.uri())
+                .withPropertyValues(LongTimeouts.properties(registry.uri()))
                 .run(context -> assertThat(context).hasNotFailed());
     }
 

@@ -17,6 +17,7 @@ import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfigurati
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.spring.testing.RecordedLifecycle;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -72,7 +73,7 @@ class RollcallReactiveLoadBalancerTest {
                     ReactorLoadBalancerClientAutoConfiguration.class,
                     LoadBalancerBeanPostProcessorAutoConfiguration.class))
             .withUserConfiguration(Clients.class)
-            .withPropertyValues("rollcall.registry=" + registry.uri());
+            .withPropertyValues(LongTimeouts.properties(registry.uri()));
 
     @AfterEach
     void stop() {

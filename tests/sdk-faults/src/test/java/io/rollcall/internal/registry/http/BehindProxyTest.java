@@ -1,13 +1,10 @@
 package io.rollcall.internal.registry.http;
 
-import static org.awaitility.Awaitility.await;
-
-import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.model.ServiceSnapshot.Source;
+import io.rollcall.testing.LongTimeouts;
+import io.rollcall.testing.PushedSnapshots;
 import io.rollcall.testing.process.Nginx;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,12 +13,16 @@ import org.junit.jupiter.api.Test;
 class BehindProxyTest {
     @Test
     void deliversEventsThroughBufferingProxy() {
+        PushedSnapshots pushes = new PushedSnapshots();
         try (MockRegistry registry = MockRegistry.start();
                 Nginx proxy = Nginx.inFrontOf(registry.port(), "");
-                Rollcall caller = Rollcall.connect("http://" + proxy.authority())) {
-            DiscoveredService orders = caller.service("orders");
+                Rollcall caller = LongTimeouts.builder()
+                        .registry("http://" + proxy.authority())
+                        .listener(pushes)
+                        .build()) {
+            caller.service("orders");
 
-            await().atMost(Duration.ofSeconds(60)).until(() -> orders.snapshot().source() == Source.PUSH);
+            pushes.awaitPush("orders", 0);
         }
     }
 }

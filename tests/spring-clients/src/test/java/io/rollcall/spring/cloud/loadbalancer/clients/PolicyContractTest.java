@@ -17,7 +17,9 @@ import io.rollcall.http.ServiceCallException;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.request.Operation;
 import io.rollcall.relay.Relay;
+import io.rollcall.spring.RollcallBuilderCustomizer;
 import io.rollcall.spring.testing.Fleet;
+import io.rollcall.testing.PausableClock;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -99,6 +101,9 @@ class PolicyContractTest {
     @TempDir
     Path directory;
 
+    /** Paused during the first call, so that a busy machine cannot use up the 1 s wait for the slower registry. */
+    private final PausableClock clock = new PausableClock();
+
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -132,7 +137,7 @@ class PolicyContractTest {
             Application app = startApplication(caller, policy, publishInstances(fleet, source));
             app.rollcall.service(SHORT_TIMEOUT_SERVICE).awaitInstances(1, AWAIT_TIMEOUT);
 
-            assertFirstCallSucceeds(app, source);
+            assertThat(clock.pauseDuring(() -> app.call(SERVICE, "/"))).isIn("stable", "canary");
             if (caller == Caller.GRPC) {
                 assertSplitBeforeAndAfterIdle(app);
             } else {
@@ -143,19 +148,6 @@ class PolicyContractTest {
             assertThat(threads.submit(() -> app.call(SHORT_TIMEOUT_SERVICE, HANGING_PATH)))
                     .succeedsWithin(Duration.ofSeconds(25))
                     .isIn("TIMEOUT", "status 504", "DEADLINE_EXCEEDED");
-        }
-    }
-
-    private static void assertFirstCallSucceeds(Application app, InstanceSource source) {
-        long startNanos = System.nanoTime();
-        String result = app.call(SERVICE, "/");
-        if (source == InstanceSource.TWO_REGISTRIES
-                && Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() >= 1) {
-            // On a busy machine, the lookup may have stopped waiting for the primary registry.
-            assertThat(result).isNotEqualTo("staging");
-            app.rollcall.service(SERVICE).awaitInstances(3, AWAIT_TIMEOUT);
-        } else {
-            assertThat(result).isIn("stable", "canary");
         }
     }
 
@@ -241,7 +233,7 @@ class PolicyContractTest {
 
     private Application startPlainApplication(Caller caller, PolicySource policy, Registries registries)
             throws IOException {
-        RollcallBuilder builder = newBuilder(registries.primary).snapshotDirectory(directory);
+        RollcallBuilder builder = newBuilder(registries.primary).clock(clock).snapshotDirectory(directory);
         if (registries.second != null) {
             builder.alsoDiscoverFrom(registries.second.toString());
         }
@@ -278,6 +270,8 @@ class PolicyContractTest {
             builder.properties("rollcall.also-discover-from=" + registries.second);
         }
         policy.toProperties(directory).forEach(builder::properties);
+        RollcallBuilderCustomizer clockCustomizer = rollcall -> rollcall.clock(clock);
+        builder.initializers(context -> context.getBeanFactory().registerSingleton("clockCustomizer", clockCustomizer));
         ConfigurableApplicationContext context = closeLater(builder.run());
         return new Application(context.getBean(Rollcall.class), ClientsApplication.client(kind, context));
     }
