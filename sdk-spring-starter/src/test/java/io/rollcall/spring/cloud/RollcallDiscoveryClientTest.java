@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthContributor;
@@ -97,6 +98,20 @@ class RollcallDiscoveryClientTest {
 
                     assertThat(instances.get(0).getUri()).hasScheme("https");
                 });
+    }
+
+    /** {@code SpringBalancedHttpsTest} tests the effect on calls. */
+    @ParameterizedTest
+    @CsvSource({
+        "consul://a, true",
+        "consuls://a, true",
+        "zookeeper://a:2181, true",
+        "eureka://a, false",
+        "nacos://a, false",
+        "http://consul:8500, false"
+    })
+    void omitsSchemeLikeStarterOfRegistry(String registryUrl, boolean omitsScheme) {
+        assertThat(CloudCatalog.omitsScheme(registryUrl)).isEqualTo(omitsScheme);
     }
 
     @Test

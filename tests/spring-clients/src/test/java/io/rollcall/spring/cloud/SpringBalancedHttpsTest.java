@@ -46,14 +46,27 @@ class SpringBalancedHttpsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"consul, , https", "http, http, http"})
+    @CsvSource(textBlock = """
+            # primary, role of the other registry, its scheme, scheme of the instance, protocol of an https:// call
+            consul,    fallback,                   http,       ,                       https
+            http,      fallback,                   consul,     http,                   http
+            http,      also-discover-from,         consul,     ,                       https
+            eureka,    also-discover-from,         consul,     ,                       https
+            """)
     void keepsHttpsOnlyIfInstanceHasNoScheme(
-            String registryScheme, @Nullable String instanceScheme, String httpsProtocol) throws IOException {
+            String registryScheme,
+            String otherRole,
+            String otherScheme,
+            @Nullable String instanceScheme,
+            String httpsProtocol)
+            throws IOException {
         try (MockRegistry registry = MockRegistry.start();
                 ServerSocket shop = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
                 ConfigurableApplicationContext app = TestApplication.startWithoutWeb(
                         "caller",
-                        URI.create(registryScheme + "://127.0.0.1:" + registry.port()),
+                        URI.create(registryScheme + "://127.0.0.1:" + registry.port()
+                                + (registryScheme.equals("eureka") ? "/eureka" : "")),
+                        "rollcall." + otherRole + "=" + otherScheme + "://127.0.0.1:" + registry.port(),
                         "rollcall.request-timeout=1m",
                         "rollcall.loadbalancer.exclude=shop",
                         "spring.cloud.loadbalancer.retry.enabled=false")) {
