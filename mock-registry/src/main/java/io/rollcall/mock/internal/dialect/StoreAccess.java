@@ -5,6 +5,7 @@ import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredService;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
+import io.rollcall.mock.internal.relay.InstanceSource;
 import io.rollcall.mock.internal.store.InstanceStore;
 import io.rollcall.mock.internal.store.LeaseInfo;
 import io.rollcall.mock.internal.store.Origin;
@@ -21,8 +22,13 @@ import org.jspecify.annotations.Nullable;
  * @param store the underlying store
  * @param origin whether the request came from a client or a relay
  * @param fault the injected effect, or null if no fault applies
+ * @param source the source of the instances that are not registered here, or null if there is none
  */
-public record StoreAccess(InstanceStore store, Origin origin, FaultEffect.@Nullable Kind fault) {
+public record StoreAccess(
+        InstanceStore store,
+        Origin origin,
+        FaultEffect.@Nullable Kind fault,
+        @Nullable InstanceSource source) {
     /** Returns whether an injected fault requires empty instance lists. */
     public boolean isEmptied() {
         return fault == FaultEffect.Kind.EMPTY_LIST;
@@ -74,8 +80,11 @@ public record StoreAccess(InstanceStore store, Origin origin, FaultEffect.@Nulla
         return store.leases(service);
     }
 
-    /** Returns the services that have instances, sorted by name. */
+    /** Returns the services that have instances, sorted by name, and notifies the source that a client lists them. */
     public List<RegisteredService> services() {
+        if (source != null) {
+            source.onFullFetch();
+        }
         return isEmptied() ? List.of() : store.services();
     }
 

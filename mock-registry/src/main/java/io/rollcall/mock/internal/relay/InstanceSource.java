@@ -12,8 +12,8 @@ public interface InstanceSource {
     /**
      * Notifies the source that the registry is starting.
      *
-     * @param hasWaitingClient tests whether an event stream or a blocking query is open for a service. Such a client
-     *     causes only one call of {@link #load}, however long it waits.
+     * @param hasWaitingClient tests whether an event stream or a blocking query is open for a service or for the list
+     *     of services. Such a client causes only one call of {@link #load}, however long it waits.
      */
     default void onRegistryStart(Predicate<String> hasWaitingClient) {}
 
@@ -27,7 +27,10 @@ public interface InstanceSource {
      */
     CompletionStage<?> load(String service);
 
-    /** Notifies the source that a client has requested the instances of all services, as Eureka clients do. */
+    /**
+     * Notifies the source that a client has requested the list of services, or the instances of all services as Eureka
+     * clients do.
+     */
     default void onFullFetch() {}
 
     /**

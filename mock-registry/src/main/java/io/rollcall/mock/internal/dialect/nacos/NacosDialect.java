@@ -126,7 +126,7 @@ public record NacosDialect(InstanceStore store, RegistryClock clock) implements 
         return reply(
                 DialectJson.object()
                         .put("status", "UP")
-                        .put("serviceCount", access.services().size())
+                        .put("serviceCount", store.services().size())
                         .put("instanceCount", store.instances()),
                 false);
     }
