@@ -14,13 +14,17 @@ import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.discovery.disk.SnapshotFile;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
 import io.rollcall.testing.VirtualScheduler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests an unreachable registry and its fallback registry, on virtual time. */
 class FallbackTest {
@@ -29,6 +33,7 @@ class FallbackTest {
     private final FakeDiscoveryBackend fallback = new FakeDiscoveryBackend(time);
     private final List<Boolean> watchStates = new ArrayList<>();
     private final List<List<String>> publishedIds = new ArrayList<>();
+    private boolean fallbackHangs;
     private final Discovery discovery = new Discovery(
             List.of(
                     new DiscoverySource(
@@ -40,7 +45,7 @@ class FallbackTest {
                             false),
                     new DiscoverySource(
                             fallback,
-                            time,
+                            this::runFallbackRequest,
                             view -> view,
                             service -> new SnapshotFile(null, service, time, time, time),
                             true,
@@ -63,6 +68,12 @@ class FallbackTest {
         discovery.close();
     }
 
+    private void runFallbackRequest(Runnable request) {
+        if (!fallbackHangs) {
+            time.execute(request);
+        }
+    }
+
     private CachedService watchService() {
         CachedService users = discovery.getOrCreate("users");
         users.subscribe(change -> publishedIds.add(ids(users)));
@@ -82,6 +93,22 @@ class FallbackTest {
 
         assertThat(ids(users)).containsExactly("a");
         assertThat(watchStates).containsExactly(true);
+    }
+
+    static Stream<List<ServiceInstance>> listsWithoutEligibleInstance() {
+        return Stream.of(
+                List.of(),
+                List.of(instance("a").status(InstanceStatus.DRAINING).build()),
+                List.of(instance("a").weight(0).build()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("listsWithoutEligibleInstance")
+    void doesNotWaitForFallbackIfRegistryResponds(List<ServiceInstance> instances) {
+        registry.setView("x", 7, instances.toArray(ServiceInstance[]::new));
+        fallbackHangs = true;
+
+        assertThat(watchService().hasSnapshot()).isTrue();
     }
 
     @Test
