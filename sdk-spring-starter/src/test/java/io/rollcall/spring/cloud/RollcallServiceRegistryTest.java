@@ -14,6 +14,7 @@ import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import io.rollcall.testing.LongTimeouts;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -152,6 +153,45 @@ class RollcallServiceRegistryTest {
                 assertThat(registry.instances("sidecar")).isEmpty();
             }
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # id, new id, new port, newly secure, same object, instances after the second registration
+            ,     ,       9001,     false,        true,        1
+            ,     ,       9000,     true,         true,        1
+            a,    a,      9001,     false,        true,        1
+            a,    a,      9001,     false,        false,       1
+            a,    b,      9000,     false,        true,        1
+            a,    b,      9001,     false,        true,        2
+            """)
+    void leavesNoEntryIfChangedInstanceIsRegisteredAgain(
+            String id, String newId, int newPort, boolean secure, boolean sameObject, int instanceCount) {
+        try (Rollcall rollcall = Rollcall.builder()
+                .registry(registry.uri().toString())
+                .registryTimeout(AWAIT_TIMEOUT)
+                .drainDelay(Duration.ZERO)
+                .closeOnShutdown(false)
+                .build()) {
+            ServiceRegistry<Registration> serviceRegistry = new RollcallServiceRegistry(rollcall, null);
+            Sidecar sidecar = new Sidecar(id, "sidecar", "10.0.0.9", 9000, false, Map.of());
+            serviceRegistry.register(sidecar);
+
+            Sidecar changedSidecar =
+                    sameObject ? sidecar : new Sidecar(id, "sidecar", "10.0.0.9", 9000, false, Map.of());
+            changedSidecar.setInstanceId(newId);
+            changedSidecar.setPort(newPort);
+            changedSidecar.setSecure(secure);
+            serviceRegistry.register(changedSidecar);
+            await().atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() -> assertThat(registry.instances("sidecar"))
+                            .hasSize(instanceCount)
+                            .anyMatch(instance -> instance.port() == newPort && instance.secure() == secure));
+
+            serviceRegistry.deregister(changedSidecar);
+            assertThat(rollcall.registrations()).isEmpty();
+            assertThat(registry.instances("sidecar")).isEmpty();
+        }
     }
 
     @Test
