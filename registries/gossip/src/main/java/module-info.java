@@ -4,6 +4,7 @@
  */
 module io.rollcall.gossip {
     requires io.rollcall.registry;
+    requires msgpack.core;
     requires org.slf4j;
 
     provides io.rollcall.registry.RegistryBackendProvider with

@@ -1,7 +1,5 @@
 package io.rollcall.gossip;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.rollcall.gossip.Messages.Message;
 import io.rollcall.gossip.Messages.User;
 import io.rollcall.model.ServiceInstance;
@@ -19,6 +17,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.msgpack.value.ArrayValue;
+import org.msgpack.value.RawValue;
 
 /**
  * Fetches a member's instances over TCP if they do not fit into the member's tags. The tags then contain only a
@@ -67,8 +67,7 @@ final class DetailsFetcher {
             strings.add(instance.service());
             strings.add(InstanceText.of(instance));
         });
-        byte[] list = MsgPack.write(strings);
-        return ByteBuffer.allocate(1 + list.length).put(MESSAGE_TYPE).put(list).array();
+        return Values.write(MESSAGE_TYPE, strings);
     }
 
     /**
@@ -174,10 +173,10 @@ final class DetailsFetcher {
         try {
             List<Announcement> announcements = new ArrayList<>();
             ByteBuffer list = ByteBuffer.wrap(user.content(), 1, user.content().length - 1);
-            if (MsgPack.read(list, MAX_BYTES) instanceof List<?> strings) {
+            if (Values.read(list, MAX_BYTES) instanceof ArrayValue strings) {
                 for (int i = 0; i + 1 < strings.size(); i += 2) {
-                    if (strings.get(i) instanceof byte[] service && strings.get(i + 1) instanceof byte[] text) {
-                        announcements.add(Announcement.of(new String(service, UTF_8), new String(text, UTF_8), member));
+                    if (strings.get(i) instanceof RawValue service && strings.get(i + 1) instanceof RawValue text) {
+                        announcements.add(Announcement.of(Values.toText(service), Values.toText(text), member));
                     }
                 }
             }

@@ -1,7 +1,5 @@
 package io.rollcall.gossip;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.rollcall.gossip.Messages.PacketMessage;
 import io.rollcall.gossip.Messages.User;
 import io.rollcall.registry.internal.view.RecentlyUsed;
@@ -18,6 +16,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.msgpack.value.ArrayValue;
+import org.msgpack.value.MapValue;
+import org.msgpack.value.NumberValue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -229,13 +230,13 @@ final class SerfLayer {
         ByteBuffer in = ByteBuffer.wrap(state, 1, state.length - 1);
         Struct struct = Struct.read(in, MAX_VALUES);
         Set<String> leftMembers = new HashSet<>();
-        if (struct.fields().get("LeftMembers") instanceof List<?> names) {
-            names.forEach(element -> leftMembers.add(element instanceof byte[] text ? new String(text, UTF_8) : ""));
+        if (struct.fields().get("LeftMembers") instanceof ArrayValue names) {
+            names.forEach(element -> leftMembers.add(Values.toText(element)));
         }
-        if (struct.fields().get("StatusLTimes") instanceof Map<?, ?> times) {
-            times.forEach((member, time) -> {
-                if (time instanceof Long number) {
-                    recordIntent((String) member, number, leftMembers.contains(member));
+        if (struct.fields().get("StatusLTimes") instanceof MapValue times) {
+            Struct.of(times).fields().forEach((member, time) -> {
+                if (time instanceof NumberValue number) {
+                    recordIntent(member, number.toLong(), leftMembers.contains(member));
                 }
             });
         }

@@ -1,7 +1,5 @@
 package io.rollcall.gossip;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.internal.view.ForeignInstance;
@@ -93,11 +91,7 @@ final class Tags {
     }
 
     private static byte[] encode(Map<String, String> tags) {
-        byte[] map = MsgPack.write(tags);
-        return ByteBuffer.allocate(1 + map.length)
-                .put((byte) MAGIC_BYTE)
-                .put(map)
-                .array();
+        return Values.write(MAGIC_BYTE, tags);
     }
 
     /** Decodes the tags of a member. Returns an empty map if the metadata does not contain tags. */
@@ -105,9 +99,9 @@ final class Tags {
         Map<String, String> tags = new TreeMap<>();
         if (meta.length > 0 && (meta[0] & 0xff) == MAGIC_BYTE) {
             Struct.read(ByteBuffer.wrap(meta, 1, meta.length - 1)).fields().forEach((key, value) -> {
-                if (value instanceof byte[] text) {
+                if (value.isRawValue()) {
                     // Most tags are identical across the cluster, so interning them saves memory.
-                    tags.put(((String) key).intern(), new String(text, UTF_8).intern());
+                    tags.put(key.intern(), Values.toText(value).intern());
                 }
             });
         }

@@ -10,7 +10,7 @@
  *   <li>Protocol: {@code Gossip} coordinates {@code Membership}, {@code Prober}, {@code Broadcasts} and
  *       {@code SerfLayer}.
  *   <li>Transport: {@code Wire} is the interface, and {@code Sockets} and {@code StreamExchanges} implement it.
- *   <li>Encoding: {@code Messages}, {@code Packets} and {@code Streams} build on {@code MsgPack}, {@code Lzw} and
+ *   <li>Encoding: {@code Messages}, {@code Packets} and {@code Streams} build on {@code Values}, {@code Lzw} and
  *       {@code Keyring}.
  * </ul>
  *

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -127,6 +128,51 @@ class CodecTest {
 
             assertThat(Lzw.decompress(Lzw.compress(data), length)).isEqualTo(data);
         }
+    }
+
+    /** Serf and memberlist cannot read the types str8 and bin of the new specification. */
+    @ParameterizedTest
+    @CsvSource({"31, bf", "32, da0020", "255, da00ff", "65536, db00010000"})
+    void writesStringsAndBytesInOldFormat(int length, String header) {
+        String encoding = "07" + header + "61".repeat(length);
+
+        assertThat(HexFormat.of().formatHex(Values.write(7, "a".repeat(length))))
+                .isEqualTo(encoding);
+        assertThat(HexFormat.of().formatHex(Values.write(7, "a".repeat(length).getBytes(UTF_8))))
+                .isEqualTo(encoding);
+    }
+
+    /** Each input is a struct with the single field "a". */
+    @ParameterizedTest
+    @CsvSource({"81a161a1ff", "81a161d901ff", "81a161c401ff", "81c40161a1ff"})
+    void readsBytesOfEitherSpecificationUnchanged(String input) {
+        ByteBuffer in = ByteBuffer.wrap(HexFormat.of().parseHex(input + "00"));
+
+        assertThat(Struct.read(in).bytes("a", 1)).containsExactly(0xff);
+        assertThat(in.remaining()).isEqualTo(1);
+    }
+
+    /** If the declared size were allocated, the test would fail with an OutOfMemoryError. */
+    @ParameterizedTest
+    @ValueSource(strings = {"db7fffffff", "c67fffffff", "dd7fffffff", "df3fffffff", "81a161dd7fffffff00"})
+    void doesNotAllocateDeclaredSize(String input) {
+        assertThatThrownBy(() -> Struct.read(ByteBuffer.wrap(HexFormat.of().parseHex(input))))
+                .isInstanceOf(BufferUnderflowException.class);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "too many values, 81a1619a00000000000000000000",
+        "too deep, 81a161919191919191919100",
+        "longer than 2 GB, 81a161db80000000",
+        "an extension, 81a161d6ff00000000",
+        "an unused type, 81a161c1",
+        "a number as a key, 810100",
+        "not a map, 90"
+    })
+    void rejectsInvalidStruct(String description, String input) {
+        assertThatThrownBy(() -> Struct.read(ByteBuffer.wrap(HexFormat.of().parseHex(input)), 12))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.rollcall.gossip;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.msgpack.value.Value;
 
 class SerfLayerTest {
     private static final int LEAVE = 0;
@@ -17,11 +17,12 @@ class SerfLayerTest {
 
     private List<String> leavingMembers() {
         byte[] state = layer.state(Set.of("a", "b")::contains);
-        Object names = Struct.read(ByteBuffer.wrap(state, 1, state.length - 1))
+        Value names = Struct.read(ByteBuffer.wrap(state, 1, state.length - 1))
                 .fields()
                 .get("LeftMembers");
-        return ((List<?>) Objects.requireNonNull(names))
-                .stream().map(name -> new String((byte[]) name, UTF_8)).toList();
+        return Objects.requireNonNull(names).asArrayValue().list().stream()
+                .map(Values::toText)
+                .toList();
     }
 
     @Test
