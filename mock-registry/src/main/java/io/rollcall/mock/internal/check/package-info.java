@@ -1,4 +1,4 @@
-/** Validates method arguments ({@code Require}) and sanitizes client input ({@code ClientText}). */
+/** Validates method arguments ({@code Require}) and limits client input ({@code ClientText}, {@code Json}). */
 @NullMarked
 package io.rollcall.mock.internal.check;
 

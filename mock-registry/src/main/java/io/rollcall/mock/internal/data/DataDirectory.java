@@ -1,5 +1,6 @@
 package io.rollcall.mock.internal.data;
 
+import io.rollcall.mock.internal.check.Json;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +16,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.function.Supplier;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Persists all registrations in one file. The file is replaced atomically, so a crash never leaves it half written.
@@ -23,7 +23,6 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class DataDirectory implements AutoCloseable {
     private static final Logger LOG = System.getLogger(DataDirectory.class.getName());
-    private static final JsonMapper JSON = new JsonMapper();
 
     private final Path file;
     private final FileChannel lock;
@@ -80,7 +79,7 @@ public final class DataDirectory implements AutoCloseable {
             if (Files.isDirectory(file)) {
                 return recoverFromDamage("it is a folder");
             }
-            RegistryData data = JSON.readValue(Files.readAllBytes(file), RegistryData.class);
+            RegistryData data = Json.MAPPER.readValue(Files.readAllBytes(file), RegistryData.class);
             return data == null ? recoverFromDamage("it is null") : data;
         } catch (JacksonException e) {
             return recoverFromDamage(e.getOriginalMessage());
@@ -145,7 +144,7 @@ public final class DataDirectory implements AutoCloseable {
         // Write with a stream instead of a FileChannel. This thread may be interrupted during shutdown, and an
         // interrupt would close a FileChannel.
         try (FileOutputStream out = new FileOutputStream(tempFile.toFile())) {
-            out.write(JSON.writeValueAsBytes(registrations));
+            out.write(Json.MAPPER.writeValueAsBytes(registrations));
             // Flush the content to disk before renaming the file. If the machine crashed without this flush, the
             // renamed file could be incomplete.
             out.getFD().sync();

@@ -2,34 +2,21 @@ package io.rollcall.mock.internal.dialect;
 
 import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.check.ClientText;
+import io.rollcall.mock.internal.check.Json;
 import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Lenient JSON helpers for the emulated Eureka, Consul and Nacos APIs. */
 public final class DialectJson {
-    private static final int MAX_DEPTH = 16;
-    private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(MAX_DEPTH)
-                            .maxNumberLength(64)
-                            .build())
-                    .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
-
     private DialectJson() {}
 
     public static ObjectNode object() {
-        return MAPPER.createObjectNode();
+        return Json.MAPPER.createObjectNode();
     }
 
     /**
@@ -42,13 +29,13 @@ public final class DialectJson {
             return object;
         }
         throw RejectedRequestException.invalid(
-                "body", "malformed", "one JSON object in UTF-8, at most " + MAX_DEPTH + " levels deep");
+                "body", "malformed", "one JSON object in UTF-8, at most " + Json.MAX_DEPTH + " levels deep");
     }
 
     /** Parses JSON, and returns an empty result if the input is malformed. */
     public static Optional<JsonNode> parse(byte[] text) {
         try {
-            return Optional.of(MAPPER.readTree(ClientText.decodeUtf8(text)));
+            return Optional.of(Json.MAPPER.readTree(ClientText.decodeUtf8(text)));
         } catch (JacksonException | CharacterCodingException e) {
             return Optional.empty();
         }
@@ -74,13 +61,13 @@ public final class DialectJson {
     }
 
     public static byte[] bytes(JsonNode node) {
-        return MAPPER.writeValueAsBytes(node);
+        return Json.MAPPER.writeValueAsBytes(node);
     }
 
     /** Creates a reply that streams its JSON, which avoids building a JSON tree in memory for long lists. */
     public static Reply streamingReply(Consumer<JsonGenerator> content) {
         return Reply.list("application/json", out -> {
-            try (JsonGenerator json = MAPPER.createGenerator(out)) {
+            try (JsonGenerator json = Json.MAPPER.createGenerator(out)) {
                 content.accept(json);
             }
         });

@@ -5,6 +5,7 @@ import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.check.ClientText;
+import io.rollcall.mock.internal.check.Json;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
 import io.rollcall.mock.internal.store.InstanceStore;
 import java.nio.charset.CharacterCodingException;
@@ -16,24 +17,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
-import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
 
 /** Parses JSON request bodies. Unknown fields are ignored, and fields of the wrong type are rejected. Immutable. */
 public final class JsonReader {
-    private static final int MAX_DEPTH = 16;
     private static final int MAX_DISPLAY_LENGTH = 200;
-
-    private final JsonFactory factory = JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(MAX_DEPTH)
-                    .maxNumberLength(64)
-                    .build())
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
+    private static final ObjectReader BODY_READER = Json.MAPPER
+            .reader()
+            .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    /** Reads metadata as strings, which keeps the spelling of numbers. In a tree, version 1.10 would become 1.1. */
+    private static final ObjectReader METADATA_READER =
+            Json.MAPPER.readerForMapOf(String.class).at("/metadata");
 
     /**
      * The body of a heartbeat request.
@@ -60,7 +59,7 @@ public final class JsonReader {
         if (generation != null) {
             builder.generation(generation);
         }
-        readMetadata(json, builder);
+        readMetadata(json, body, builder);
         return builder.build();
     }
 
@@ -107,15 +106,18 @@ public final class JsonReader {
 
     private JsonNode parseObject(byte[] body) {
         JsonNode json;
-        try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), ClientText.decodeUtf8(body))) {
-            json = JsonTree.read(parser);
+        try (JsonParser parser = BODY_READER.createParser(ClientText.decodeUtf8(body))) {
+            json = BODY_READER.readTree(parser);
+            if (parser.nextToken() != null) {
+                throw new StreamReadException(parser, "unexpected content after the JSON value");
+            }
         } catch (CharacterCodingException e) {
             throw malformedBody("is not in UTF-8");
         } catch (JacksonException e) {
             throw malformedBody(shortenMessage(e.getOriginalMessage()) + describeLocation(e));
         }
-        if (!json.isObject()) {
-            throw malformedBody(json.isMissingNode() ? "is empty" : "is " + json.getNodeType());
+        if (json == null || !json.isObject()) {
+            throw malformedBody(json == null ? "is empty" : "is " + json.getNodeType());
         }
         return json;
     }
@@ -123,7 +125,7 @@ public final class JsonReader {
     private static ProblemException malformedBody(String description) {
         return new ProblemException(
                 Kind.MALFORMED_JSON,
-                "body: " + description + " (expected: one JSON object, each field once, at most " + MAX_DEPTH
+                "body: " + description + " (expected: one JSON object, each field once, at most " + Json.MAX_DEPTH
                         + " levels deep)",
                 "Send the JSON object that /openapi.yaml describes.");
     }
@@ -185,19 +187,18 @@ public final class JsonReader {
         return value.isIntegralNumber() && value.canConvertToLong() && value.longValue() >= 0;
     }
 
-    private static void readMetadata(JsonNode json, RegistrationRequest.Builder builder) {
+    private static void readMetadata(JsonNode json, byte[] body, RegistrationRequest.Builder builder) {
         JsonNode metadata =
                 readOptional(json, "metadata", JsonNode::isObject, "an object of strings, numbers and booleans");
         if (metadata == null) {
             return;
         }
-        for (Map.Entry<String, JsonNode> entry : metadata.properties()) {
-            JsonNode value = entry.getValue();
-            String key = InstanceValidator.metadataKey(entry.getKey());
-            if (!value.isString() && !value.isBoolean()) {
+        metadata.forEachEntry((key, value) -> {
+            InstanceValidator.metadataKey(key);
+            if (value.isContainer() || value.isNull()) {
                 throw RejectedRequestException.invalid("metadata." + key, value, "a string, a number or a boolean");
             }
-            builder.metadata(key, value.asString());
-        }
+        });
+        METADATA_READER.<Map<String, String>>readValue(body).forEach(builder::metadata);
     }
 }

@@ -1,6 +1,7 @@
 package io.rollcall.mock.internal.routes;
 
 import io.rollcall.mock.instance.RegisteredService;
+import io.rollcall.mock.internal.check.Json;
 import io.rollcall.mock.internal.http.JsonWriter;
 import io.rollcall.mock.internal.push.UnsentBytes;
 import io.rollcall.mock.internal.store.InstanceQueries;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 import org.xnio.XnioExecutor;
 import org.xnio.XnioIoThread;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.util.RawValue;
 
 /**
@@ -34,7 +34,6 @@ final class PageFeed implements EventCallback {
     /** The number of services per page in the web UI. */
     static final int SERVICES_PER_PAGE = 25;
 
-    private static final JsonMapper JSON = new JsonMapper();
     private static final long TICK_MILLIS = 200;
     private static final int TICKS_PER_SECOND = 5;
     private static final int MAX_LEASES = 1_000;
@@ -154,7 +153,7 @@ final class PageFeed implements EventCallback {
                     serializeLists(changedSnapshots),
                     leases);
             sentRevisions.keySet().retainAll(names);
-            connection.send(JSON.writeValueAsString(state), "state", null, this);
+            connection.send(Json.MAPPER.writeValueAsString(state), "state", null, this);
         }
     }
 

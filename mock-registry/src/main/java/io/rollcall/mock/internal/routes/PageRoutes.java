@@ -4,6 +4,7 @@ import io.rollcall.mock.fault.Fault;
 import io.rollcall.mock.fault.FaultBuilder;
 import io.rollcall.mock.fault.FaultEffect;
 import io.rollcall.mock.fault.FaultSchedule;
+import io.rollcall.mock.internal.check.Json;
 import io.rollcall.mock.internal.fault.FaultPlan;
 import io.rollcall.mock.internal.http.JsonBody;
 import io.rollcall.mock.internal.http.JsonWriter;
@@ -35,7 +36,6 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Serves the web UI's private endpoints, which stream the state, inject faults, and drain or expire instances. These
@@ -194,12 +194,6 @@ final class PageRoutes {
             long delayMillis,
             int times,
             long seconds) {
-        /**
-         * This mapper is created only when the first form arrives, because creating a mapper would slow down the
-         * registry's startup.
-         */
-        private static final JsonMapper JSON = new JsonMapper();
-
         private void injectFault(FaultPlan faults) {
             FaultBuilder operationBuilder = operation == null ? faults.on() : faults.on(operation);
             FaultBuilder builder =
@@ -222,7 +216,7 @@ final class PageRoutes {
     private void injectFault(HttpServerExchange exchange) throws Exception {
         body.receive(exchange, (completeExchange, bytes) -> {
             try {
-                FaultForm.JSON.readValue(bytes, FaultForm.class).injectFault(faults);
+                Json.MAPPER.readValue(bytes, FaultForm.class).injectFault(faults);
             } catch (JacksonException | IllegalArgumentException | NullPointerException e) {
                 throw new ProblemException(
                         Kind.INVALID_VALUE,

@@ -1,6 +1,7 @@
 package io.rollcall.mock.internal.server;
 
 import io.rollcall.mock.clock.RegistryClock;
+import io.rollcall.mock.internal.check.Json;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
@@ -15,8 +16,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.MapperFeature;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Logs each completed request as one line of JSON. Query strings and headers other than User-Agent are omitted because
@@ -27,9 +26,6 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class AccessLog implements HttpHandler, AutoCloseable {
     private static final Logger LOG = System.getLogger(AccessLog.class.getName());
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-            .build();
     private static final int MAX_QUEUED_LINES = 2_000;
     private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
 
@@ -123,7 +119,7 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
     }
 
     private static byte[] encodeLine(Object line) {
-        return (JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
+        return (Json.MAPPER.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Waits up to one second for queued lines, then stops the writer thread. The output stream stays open. */
