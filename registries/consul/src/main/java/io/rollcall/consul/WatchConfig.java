@@ -14,12 +14,13 @@ import java.time.Duration;
  */
 record WatchConfig(int queries, Duration longPoll, Duration pollPeriod) {
     private static final int AGENT_JITTER_DIVISOR = 16;
-    private static final int CONCURRENT_POLLS = 8;
     /**
-     * The number of watches that can run at the same time. When a new watch replaces an old watch, both run for a short
-     * time.
+     * A new watch starts while the old watch still has all its blocking queries. A few spare queries are enough,
+     * because the first response to the new watch closes the old watch.
      */
-    private static final int MAX_CONCURRENT_WATCHES = 2;
+    private static final int SPARE_QUERIES = 16;
+    /** After a pause of the process, all polls are due together. Each running poll needs a thread and a connection. */
+    private static final int MAX_CONCURRENT_POLLS = 32;
 
     /**
      * Returns the default settings with the given query limit and a polling interval of 5 seconds. Each query blocks
@@ -30,8 +31,14 @@ record WatchConfig(int queries, Duration longPoll, Duration pollPeriod) {
         return new WatchConfig(queries, Duration.ofSeconds(26), Duration.ofSeconds(5));
     }
 
+    /** Returns how many blocking queries may run concurrently. */
     int maxQueries() {
-        return MAX_CONCURRENT_WATCHES * (queries + CONCURRENT_POLLS);
+        return queries + SPARE_QUERIES;
+    }
+
+    /** Returns how many polls may run concurrently. */
+    int maxPolls() {
+        return Math.min(maxQueries(), MAX_CONCURRENT_POLLS);
     }
 
     Duration maxWait() {
