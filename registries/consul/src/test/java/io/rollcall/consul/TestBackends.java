@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** Creates Consul backends for tests that do not need the SDK. */
 final class TestBackends {
     static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
+    /** Allows no blocking query, so that every service is polled. */
+    static final WatchConfig POLLING = new WatchConfig(0, Duration.ofSeconds(10), Duration.ofMillis(50));
 
     private TestBackends() {}
 

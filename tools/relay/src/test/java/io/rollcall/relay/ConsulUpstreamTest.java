@@ -1,5 +1,6 @@
 package io.rollcall.relay;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -56,6 +57,37 @@ class ConsulUpstreamTest {
                     .as("the lease was not renewed")
                     .hasSize(1);
         }
+    }
+
+    /** With one blocking query for two services, both the relay and its Consul client poll one service. */
+    @Test
+    void passesOnChangesOfPolledServices() {
+        List<String> services = List.of("prices", "stock");
+        try (ConsulAgent consul = ConsulAgent.inMemory();
+                Relay relay = Relay.to(
+                                LongTimeouts.builder(consul.uri("queries=1")).discoveryTtl(Duration.ofHours(1)))
+                        .server(options -> options.port(0))
+                        .start();
+                Rollcall client = LongTimeouts.builder(
+                                URI.create("consul://127.0.0.1:" + relay.uri().getPort() + "?queries=1"))
+                        .discoveryTtl(Duration.ofHours(1))
+                        .build()) {
+            services.forEach(service -> register(consul, service, 1));
+            services.forEach(service -> client.service(service).onChange(event -> {}));
+            // The first poll reads the whole list, so only the second change is certain to need the index.
+            for (int port = 2; port <= 3; port++) {
+                for (String service : services) {
+                    register(consul, service, port);
+                }
+                for (String service : services) {
+                    client.service(service).awaitInstances(port, AWAIT_TIMEOUT);
+                }
+            }
+        }
+    }
+
+    private static void register(ConsulAgent consul, String service, int port) {
+        consul.registerForeign("{\"ID\":\"%1$s-%2$d\",\"Name\":\"%1$s\",\"Port\":%2$d}".formatted(service, port));
     }
 
     private static Relay startRelay(ConsulAgent consul, int port, int otherPort) {
