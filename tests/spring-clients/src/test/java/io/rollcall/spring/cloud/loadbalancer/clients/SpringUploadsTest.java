@@ -12,8 +12,11 @@ import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,10 +29,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.reactivestreams.Publisher;
 import org.springframework.core.io.InputStreamResource;
 import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.core.io.buffer.DataBufferUtils;
@@ -43,6 +48,7 @@ import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.JettyClientHttpRequestFactory;
 import org.springframework.http.client.ReactorClientHttpRequestFactory;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import org.springframework.http.client.reactive.ClientHttpConnector;
 import org.springframework.http.client.reactive.ClientHttpRequest;
 import org.springframework.http.client.reactive.ClientHttpRequestDecorator;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
@@ -54,6 +60,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.BodyInserter;
 import org.springframework.web.reactive.function.BodyInserters;
 import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.reactive.function.client.WebClientResponseException;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -254,6 +261,56 @@ class SpringUploadsTest {
                 .forEach((library, client) -> assertThat(put(client, body.get()))
                         .as(library)
                         .isEqualTo(replayable ? COMPLETE_UPLOAD : "429 busy"));
+    }
+
+    /** A copy would reach the HTTP library as one buffer, and would allow a retry after the body was sent. */
+    @Test
+    void documentedUploadStreamsFileWithoutCopy(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("upload"), CONTENT.repeat(50));
+        List<Integer> bufferSizes = new CopyOnWriteArrayList<>();
+        WebClient client = apps.webClient()
+                .clone()
+                .clientConnector(recordBufferSizes(bufferSizes))
+                .build();
+        busy.set(true);
+
+        assertThat(catchThrowable(() -> upload(client, file)))
+                .isInstanceOf(WebClientResponseException.TooManyRequests.class);
+        files.kill(1);
+        assertThat(List.of(upload(client, file), upload(client, file))).containsOnly("whole");
+
+        assertThat(receivedLengths).containsExactly(1_000_000, 1_000_000, 1_000_000);
+        assertThat(bufferSizes).isNotEmpty().allMatch(size -> size <= 64 * 1024);
+    }
+
+    @Test
+    void documentsTestedUpload() throws IOException {
+        Path root = Path.of("").toAbsolutePath();
+        while (!Files.exists(root.resolve("docs"))) {
+            root = root.getParent();
+        }
+        String source = Files.readString(root.resolve(
+                "tests/spring-clients/src/test/java/" + Uploads.class.getName().replace('.', '/') + ".java"));
+
+        assertThat(Files.readString(root.resolve("docs/integrations/spring-clients.md")))
+                .containsIgnoringWhitespaces(source.substring(source.indexOf("import ")));
+    }
+
+    private @Nullable String upload(WebClient client, Path file) {
+        return Uploads.uploadFile(client, url(), file).bodyToMono(String.class).block(AWAIT_TIMEOUT);
+    }
+
+    private static ClientHttpConnector recordBufferSizes(List<Integer> sizes) {
+        ClientHttpConnector connector = new ReactorClientHttpConnector();
+        return (method, url, writer) -> connector.connect(
+                method,
+                url,
+                request -> writer.apply(new ClientHttpRequestDecorator(request) {
+                    @Override
+                    public Mono<Void> writeWith(Publisher<? extends DataBuffer> body) {
+                        return super.writeWith(Flux.from(body).doOnNext(part -> sizes.add(part.readableByteCount())));
+                    }
+                }));
     }
 
     private @Nullable String put(WebClient.Builder client, BodyInserter<?, ? super ClientHttpRequest> body) {
