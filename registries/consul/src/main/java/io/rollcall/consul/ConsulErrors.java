@@ -18,6 +18,11 @@ final class ConsulErrors {
         return body.contains("does not have associated TTL") || body.contains("Unknown check");
     }
 
+    /** Returns whether a response rejects the metadata of a registration. */
+    static boolean isMetaRejected(int status, String body) {
+        return status == 400 && body.contains("Meta: ");
+    }
+
     /** Returns whether the body of a 429 response reports that {@code http_max_conns_per_client} is exceeded. */
     static boolean isConnectionLimit(String body) {
         return body.contains("too many concurrent connections");

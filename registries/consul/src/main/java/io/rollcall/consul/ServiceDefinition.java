@@ -72,7 +72,7 @@ final class ServiceDefinition {
         if (instance.secure()) {
             meta.put(MetaKey.SECURE, "true");
         }
-        instance.metadata().forEach((key, value) -> meta.put(MetaKey.encode(key), value));
+        MetaKey.encode(instance.metadata()).forEach(meta::put);
         if (instance.metadata(Metadata.WEIGHT) != null) {
             // Consul rejects a weight of 0. An instance with weight 0 gets a critical status check instead.
             int weight = Math.max(1, instance.weight());

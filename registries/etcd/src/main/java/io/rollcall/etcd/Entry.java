@@ -86,7 +86,7 @@ final class Entry {
         String host = matcher.group(1) == null ? matcher.group(2) : matcher.group(1);
         return ServiceInstance.named(service)
                 .id(ForeignInstance.id(id))
-                .host(host)
+                .host(ForeignInstance.host(host))
                 .port(Integer.parseInt(matcher.group(3)))
                 .secure(address.startsWith("https://"));
     }

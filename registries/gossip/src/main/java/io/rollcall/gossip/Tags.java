@@ -116,7 +116,7 @@ final class Tags {
     static ServiceInstance toInstance(Map<String, String> tags, Member member) {
         ServiceInstance.Builder builder = ServiceInstance.named(tags.getOrDefault(SERVICE, ""))
                 .id(Objects.requireNonNullElseGet(tags.get(ID), () -> ForeignInstance.id(member.name())))
-                .host(tags.getOrDefault(HOST, host(member.address())))
+                .host(ForeignInstance.host(tags.getOrDefault(HOST, host(member.address()))))
                 .port((int) parseLong(tags, PORT))
                 .secure(Boolean.parseBoolean(tags.get(SECURE)))
                 .status(status(tags.getOrDefault(STATUS, "UP")))

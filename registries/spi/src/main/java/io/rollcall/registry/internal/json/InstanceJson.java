@@ -2,6 +2,7 @@ package io.rollcall.registry.internal.json;
 
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.internal.view.ForeignInstance;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -38,7 +39,7 @@ public final class InstanceJson {
         }
         ServiceInstance.Builder builder = ServiceInstance.named(service)
                 .id(json.path("instanceId").stringValue(""))
-                .host(json.path("ip").stringValue(""))
+                .host(ForeignInstance.host(json.path("ip").stringValue("")))
                 .port(json.path("port").intValue(0))
                 .secure(json.path("secure").booleanValue(false))
                 .status(status(json.path("status").stringValue("")))

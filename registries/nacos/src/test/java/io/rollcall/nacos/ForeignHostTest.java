@@ -1,0 +1,22 @@
+package io.rollcall.nacos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.model.ServiceInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
+
+class ForeignHostTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"[fd00::7]", "fd00::7%eth0"})
+    void acceptsIpv6AddressWithBracketsOrScope(String host) {
+        String json = """
+                {"ip": "%s", "port": 80}""".formatted(host);
+
+        ServiceInstance instance = NacosInstance.read("users", new JsonMapper().readTree(json), 100)
+                .instance();
+
+        assertThat(instance.authority()).isEqualTo("[fd00::7]:80");
+    }
+}
