@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OwnAddressTest {
     private static final List<NetworkInterfaceInfo> INTERFACES = List.of(
@@ -204,9 +206,11 @@ class OwnAddressTest {
         assertThat(detector.get()).isEqualTo("2001:db8:0:0:0:0:0:7");
     }
 
-    @Test
-    void routeProbeFindsLoopbackForALocalRegistry() {
-        OwnAddress detector = OwnAddress.of(null, List.of(), null, URI.create("http://127.0.0.1:8848"), Runnable::run);
+    /** URI finds no host in 127.1, as in a name with an underscore, but 127.1 can be resolved without a name server. */
+    @ParameterizedTest
+    @ValueSource(strings = {"http://127.0.0.1:8848", "consul://127.0.0.1", "consul://127.1:8500?dc=dc1"})
+    void routeProbeFindsLoopbackForALocalRegistry(URI registry) {
+        OwnAddress detector = OwnAddress.of(null, List.of(), null, registry, Runnable::run);
 
         assertThat(detector.get()).isEqualTo("127.0.0.1");
     }

@@ -18,7 +18,7 @@ record RegistryEndpoint(HttpUrl base) {
     static RegistryEndpoint of(URI uri) {
         HttpUrl url = HttpUrl.parse(uri.toString());
         if (url == null || uri.getRawUserInfo() != null || url.query() != null || url.fragment() != null) {
-            throw new IllegalArgumentException("registry: " + uri.getScheme() + "://" + uri.getHost()
+            throw new IllegalArgumentException("registry: " + uri.getScheme() + "://" + (url == null ? "" : url.host())
                     + "… (expected: http://host:port or https://host:port, optionally a path, no query)");
         }
         if (url.pathSegments()

@@ -15,4 +15,12 @@ class RegistryEndpointTest {
                 .isThrownBy(() -> RegistryEndpoint.of(URI.create(defaultZone)))
                 .withMessageContainingAll("eureka://discovery:8761", "rollcall-backend-eureka");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shop-registry", "shop_registry"})
+    void namesHostOfInvalidUrl(String host) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> RegistryEndpoint.of(URI.create("http://" + host + ":8848?token=secret")))
+                .withMessageStartingWith("registry: http://" + host + "…");
+    }
 }

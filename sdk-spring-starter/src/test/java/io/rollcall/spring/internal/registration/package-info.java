@@ -1,0 +1,2 @@
+/** Tests of the registration package. */
+package io.rollcall.spring.internal.registration;
