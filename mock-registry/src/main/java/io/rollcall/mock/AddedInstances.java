@@ -6,18 +6,19 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.internal.check.Require;
 import io.rollcall.mock.internal.store.InstanceStore;
 import io.rollcall.mock.internal.store.Origin;
-import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Tracks the instances that a test created with {@link MockRegistry#add}. Added instances never expire. Thread-safe.
  */
 final class AddedInstances {
-    private static final Pattern BASE_URL = Pattern.compile("https?://[^/?#@]+/?");
+    /** Finds the host and port, because {@link java.net.URI} finds neither if the host has an underscore. */
+    private static final Pattern BASE_URL = Pattern.compile("https?://(\\[[^@]+]|[\\w.-]+)(?::(\\d{1,5}))?/?");
 
     private final Set<Key> keys = ConcurrentHashMap.newKeySet();
 
@@ -25,16 +26,16 @@ final class AddedInstances {
 
     /** Creates a registration builder for the server at {@code baseUrl}. */
     static RegistrationRequest.Builder request(String service, String baseUrl) {
+        Matcher url = BASE_URL.matcher(baseUrl);
         Require.that(
-                BASE_URL.matcher(baseUrl).matches() && URI.create(baseUrl).getHost() != null,
+                url.matches(),
                 "baseUrl",
                 baseUrl.replaceFirst("//.*@", "//…@"),
                 "http://host:port or https://host:port, without a path");
-        URI url = URI.create(baseUrl);
-        boolean secure = url.getScheme().equals("https");
+        boolean secure = baseUrl.startsWith("https");
         int defaultPort = secure ? 443 : 80;
-        int port = url.getPort() >= 0 ? url.getPort() : defaultPort;
-        return RegistrationRequest.of(service, url.getHost().replaceAll("[\\[\\]]", ""), port)
+        int port = url.group(2) == null ? defaultPort : Integer.parseInt(url.group(2));
+        return RegistrationRequest.of(service, url.group(1).replaceAll("[\\[\\]]", ""), port)
                 .secure(secure);
     }
 

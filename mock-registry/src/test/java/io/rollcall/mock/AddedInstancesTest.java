@@ -24,6 +24,7 @@ class AddedInstancesTest {
         "http://localhost:8089, localhost, 8089, false",
         "http://127.0.0.1:8089/, 127.0.0.1, 8089, false",
         "http://[::1]:8089, ::1, 8089, false",
+        "http://shop_users:8089, shop_users, 8089, false",
         "https://localhost, localhost, 443, true"
     })
     void readsAddressFromUrl(String url, String host, int port, boolean secure) {

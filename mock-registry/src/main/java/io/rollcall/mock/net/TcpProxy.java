@@ -92,7 +92,10 @@ public final class TcpProxy implements AutoCloseable {
      * @throws UncheckedIOException if the proxy cannot open a socket
      */
     public static TcpProxy to(URI url) {
-        return start(new InetSocketAddress(url.getHost(), url.getPort()), url.getRawPath(), 0);
+        // URI finds no host and no port if the host has an underscore.
+        String[] hostAndPort = url.getAuthority().replaceFirst(".*@", "").split(":(?=\\d+$)", 2);
+        int port = hostAndPort.length == 2 ? Integer.parseInt(hostAndPort[1]) : -1;
+        return start(new InetSocketAddress(hostAndPort[0], port), url.getRawPath(), 0);
     }
 
     private static TcpProxy start(InetSocketAddress target, String path, int port) {

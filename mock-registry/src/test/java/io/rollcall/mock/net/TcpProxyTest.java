@@ -14,6 +14,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
@@ -44,6 +45,18 @@ class TcpProxyTest {
         proxy.close();
         server.close();
         threads.shutdownNow();
+    }
+
+    /** URI finds no host in 127.1, as in a name with an underscore, but 127.1 can be resolved without a name server. */
+    @Test
+    void acceptsUrlWhoseHostUriCannotParse() throws IOException {
+        try (TcpProxy urlProxy = TcpProxy.to(URI.create("http://127.1:" + server.getLocalPort()));
+                Socket socket = new Socket(
+                        InetAddress.getLoopbackAddress(), urlProxy.uri().getPort())) {
+            socket.getOutputStream().write(7);
+
+            assertThat(socket.getInputStream().read()).isEqualTo(7);
+        }
     }
 
     @Test

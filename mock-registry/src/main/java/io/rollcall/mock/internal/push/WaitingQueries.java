@@ -1,5 +1,7 @@
 package io.rollcall.mock.internal.push;
 
+import java.util.Locale;
+
 /** The blocking queries that are waiting for a change. Thread-safe. */
 public final class WaitingQueries extends Waiters<Waiters.Waiter> {
     private final int maxQueries;
@@ -21,5 +23,10 @@ public final class WaitingQueries extends Waiters<Waiters.Waiter> {
     /** Removes a query that has completed. */
     public void remove(Waiter query) {
         removeWaiter(query);
+    }
+
+    /** Returns the name under which queries for {@code service} wait. Consul ignores the case of service names. */
+    public static String keyOf(String service) {
+        return service.toLowerCase(Locale.ROOT);
     }
 }

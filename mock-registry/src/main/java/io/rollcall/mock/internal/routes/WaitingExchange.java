@@ -56,7 +56,8 @@ final class WaitingExchange implements Waiters.Waiter {
 
     @Override
     public Collection<String> services() {
-        return List.of(awaitedChange.service() == null ? Waiters.ANY_SERVICE : awaitedChange.service());
+        String service = awaitedChange.service();
+        return List.of(service == null ? Waiters.ANY_SERVICE : WaitingQueries.keyOf(service));
     }
 
     @Override
@@ -79,8 +80,10 @@ final class WaitingExchange implements Waiters.Waiter {
 
     private void finishIfChanged() {
         String service = awaitedChange.service();
-        long revision = service == null ? store.revision() : store.revision(service);
-        if (revision > awaitedChange.lastRevision()) {
+        long lastRevision = awaitedChange.lastRevision();
+        if (service == null
+                ? store.revision() > lastRevision
+                : store.spellings(service).stream().anyMatch(name -> store.revision(name) > lastRevision)) {
             finish();
         }
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The read-only API of the store. Thread-safe. See {@link InstanceStore} for the locking rules. */
@@ -83,6 +84,13 @@ public abstract sealed class InstanceQueries permits InstanceStore {
     /** Returns a live view of all service names, including some services that no longer have instances. */
     public Set<String> names() {
         return Collections.unmodifiableSet(entries.keySet());
+    }
+
+    /** Returns {@code service}, followed by the service names that differ from it only in case. */
+    public List<String> spellings(String service) {
+        return Stream.concat(Stream.of(service), names().stream().filter(service::equalsIgnoreCase))
+                .distinct()
+                .toList();
     }
 
     /** Returns the registry's revision. Snapshots read after this call include every change up to that revision. */

@@ -120,6 +120,22 @@ class ConsulHttpTest {
     }
 
     @Test
+    void queriesIgnoreCaseOfServiceName() throws Exception {
+        register("");
+        String path = "/v1/health/service/ORDERS";
+        Client.Response list = client.get(path);
+        assertThat(list.json()).hasSize(1);
+        int previousRequests = registry.requests().size();
+        CompletableFuture<Client.Response> blockingQuery =
+                CompletableFuture.supplyAsync(() -> client.get(path + "?wait=10m&index=" + list.index()));
+        org.awaitility.Awaitility.await().until(() -> registry.requests().size() > previousRequests);
+
+        registry.register(RegistrationRequest.of("Orders", "10.0.0.2", 1).build());
+
+        assertThat(blockingQuery.get(60, TimeUnit.SECONDS).json()).hasSize(2);
+    }
+
+    @Test
     void stoppingEndsBlockingQueries() throws Exception {
         register("");
         String index = client.get(ORDERS).index();

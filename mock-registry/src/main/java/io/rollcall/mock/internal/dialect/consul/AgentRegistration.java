@@ -4,6 +4,7 @@ import io.rollcall.mock.instance.InstanceValidator;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.instance.RejectedRequestException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,7 @@ import tools.jackson.databind.JsonNode;
  */
 record AgentRegistration(String name, String id, List<Check> checks, boolean replacesChecks, JsonNode json) {
     private static final Pattern META_KEY = Pattern.compile("[A-Za-z0-9_-]{1,128}");
-    private static final int MAX_META_VALUE_LENGTH = 512;
+    private static final int MAX_META_VALUE_BYTES = 512;
 
     static AgentRegistration read(JsonNode body, boolean replacesChecks) {
         JsonNode json = Definitions.readService(body);
@@ -80,9 +81,9 @@ record AgentRegistration(String name, String id, List<Check> checks, boolean rep
         if (!META_KEY.matcher(key).matches()) {
             throw RejectedRequestException.invalid("Meta", key, "keys of 1 to 128 characters of A-Z a-z 0-9 _ -");
         }
-        if (value.length() > MAX_META_VALUE_LENGTH) {
+        if (value.getBytes(StandardCharsets.UTF_8).length > MAX_META_VALUE_BYTES) {
             throw RejectedRequestException.invalid(
-                    "Meta", value, "values of at most " + MAX_META_VALUE_LENGTH + " characters");
+                    "Meta", value, "values of at most " + MAX_META_VALUE_BYTES + " bytes");
         }
         ConsulInstance.FIELDS.addMetadata(builder, key, value);
     }

@@ -346,22 +346,26 @@ public final class ConsulDialect implements Dialect {
                 .map(instance -> new ConsulInstance(instance, service.isSuspect(instance), index(service.revision())));
     }
 
-    /** Lists the instances of a service. A blocking query first waits until the service changes. */
+    /** Lists the instances of a service in any spelling. A blocking query first waits until the service changes. */
     private Action listInstances(DialectRequest request, Function<ConsulInstance, Stream<? extends JsonNode>> json) {
         String name = request.path("service");
         Action rejection = Queries.rejectOtherDatacenter(request);
         if (rejection != null) {
             return rejection;
         }
-        return Action.of(name, access -> {
-                    Snapshot service = access.snapshot(name);
-                    Iterable<? extends JsonNode> list = () -> instances(service)
-                            .filter(instance -> hasTags(request, instance))
-                            .flatMap(json)
-                            .iterator();
-                    return DialectJson.arrayReply(list).withHeaders(headers(service.revision()));
-                })
-                .withAwaitedChange(Queries.awaitedChange(request, name));
+        return new Action(store.spellings(name), "", Queries.awaitedChange(request, name), access -> {
+            List<Snapshot> services =
+                    store.spellings(name).stream().map(access::snapshot).toList();
+            List<ConsulInstance> instances = services.stream()
+                    .flatMap(ConsulDialect::instances)
+                    .filter(instance -> hasTags(request, instance))
+                    .toList();
+            Iterable<? extends JsonNode> list =
+                    () -> instances.stream().flatMap(json).iterator();
+            long revision =
+                    services.stream().mapToLong(Snapshot::revision).max().orElseThrow();
+            return DialectJson.arrayReply(list).withHeaders(headers(revision));
+        });
     }
 
     private static boolean hasTags(DialectRequest request, ConsulInstance instance) {

@@ -20,6 +20,7 @@ final class NacosInstances {
     private static final int WEIGHT_SCALE = 100;
 
     private static final int MAX_WEIGHT = 10_000;
+    private static final int MAX_METADATA_LENGTH = 1_024;
     private static final String ORIGINAL_WEIGHT_KEY = "givenWeight";
     /** The metadata key for the heartbeat timeout. After this timeout, Nacos marks an instance as unhealthy. */
     private static final String HEARTBEAT_TIMEOUT_KEY = "preserved.heart.beat.timeout";
@@ -42,9 +43,14 @@ final class NacosInstances {
                 .status(status(parameters));
         serviceKey.addTo(builder, cluster);
         JsonNode metadata = parseMetadata(parameters.get("metadata", "{}"));
+        int length = 0;
         for (Map.Entry<String, JsonNode> entry : metadata.properties()) {
-            NacosServiceKey.FIELDS.addMetadata(
-                    builder, entry.getKey(), entry.getValue().asString(""));
+            String value = entry.getValue().asString("");
+            NacosServiceKey.FIELDS.addMetadata(builder, entry.getKey(), value);
+            length += entry.getKey().length() + value.length();
+        }
+        if (length > MAX_METADATA_LENGTH) {
+            throw RejectedRequestException.invalid("metadata", length + " characters", "at most 1024 in total");
         }
         addWeight(builder, parameters.get("weight", "1"), metadata);
         boolean ephemeral = parameters.flag(EPHEMERAL, true);
