@@ -1,6 +1,7 @@
 package io.rollcall.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.registry.BackendContext;
@@ -31,6 +32,18 @@ class ConsulBehindResolverTest {
     @Test
     void tcpToTheResolverDoesNotHelpWithoutTheTruncateFlag() throws IOException {
         assertThat(instancesBehindResolver(false, "tcp")).isBetween(1, INSTANCES / 2);
+    }
+
+    @Test
+    void failureForHostNameMentionsRecursors() {
+        int port = ServerProcess.freePort();
+        try (ConsulAgent consul = ConsulAgent.withDns(port, true)) {
+            consul.registerForeign("{\"Name\":\"orders\",\"Address\":\"app01.shop.test\",\"Port\":80}");
+
+            await().untilAsserted(() -> assertThatThrownBy(() -> instances(port, "orders", "udp"))
+                    .hasMessageContainingAll("app01.shop.test", "recursors")
+                    .hasMessageNotContaining("CompletionException"));
+        }
     }
 
     private static int instancesBehindResolver(boolean enableTruncate, String transport) throws IOException {

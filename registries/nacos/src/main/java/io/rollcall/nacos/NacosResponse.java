@@ -29,6 +29,12 @@ record NacosResponse(Api api, int status, byte[] body) {
         return status == 404 || status == 410 || status == 501;
     }
 
+    /** Returns whether the server's error, or the mock registry's, names the metadata as the invalid parameter. */
+    boolean isMetadataRejected() {
+        String text = new String(body, StandardCharsets.UTF_8);
+        return status == 400 && (text.contains("'Metadata'") || text.contains("\"metadata\""));
+    }
+
     Kind kind() {
         return RegistryFailures.kindOf(status, Kind.INVALID);
     }
