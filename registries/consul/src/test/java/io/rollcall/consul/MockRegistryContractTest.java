@@ -1,14 +1,19 @@
 package io.rollcall.consul;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.rollcall.mock.MockRegistry;
+import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.test.RegistryBackendContract;
+import io.rollcall.testing.CallByNameContract;
 import java.net.URI;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** Runs the backend contract against mock-registry, which must behave like a real agent. */
-class MockRegistryContractTest extends RegistryBackendContract {
+class MockRegistryContractTest extends RegistryBackendContract implements CallByNameContract {
     private final MockRegistry registry = MockRegistry.start();
 
     @AfterEach
@@ -18,6 +23,29 @@ class MockRegistryContractTest extends RegistryBackendContract {
 
     @Override
     protected RegistryBackend connect(BackendContext context) {
-        return new ConsulRegistryProvider().create(URI.create("consul://127.0.0.1:" + registry.port()), context);
+        return new ConsulRegistryProvider().create(registryUrl(), context);
+    }
+
+    @Override
+    public URI registryUrl() {
+        return URI.create("consul://127.0.0.1:" + registry.port());
+    }
+
+    @Override
+    protected void startOutage() {
+        registry.faults().on().respond(503).untilCleared();
+    }
+
+    @Override
+    protected void endOutage() {
+        registry.faults().clear();
+    }
+
+    @Test
+    void explainsValueWithTooManyBytes() {
+        ServiceInstance instance =
+                orders().toBuilder().metadata("note", "订".repeat(171)).build();
+
+        assertThatThrownBy(() -> backend().register(instance)).hasMessageContaining("512 bytes per value");
     }
 }

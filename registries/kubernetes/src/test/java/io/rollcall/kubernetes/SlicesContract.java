@@ -2,6 +2,7 @@ package io.rollcall.kubernetes;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.test.RegistryBackendContract;
+import java.util.Objects;
 
 /** Runs the backend contract against an API server that holds at most one slice. */
 abstract class SlicesContract extends RegistryBackendContract {
@@ -23,6 +24,13 @@ abstract class SlicesContract extends RegistryBackendContract {
         put(Slice.of(instance.service(), "1"));
     }
 
+    /** Kubernetes requires DNS labels as names, and canonical addresses. */
+    @Override
+    protected boolean canStore(ServiceInstance instance) {
+        return instance.service().matches("[a-z][a-z0-9-]{0,50}")
+                && instance.host().matches("[0-9.]+|[0-9a-f:]+::[0-9a-f]+");
+    }
+
     /** Keeps the fields that a slice can hold. */
     @Override
     protected ServiceInstance retainStoredFields(ServiceInstance instance) {
@@ -33,7 +41,7 @@ abstract class SlicesContract extends RegistryBackendContract {
                 .secure(true)
                 .port("https", instance.port())
                 .port("grpc", 9090)
-                .zone("eu-1a")
+                .zone(Objects.requireNonNullElse(instance.zone(), ""))
                 .build();
     }
 }

@@ -19,6 +19,16 @@ class ClientApiContractTest extends RegistryBackendContract {
         return server.connect(context);
     }
 
+    @Override
+    protected void startOutage() {
+        registry.faults().on().respond(503).untilCleared();
+    }
+
+    @Override
+    protected void endOutage() {
+        registry.faults().clear();
+    }
+
     @Test
     void triesOlderApiOnlyOnce() {
         backend().register(orders());

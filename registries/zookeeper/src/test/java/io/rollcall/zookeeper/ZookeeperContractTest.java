@@ -6,7 +6,9 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.Departure;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.test.RegistryBackendContract;
+import io.rollcall.testing.CallByNameContract;
 import java.io.IOException;
+import java.net.URI;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the backend contract against a real server, under a path that does not exist initially. */
 @Tag("process")
-class ZookeeperContractTest extends RegistryBackendContract {
+class ZookeeperContractTest extends RegistryBackendContract implements CallByNameContract {
     private static final int INSTANCES = 60;
 
     @RegisterExtension
@@ -27,7 +29,17 @@ class ZookeeperContractTest extends RegistryBackendContract {
 
     @Override
     protected RegistryBackend connect(BackendContext context) {
-        return new ZookeeperRegistryProvider().create(ZOOKEEPER.uri("/shop/eu?format=curator"), context);
+        return new ZookeeperRegistryProvider().create(registryUrl(), context);
+    }
+
+    @Override
+    public URI registryUrl() {
+        return ZOOKEEPER.uri("/shop/eu?format=curator");
+    }
+
+    @Override
+    protected void addInvalidEntry(String service) {
+        ZOOKEEPER.put("/shop/eu/services/" + service + "/broken", "{");
     }
 
     @Test

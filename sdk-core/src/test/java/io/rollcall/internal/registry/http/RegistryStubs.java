@@ -18,6 +18,7 @@ import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.internal.json.Json;
+import java.util.List;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -39,10 +40,11 @@ final class RegistryStubs {
     /** Stubs an empty registry, in which all instances are unknown and all services are empty. */
     static void stubEmptyRegistry(WireMockServer server) {
         server.stubFor(any(anyUrl()).atPriority(10).willReturn(problem(404)));
-        server.stubFor(
-                get(urlPathEqualTo("/services/orders/instances")).atPriority(9).willReturn(list("orders", 0)));
-        server.stubFor(
-                get(urlPathEqualTo("/services/unknown/instances")).atPriority(9).willReturn(list("unknown", 0)));
+        for (String service : List.of("order", "orders", "orders-v2", "unknown")) {
+            server.stubFor(get(urlPathEqualTo("/services/" + service + "/instances"))
+                    .atPriority(9)
+                    .willReturn(list(service, 0)));
+        }
     }
 
     /** Stubs the lifecycle of {@code instance}: registered, draining, removed, each with the next revision. */

@@ -28,6 +28,24 @@ class WireMockContractTest extends RegistryBackendContract {
     }
 
     @Override
+    protected boolean isStub() {
+        return true;
+    }
+
+    @Override
+    protected void startOutage() {
+        SERVER.stubFor(any(anyUrl()).atPriority(0).willReturn(RegistryStubs.problem(503)));
+    }
+
+    @Override
+    protected void addInvalidEntry(String service) {
+        String list = RegistryStubs.body(service, 2, orders()).replace("[", "[{\"port\":0},");
+        SERVER.stubFor(get(urlPathEqualTo("/services/" + service + "/instances"))
+                .atPriority(0)
+                .willReturn(RegistryStubs.json(200, list)));
+    }
+
+    @Override
     protected void stubLifecycle(ServiceInstance instance) {
         SERVER.resetScenarios();
         RegistryStubs.stubLifecycle(SERVER, instance);

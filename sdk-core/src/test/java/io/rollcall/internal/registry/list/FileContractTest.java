@@ -6,6 +6,7 @@ import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.internal.json.InstanceJson;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.test.RegistryBackendContract;
+import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,13 +18,27 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Runs the backend contract against the file backend. */
 class FileContractTest extends RegistryBackendContract {
+    /** Shortens the 500 ms for which each change of the file must be stable. */
+    private static final TimeSource FAST_CLOCK = new TimeSource() {
+        @Override
+        public long nanoTime() {
+            return System.nanoTime() * 100;
+        }
+
+        @Override
+        public long currentTimeMillis() {
+            return System.currentTimeMillis();
+        }
+    };
+
     @TempDir
     Path folder;
 
     @Override
     protected RegistryBackend connect(BackendContext context) {
-        write(List.of());
-        return new ListRegistryProvider().create(file().toUri(), context);
+        write("orders");
+        return new ListRegistryProvider()
+                .create(file().toUri(), BackendContext.of(FAST_CLOCK, context.requestTimeout()));
     }
 
     private Path file() {
@@ -32,12 +47,12 @@ class FileContractTest extends RegistryBackendContract {
 
     @Override
     protected void add(ServiceInstance instance) {
-        write(List.of(instance));
+        write(instance.service(), instance);
     }
 
     @Override
     protected void remove(ServiceInstance instance) {
-        write(List.of());
+        write(instance.service());
     }
 
     /** A hand-written file does not record when a process started. */
@@ -46,11 +61,12 @@ class FileContractTest extends RegistryBackendContract {
         return instance.toBuilder().generation(0).registeredAt(0).build();
     }
 
-    private void write(List<ServiceInstance> instances) {
+    private void write(String service, ServiceInstance... instances) {
         ObjectNode document = Json.newObject();
-        ArrayNode orders = document.putObject("services").putArray("orders");
-        instances.forEach(instance ->
-                orders.add(InstanceJson.write(instance).remove(List.of("serviceName", "generation", "timestamp"))));
+        ArrayNode entries = document.putObject("services").putArray(service);
+        for (ServiceInstance instance : instances) {
+            entries.add(InstanceJson.write(instance).remove(List.of("serviceName", "generation", "timestamp")));
+        }
         try {
             Files.write(file(), Json.write(document));
         } catch (IOException e) {
