@@ -9,8 +9,8 @@ import io.rollcall.model.ServiceInstance;
  * {@code Rollcall} implements {@code RollcallListener} instead, and adds it with {@code RollcallBuilder.listener}.
  *
  * <p>Each method runs on the thread that caused the event, sometimes under the balancer's lock. Implementations must be
- * fast and thread-safe, and must not call the balancer. Listener methods must not throw, because the exception would
- * propagate to the application.
+ * fast and thread-safe, and must not call the balancer. If a method throws an exception, the balancer continues, and
+ * logs only the first such failure.
  *
  * <p>{@link #onSelected}, {@link #onFinished}, {@link #onNoInstance}, {@link #onLaneMissed} and {@link #onTransferred}
  * can run for every call. To avoid allocation, these methods take plain arguments instead of an event object.

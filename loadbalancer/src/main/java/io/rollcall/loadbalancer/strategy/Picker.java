@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 @FunctionalInterface
-@Experimental
 public interface Picker {
 
     /**
@@ -24,6 +23,7 @@ public interface Picker {
      * Returns the candidate that {@link #pick} would return next, for use in explanations. The default implementation
      * calls {@code pick}. Override this method if {@code pick} changes state, such as a round-robin position.
      */
+    @Experimental
     default Candidate peek(RequestContext request) {
         return pick(request);
     }
@@ -38,6 +38,7 @@ public interface Picker {
      *
      * @param tried matches the candidates that must not be returned
      */
+    @Experimental
     default @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
         return null;
     }

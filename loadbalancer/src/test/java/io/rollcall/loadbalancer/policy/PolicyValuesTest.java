@@ -81,12 +81,22 @@ class PolicyValuesTest {
                 .isNotEqualTo(ServicePolicy.defaults());
     }
 
-    /** Fails if equals ignores a field. */
+    @Test
+    void fallbackSuppliesEverySettingThatHasItsDefault() {
+        ServicePolicy fallback = fullPolicy().build();
+
+        assertThat(ServicePolicy.defaults().withFallback(fallback)).isEqualTo(fallback);
+        assertThat(ServicePolicy.builder().hashKey("x-own").build().withFallback(fallback))
+                .isEqualTo(fullPolicy().hashKey("x-own").build());
+    }
+
+    /** Fails if equals ignores a field, other than the two that are computed from {@code required}. */
     @Test
     void equalsComparesEveryField() {
         assertThat(fullPolicy().build().toString())
                 .contains(Stream.of(ServicePolicy.class.getDeclaredFields())
                         .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                        .filter(field -> !field.getName().matches("requiredComparisons|allowedInstances"))
                         .map(field -> field.getName() + "=")
                         .toList());
     }

@@ -70,14 +70,18 @@ public final class RareFailures {
      * @param seconds the time since the last tick
      */
     public static void update(
-            List<TrackedCandidate> peers, ServicePolicy policy, double callsPerInstance, double seconds) {
+            List<TrackedCandidate> peers,
+            ServicePolicy policy,
+            boolean hashesKeys,
+            double callsPerInstance,
+            double seconds) {
         Totals totals = new Totals();
         double callDecay = Math.exp(-callsPerInstance / RECENT_CALLS);
         for (TrackedCandidate peer : peers) {
             of(peer).countCalls(peer.stats(), callDecay);
             totals.addCalls(of(peer));
         }
-        if (!isEnabled(policy)) {
+        if (!isEnabled(policy, hashesKeys)) {
             peers.forEach(peer -> of(peer).reset());
             return;
         }
@@ -100,10 +104,14 @@ public final class RareFailures {
         return candidate.stats().health().rareFailures;
     }
 
-    /** Hash keys and routes send different requests to different instances, whose failures are then not comparable. */
-    private static boolean isEnabled(ServicePolicy policy) {
+    /**
+     * Hash keys, routes and {@code sameAs} send different requests to different instances, whose failures are then not
+     * comparable.
+     */
+    private static boolean isEnabled(ServicePolicy policy, boolean hashesKeys) {
         return policy.outlierDetection().isEnabled()
-                && !policy.strategy().hashesKeys()
+                && !hashesKeys
+                && policy.requiredComparisons().isEmpty()
                 && policy.routes().isEmpty();
     }
 

@@ -15,15 +15,24 @@ import java.util.function.Supplier;
  * objects are thread-safe.
  */
 public final class CarriedState {
-    private final Map<List<Object>, Object> states = new HashMap<>();
+    private final Map<List<Object>, Object> states;
     private final Map<List<Object>, Object> previousStates;
+    private final List<String> partition;
 
     public CarriedState() {
-        this(Map.of());
+        this(new HashMap<>(), Map.of(), List.of());
     }
 
-    private CarriedState(Map<List<Object>, Object> previousStates) {
+    private CarriedState(
+            Map<List<Object>, Object> states, Map<List<Object>, Object> previousStates, List<String> partition) {
+        this.states = states;
         this.previousStates = previousStates;
+        this.partition = partition;
+    }
+
+    /** Returns a view whose entries are separate from those of other {@linkplain RouteTable partitions}. */
+    CarriedState inPartition(List<String> newPartition) {
+        return new CarriedState(states, previousStates, newPartition);
     }
 
     /**
@@ -32,7 +41,7 @@ public final class CarriedState {
      * @param owner the key of a pool or route, or a list for a nested owner such as one zone of a pool
      */
     <T> T keep(Object owner, Class<T> type, Supplier<T> factory) {
-        List<Object> key = List.of(owner, type);
+        List<Object> key = List.of(partition, owner, type);
         Object existingState = states.getOrDefault(key, previousStates.get(key));
         T state = type.cast(Objects.requireNonNullElseGet(existingState, factory));
         states.put(key, state);
@@ -41,6 +50,6 @@ public final class CarriedState {
 
     /** Returns the state for the next plan. Entries that the next plan does not use are dropped. */
     public CarriedState successor() {
-        return new CarriedState(states);
+        return new CarriedState(new HashMap<>(), states, partition);
     }
 }

@@ -7,6 +7,7 @@ import io.rollcall.loadbalancer.strategy.Candidate;
 import io.rollcall.loadbalancer.strategy.Picker;
 import io.rollcall.model.RequestContext;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param candidates the tagged candidates, of which there is at least one
  * @param tag the tag of this pool
  * @param picker the picker that the strategy compiled for these candidates
+ * @param ranks the order in which retries try the candidates, by instance id. Candidates without a rank come last.
  */
-public record Pool(PoolKey key, Scope scope, List<TrackedCandidate> candidates, PoolTag tag, Picker picker)
+public record Pool(
+        PoolKey key,
+        Scope scope,
+        List<TrackedCandidate> candidates,
+        PoolTag tag,
+        Picker picker,
+        Map<String, Integer> ranks)
         implements RouteTarget {
 
     @Override
@@ -34,6 +42,23 @@ public record Pool(PoolKey key, Scope scope, List<TrackedCandidate> candidates, 
     /** Returns the candidate that the next {@link #pick} would return. */
     public TrackedCandidate peek(RequestContext request) {
         return tag.requireMember(picker.peek(request));
+    }
+
+    /** Extends {@code isExcluded} to the candidates that rank below the best remaining candidate. */
+    Predicate<Candidate> excludeLowerRanks(Predicate<Candidate> isExcluded) {
+        if (ranks.isEmpty()) {
+            return isExcluded;
+        }
+        int bestRank = candidates.stream()
+                .filter(isExcluded.negate())
+                .mapToInt(this::rankOf)
+                .min()
+                .orElse(0);
+        return isExcluded.or(candidate -> rankOf(candidate) > bestRank);
+    }
+
+    private int rankOf(Candidate candidate) {
+        return ranks.getOrDefault(candidate.instance().id(), Integer.MAX_VALUE);
     }
 
     /** Picks another candidate for a retry, or returns null if the strategy leaves the choice to the balancer. */
