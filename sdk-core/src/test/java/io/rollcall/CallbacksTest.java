@@ -8,7 +8,14 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.event.ServiceWatchedEvent;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.strategy.Candidate;
+import io.rollcall.loadbalancer.strategy.Candidates;
+import io.rollcall.loadbalancer.strategy.Picker;
+import io.rollcall.loadbalancer.strategy.Strategies;
+import io.rollcall.loadbalancer.strategy.Strategy;
 import io.rollcall.mock.MockRegistry;
+import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.RegistryException;
@@ -22,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -29,6 +37,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what application callbacks may do when the SDK invokes them. */
 class CallbacksTest {
@@ -56,6 +66,49 @@ class CallbacksTest {
         await().atMost(AWAIT_TIMEOUT).until(() -> callbacksBlocked.getCount() == 0);
 
         rollcall.register(instance("users", 1)).awaitUp(AWAIT_TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"compile", "tick"})
+    void hangingStrategyDoesNotStopTimerOfHeartbeats(String hangingMethod) {
+        Rollcall rollcall = connect(new RollcallListener() {});
+        DiscoveredService users = rollcall.service("users");
+        registry.add("users", "http://127.0.0.1:1");
+        users.awaitInstances(1, AWAIT_TIMEOUT);
+        users.select(RequestContext.empty()); // A call in flight keeps the sweep visiting the service.
+        CountDownLatch strategyBlocked = new CountDownLatch(1);
+        users.setPolicy(ServicePolicy.builder()
+                .strategy(new HangingStrategy(hangingMethod, () -> hang(strategyBlocked)))
+                .build());
+
+        rollcall.register(instance("users", 2));
+        await().atMost(AWAIT_TIMEOUT).until(() -> strategyBlocked.getCount() == 0);
+
+        // The timer runs its tasks in order, so a sweep is due before this task.
+        Future<?> timerTask = rollcall.threads.scheduler().schedule(() -> {}, 300, TimeUnit.MILLISECONDS);
+        assertThat(timerTask).succeedsWithin(Duration.ofSeconds(25));
+    }
+
+    private record HangingStrategy(String hangingMethod, Runnable hang) implements Strategy {
+        @Override
+        public String name() {
+            return "hanging";
+        }
+
+        @Override
+        public Picker compile(Candidates candidates) {
+            if (hangingMethod.equals("compile") && candidates.size() == 2) {
+                hang.run();
+            }
+            return Strategies.random().compile(candidates);
+        }
+
+        @Override
+        public void tick(Candidate candidate, long nowNanos) {
+            if (hangingMethod.equals("tick") && candidate.instance().port() == 2) {
+                hang.run();
+            }
+        }
     }
 
     @Test

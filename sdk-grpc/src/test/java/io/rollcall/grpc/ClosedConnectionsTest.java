@@ -9,6 +9,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.ServerBuilder;
 import io.grpc.stub.ClientCalls;
+import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.loadbalancer.strategy.Candidates;
 import io.rollcall.loadbalancer.strategy.Picker;
 import io.rollcall.loadbalancer.strategy.Strategy;
@@ -62,6 +63,17 @@ class ClosedConnectionsTest {
         channel.getState(true);
 
         await().until(() -> channel.getState(false) == ConnectivityState.READY);
+    }
+
+    @Test
+    void connectsWithoutCallIfRequireDependsOnHeader() throws Exception {
+        try (GreeterFleet shardedFleet = new GreeterFleet(builder -> builder.defaultPolicy(
+                policy -> policy.require(Subset.metadata("shard").sameAs("x-shard"))))) {
+            shardedFleet.startServer("a", instance -> instance.metadata("shard", "a"));
+            ManagedChannel channel = shardedFleet.channel();
+
+            await().until(() -> channel.getState(true) == ConnectivityState.READY);
+        }
     }
 
     /** An exception would permanently break the channel. */

@@ -11,6 +11,8 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
+import io.rollcall.registry.ServiceView;
+import io.rollcall.registry.WatchListener;
 import io.rollcall.testing.process.ServerProcess;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
@@ -23,6 +25,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,6 +78,38 @@ class MembersOnSocketsTest {
 
         await().atMost(AWAIT_TIMEOUT).ignoreExceptions().until(() -> isolatedMember.register(ORDERS) != null);
         await().atMost(AWAIT_TIMEOUT).until(() -> orders(seed).equals(List.of(ORDERS)));
+    }
+
+    @Test
+    void keepsGossipingWhileListenerHangs() {
+        RegistryBackend seed = startSeed("");
+        seed.register(ORDERS);
+        CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        seed.watch(Set.of("orders"), new WatchListener() {
+            @Override
+            public void onChange(ServiceView view) {
+                blocked.complete(true);
+                release.join();
+            }
+
+            @Override
+            public void onKeepAlive() {}
+
+            @Override
+            public void onEnd(@Nullable RegistryException cause) {}
+        });
+        try {
+            assertThat(blocked).succeedsWithin(AWAIT_TIMEOUT);
+
+            RegistryBackend newMember = member("gossip://127.0.0.1:" + port);
+
+            await().atMost(AWAIT_TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> orders(newMember).equals(List.of(ORDERS)));
+        } finally {
+            release.complete(true);
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.rollcall.event.ServiceChangedEvent;
 import io.rollcall.event.ServiceRefreshedEvent;
 import io.rollcall.event.Subscription;
 import io.rollcall.event.UnconfirmedChangedEvent;
+import io.rollcall.internal.event.CallbackFailures;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.model.ServiceSnapshot;
@@ -35,6 +36,7 @@ final class ChangeNotifier {
     private final List<Consumer<ServiceChangedEvent>> subscribers = new CopyOnWriteArrayList<>();
     private final SerialExecutor executor;
     private final Listeners listeners;
+    private final CallbackFailures failures = new CallbackFailures(LOG);
 
     @GuardedBy("this")
     private final Queue<Change> changes = new ArrayDeque<>();
@@ -123,9 +125,12 @@ final class ChangeNotifier {
         executor.execute(() -> subscribers.forEach(subscriber -> notify(subscriber, event)));
     }
 
-    private static void notify(Consumer<ServiceChangedEvent> subscriber, ServiceChangedEvent event) {
+    private void notify(Consumer<ServiceChangedEvent> subscriber, ServiceChangedEvent event) {
         Tasks.runSafely(
                 () -> subscriber.accept(event),
-                e -> LOG.warn("A subscriber of {} failed; notifying the remaining subscribers.", event.service(), e));
+                e -> failures.record(
+                        "A subscriber of " + event.service() + " failed; notifying the remaining subscribers.",
+                        subscriber,
+                        e));
     }
 }

@@ -2,7 +2,7 @@ package io.rollcall.internal.discovery;
 
 import io.rollcall.event.Subscription;
 import io.rollcall.loadbalancer.internal.text.DurationFormat;
-import io.rollcall.model.InstanceStatus;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.registry.RegistryException;
 import java.time.Duration;
@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits until enough instances of a service are up. */
+/** Waits until enough instances of a service are up and have a weight above 0. */
 public final class InstanceWait {
     private InstanceWait() {}
 
@@ -37,9 +37,12 @@ public final class InstanceWait {
         }
     }
 
+    /**
+     * Ignores the service's policy, so that a caller can also wait for an instance in a lane or another environment.
+     */
     private static long countUp(ServiceSnapshot snapshot) {
         return snapshot.instances().stream()
-                .filter(instance -> instance.status() == InstanceStatus.UP)
+                .filter(ServicePolicy.defaults()::isEligible)
                 .count();
     }
 
@@ -49,7 +52,7 @@ public final class InstanceWait {
                 RegistryException.Kind.TIMEOUT,
                 snapshot.service() + ": " + countUp(snapshot) + " of " + count + " instances were up " + circumstance
                         + "; known: " + snapshot.instances() + " (" + snapshot.source()
-                        + "). Next: check that they run and register.",
+                        + "). Next: check that they run, register, and have a weight above 0.",
                 cause);
     }
 }

@@ -87,7 +87,8 @@ final class DiscoveryFixture implements AutoCloseable {
                 new SdkRuntime(new Clock(), Randomness.seeded(seed), time, task -> io.execute(task), time),
                 DiscoveryConfig.of(Duration.ofSeconds(30), Duration.ofMillis(50), retention),
                 this::balancer,
-                new Listeners(List.of(new EventRecorder())));
+                new Listeners(List.of(new EventRecorder())),
+                Runnable::run);
         time.scheduleAtFixedRate(this::sendKeepAlives, 5, 5, TimeUnit.SECONDS);
     }
 

@@ -49,7 +49,8 @@ class EntryLifetimeRacesTest {
                     onEvict.run();
                     events.add("evicted");
                 }
-            })));
+            })),
+            Runnable::run);
 
     @Test
     void lookupThatStartsDuringCloseFails() {

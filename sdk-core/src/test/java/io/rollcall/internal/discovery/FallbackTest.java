@@ -61,7 +61,8 @@ class FallbackTest {
                 public void onWatchChanged(WatchChangedEvent event) {
                     watchStates.add(event.connected());
                 }
-            })));
+            })),
+            Runnable::run);
 
     @AfterEach
     void close() {

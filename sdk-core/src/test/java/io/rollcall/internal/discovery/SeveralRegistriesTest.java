@@ -70,7 +70,8 @@ class SeveralRegistriesTest {
                 public void onWatchChanged(WatchChangedEvent event) {
                     watchStates.add(event.connected());
                 }
-            })));
+            })),
+            Runnable::run);
 
     private void runFirstRegistryRequest(Runnable request) {
         if (firstHangs) {

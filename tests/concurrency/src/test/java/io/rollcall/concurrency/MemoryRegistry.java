@@ -75,7 +75,12 @@ public final class MemoryRegistry implements RegistryBackend {
         DiscoveryConfig config =
                 DiscoveryConfig.of(Duration.ofSeconds(30), Duration.ofSeconds(5), Duration.ofSeconds(30));
         return new Discovery(
-                List.of(source), world.runtime, config, name -> users.balancer, new Listeners(List.of(listeners)));
+                List.of(source),
+                world.runtime,
+                config,
+                name -> users.balancer,
+                new Listeners(List.of(listeners)),
+                Runnable::run);
     }
 
     private void write(ServiceInstance instance) {
