@@ -104,6 +104,7 @@ class RollcallPropertiesTest {
     }
 
     private static ServicePolicies policies(ApplicationContext context) {
-        return ConfiguredPolicies.of(context.getBean(RollcallProperties.class)).policies();
+        return ConfiguredPolicies.of(context.getBean(RollcallProperties.class), Map.of(), Map.of())
+                .policies();
     }
 }

@@ -1,0 +1,57 @@
+package io.rollcall.spring.internal.config;
+
+import java.util.AbstractMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
+
+/**
+ * The singleton beans of one type by name. A bean is created only if a policy names it, because another bean may be
+ * lazy, or may itself need Rollcall. This class is thread-safe.
+ */
+final class NamedBeans<T> extends AbstractMap<String, T> {
+    private final ListableBeanFactory beans;
+    private final Class<T> type;
+    private final @Nullable Function<T, String> ownName;
+
+    /**
+     * Creates a view of {@code beans}.
+     *
+     * @param ownName returns a second name of a bean, which applies unless another bean has that name too
+     */
+    NamedBeans(ListableBeanFactory beans, Class<T> type, @Nullable Function<T, String> ownName) {
+        this.beans = beans;
+        this.type = type;
+        this.ownName = ownName;
+    }
+
+    @Override
+    public @Nullable T get(Object name) {
+        if (keySet().contains(name)) {
+            return beans.getBean(name.toString(), type);
+        }
+        Function<T, String> nameOfBean = ownName;
+        List<T> matches = nameOfBean == null
+                ? List.of()
+                : values().stream()
+                        .filter(bean -> name.equals(nameOfBean.apply(bean)))
+                        .toList();
+        return matches.size() == 1 ? matches.get(0) : null;
+    }
+
+    @Override
+    public Set<String> keySet() {
+        return Set.of(beans.getBeanNamesForType(type, /* includeNonSingletons= */ false, /* allowEagerInit= */ false));
+    }
+
+    @Override
+    public Set<Map.Entry<String, T>> entrySet() {
+        return keySet().stream()
+                .map(name -> Map.entry(name, beans.getBean(name, type)))
+                .collect(Collectors.toSet());
+    }
+}
