@@ -4,6 +4,7 @@ import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.HttpInstance;
@@ -71,6 +72,7 @@ class LanesTest {
             for (ClientKind kind : ClientKind.values()) {
                 String stableLane = "pr-" + (1 + i % (LANES / 2));
                 assertThat(apps.client(kind).get(SERVICE, HEADER, stableLane).body())
+                        .as(() -> kind + " after " + findFailedAttempts(kind))
                         .isEqualTo(stableLane);
                 assertThat(apps.client(kind).get(SERVICE).body()).isEqualTo(COMMON);
                 assertThat(apps.client(kind)
@@ -79,6 +81,12 @@ class LanesTest {
                         .isIn("pr-" + changingLane, COMMON);
             }
         }
+    }
+
+    private List<CallAttemptEvent> findFailedAttempts(ClientKind kind) {
+        return apps.attempts(kind, SERVICE).stream()
+                .filter(attempt -> !attempt.outcome().isSuccess())
+                .toList();
     }
 
     @Test

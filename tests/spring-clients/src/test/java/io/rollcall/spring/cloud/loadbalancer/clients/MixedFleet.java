@@ -4,12 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Context;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCalls;
 import io.rollcall.call.Deadline;
 import io.rollcall.mock.instance.RegisteredStatus;
@@ -21,6 +25,7 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,8 +37,16 @@ final class MixedFleet implements AutoCloseable {
     static final String SERVICE = "users-mixed";
     /** A second name of the stable instance, so that a short timeout applies only to the call under test. */
     static final String SHORT_TIMEOUT_SERVICE = "users-short-timeout";
+    /** A service with the stable instance in the shard "a", and the canary in the shard "b". */
+    static final String SHARDED_SERVICE = "users-sharded";
+
+    static final String SHARD_HEADER = "x-shard";
+
     /** A request for this path gets no response until the fleet is closed. */
     static final String HANGING_PATH = "/hang";
+
+    /** A request for this path gets a retryable error. */
+    static final String FAILING_PATH = "/fail";
 
     private static final MethodDescriptor<String, String> GET = MethodDescriptor.newBuilder(
                     new StringMarshaller(), new StringMarshaller())
@@ -43,6 +56,9 @@ final class MixedFleet implements AutoCloseable {
 
     final List<RegistrationRequest> callableInstances;
     final List<RegistrationRequest> excludedInstances;
+    /** The ids of the instances that have received a request for {@link #FAILING_PATH}. */
+    final List<String> failingRequests = new CopyOnWriteArrayList<>();
+
     /** The timeout that each request has announced, in milliseconds, or -1. */
     final List<Long> announcedTimeouts = new CopyOnWriteArrayList<>();
 
@@ -55,13 +71,14 @@ final class MixedFleet implements AutoCloseable {
     MixedFleet(boolean usesGrpc) throws IOException {
         this.usesGrpc = usesGrpc;
         int stablePort = startServer("stable");
+        int canaryPort = startServer("canary");
         int stagingPort = startServer("staging");
         callableInstances = List.of(
                 instance(SERVICE, stablePort).build(),
-                instance(SERVICE, startServer("canary"))
-                        .metadata("version", "2.0.0")
-                        .build(),
-                instance(SHORT_TIMEOUT_SERVICE, stablePort).build());
+                instance(SERVICE, canaryPort).metadata("version", "2.0.0").build(),
+                instance(SHORT_TIMEOUT_SERVICE, stablePort).build(),
+                instance(SHARDED_SERVICE, stablePort).metadata("shard", "a").build(),
+                instance(SHARDED_SERVICE, canaryPort).metadata("shard", "b").build());
         excludedInstances = List.of(
                 instance(SERVICE, stagingPort)
                         .metadata("env", "staging")
@@ -86,7 +103,8 @@ final class MixedFleet implements AutoCloseable {
         HttpInstance server = HttpInstance.start(SERVICE, id, exchange -> {
             String timeout = exchange.getRequestHeaders().getFirst(Deadline.HEADER);
             onRequest(exchange.getRequestURI().getPath(), timeout == null ? -1 : Long.parseLong(timeout));
-            HttpInstance.sendResponse(exchange, 200, id);
+            HttpInstance.sendResponse(
+                    exchange, recordIfFailing(id, exchange.getRequestURI().getPath()) ? 503 : 200, id);
         });
         stopActions.add(server::close);
         return server.instance().build().port();
@@ -96,8 +114,12 @@ final class MixedFleet implements AutoCloseable {
         ServerCalls.UnaryMethod<String, String> handler = (path, response) -> {
             io.grpc.Deadline deadline = Context.current().getDeadline();
             onRequest(path, deadline == null ? -1 : deadline.timeRemaining(TimeUnit.MILLISECONDS));
-            response.onNext(id);
-            response.onCompleted();
+            if (recordIfFailing(id, path)) {
+                response.onError(Status.UNAVAILABLE.asRuntimeException());
+            } else {
+                response.onNext(id);
+                response.onCompleted();
+            }
         };
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(ServerServiceDefinition.builder("Users")
@@ -117,8 +139,16 @@ final class MixedFleet implements AutoCloseable {
         }
     }
 
-    static Reply callWithGrpc(Channel channel, String path) {
-        return new Reply(200, ClientCalls.blockingUnaryCall(channel, GET, CallOptions.DEFAULT, path));
+    private boolean recordIfFailing(String id, String path) {
+        return path.equals(FAILING_PATH) && failingRequests.add(id);
+    }
+
+    static Reply callWithGrpc(Channel channel, String path, Map<String, String> headers) {
+        Metadata metadata = new Metadata();
+        headers.forEach((name, value) -> metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
+        Channel channelWithHeaders =
+                ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(metadata));
+        return new Reply(200, ClientCalls.blockingUnaryCall(channelWithHeaders, GET, CallOptions.DEFAULT, path));
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.rollcall.spring.cloud.loadbalancer.clients;
 
+import static io.rollcall.spring.cloud.loadbalancer.clients.MixedFleet.FAILING_PATH;
 import static io.rollcall.spring.cloud.loadbalancer.clients.MixedFleet.HANGING_PATH;
 import static io.rollcall.spring.cloud.loadbalancer.clients.MixedFleet.SERVICE;
+import static io.rollcall.spring.cloud.loadbalancer.clients.MixedFleet.SHARDED_SERVICE;
+import static io.rollcall.spring.cloud.loadbalancer.clients.MixedFleet.SHARD_HEADER;
 import static io.rollcall.spring.cloud.loadbalancer.clients.MixedFleet.SHORT_TIMEOUT_SERVICE;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -60,6 +63,23 @@ import org.springframework.context.ConfigurableApplicationContext;
 @Execution(ExecutionMode.CONCURRENT)
 class PolicyContractTest {
     private static final int BATCH_SIZE = 30;
+    private static final Map<String, ?> GRPC_RETRIES = Map.of(
+            "methodConfig",
+            List.of(Map.of(
+                    "name",
+                    List.of(Map.of()),
+                    "retryPolicy",
+                    Map.of(
+                            "maxAttempts",
+                            3.0,
+                            "initialBackoff",
+                            "0.01s",
+                            "maxBackoff",
+                            "0.01s",
+                            "backoffMultiplier",
+                            1.0,
+                            "retryableStatusCodes",
+                            List.of("UNAVAILABLE")))));
 
     enum Caller {
         OK_HTTP,
@@ -84,8 +104,12 @@ class PolicyContractTest {
     private record Application(Rollcall rollcall, TestedClient client) {
         /** Returns the id of the instance that responded, or the reason for the failure. */
         String call(String service, String path) {
+            return call(service, path, Map.of());
+        }
+
+        String call(String service, String path, Map<String, String> headers) {
             try {
-                Reply reply = client.send("GET", service, path, Map.of(), null);
+                Reply reply = client.send("GET", service, path, headers, null);
                 return reply.status() == 200 ? reply.body() : "status " + reply.status();
             } catch (StatusRuntimeException e) {
                 return e.getStatus().getCode().name();
@@ -143,6 +167,7 @@ class PolicyContractTest {
             } else {
                 assertThat(countCanaryCalls(app)).isEqualTo(BATCH_SIZE / 10);
             }
+            assertShards(app, fleet);
             assertThat(fleet.announcedTimeouts).allMatch(millis -> millis > 0 && millis <= 50_000);
             assertBulkhead(app, caller, fleet);
             assertThat(threads.submit(() -> app.call(SHORT_TIMEOUT_SERVICE, HANGING_PATH)))
@@ -167,6 +192,22 @@ class PolicyContractTest {
             return channel.getState(false) == ConnectivityState.IDLE;
         });
         await().until(() -> countCanaryCalls(app) == BATCH_SIZE / 10);
+    }
+
+    private static void assertShards(Application app, MixedFleet fleet) {
+        app.rollcall.service(SHARDED_SERVICE).awaitInstances(2, AWAIT_TIMEOUT);
+        for (int i = 0; i < 3; i++) {
+            assertThat(app.call(SHARDED_SERVICE, "/", Map.of(SHARD_HEADER, "a")))
+                    .isEqualTo("stable");
+            assertThat(app.call(SHARDED_SERVICE, "/", Map.of(SHARD_HEADER, "b")))
+                    .isEqualTo("canary");
+        }
+        assertThat(app.call(SHARDED_SERVICE, FAILING_PATH, Map.of(SHARD_HEADER, "a")))
+                .isIn("status 503", "UNAVAILABLE");
+        assertThat(fleet.failingRequests).as("the attempts of a failing call").containsOnly("stable");
+        assertThat(List.of(Map.<String, String>of(), Map.of(SHARD_HEADER, "c")))
+                .allSatisfy(headers -> assertThat(app.call(SHARDED_SERVICE, "/", headers))
+                        .isIn("NO_INSTANCE", "status 503", "UNAVAILABLE"));
     }
 
     private void assertBulkhead(Application app, Caller caller, MixedFleet fleet) {
@@ -215,8 +256,9 @@ class PolicyContractTest {
                 newBuilder(registry).snapshotDirectory(directory).build()) {
             previousRun.service(SERVICE).instances();
             previousRun.service(SHORT_TIMEOUT_SERVICE).instances();
+            previousRun.service(SHARDED_SERVICE).instances();
         }
-        await().until(() -> Stream.of(SERVICE, SHORT_TIMEOUT_SERVICE)
+        await().until(() -> Stream.of(SERVICE, SHORT_TIMEOUT_SERVICE, SHARDED_SERVICE)
                 .allMatch(service -> Files.exists(directory.resolve("rollcall-" + service + ".json"))));
     }
 
@@ -243,7 +285,8 @@ class PolicyContractTest {
             case OK_HTTP -> ClientsApplication.client(rollcall.httpClient());
             case JDK_CLIENT -> ClientsApplication.client(rollcall.javaHttpClient());
             default ->
-                (method, service, path, headers, body) -> MixedFleet.callWithGrpc(channel(rollcall, service), path);
+                (method, service, path, headers, body) ->
+                        MixedFleet.callWithGrpc(channel(rollcall, service), path, headers);
         };
         return new Application(rollcall, client);
     }
@@ -251,7 +294,10 @@ class PolicyContractTest {
     private ManagedChannel channel(Rollcall rollcall, String service) {
         return channels.computeIfAbsent(
                 service,
-                name -> RollcallGrpc.channel(rollcall, name).usePlaintext().build());
+                name -> RollcallGrpc.channel(rollcall, name)
+                        .usePlaintext()
+                        .defaultServiceConfig(name.equals(SHARDED_SERVICE) ? GRPC_RETRIES : Map.of())
+                        .build());
     }
 
     private Application startSpringApplication(ClientKind kind, PolicySource policy, Registries registries)

@@ -15,7 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Three ways to write one policy for a {@link MixedFleet}: production only, a 10% canary, a timeout and a bulkhead. */
+/**
+ * Three ways to write the policies for a {@link MixedFleet}: production only, a 10% canary, a timeout, a bulkhead and
+ * shards.
+ */
 enum PolicySource {
     CODE_OR_PROPERTIES,
     RULE_FILE,
@@ -29,6 +32,7 @@ enum PolicySource {
                 bulkhead: {maxConcurrentCalls: 2, maxQueuedCalls: 0}
                 routes: [{split: [{weight: 90, to: {version: 1.x}}, {weight: 10, to: {version: 2.x}}]}]
               users-short-timeout: {timeout: 200ms}
+              users-sharded: {require: {shard: {sameAs: x-shard}}, timeout: 50s}
             """;
 
     private static final String ISTIO_RULES = """
@@ -50,6 +54,10 @@ enum PolicySource {
             apiVersion: networking.istio.io/v1
             kind: DestinationRule
             spec: {host: users-short-timeout}
+            ---
+            apiVersion: networking.istio.io/v1
+            kind: DestinationRule
+            spec: {host: users-sharded}
             """;
 
     /** Configures an application without Spring. */
@@ -59,6 +67,9 @@ enum PolicySource {
                     .timeout(Duration.ofSeconds(50))
                     .bulkhead(bulkhead -> bulkhead.maxConcurrentCalls(2).maxQueuedCalls(0)));
             builder.service(SHORT_TIMEOUT_SERVICE, policy -> policy.timeout(Duration.ofMillis(200)));
+            builder.service(
+                    MixedFleet.SHARDED_SERVICE,
+                    policy -> policy.require(Subset.metadata("shard").sameAs(MixedFleet.SHARD_HEADER)));
         }
         if (this == CODE_OR_PROPERTIES) {
             Route split = Route.split().add(90, Subset.version("1.x")).add(10, Subset.version("2.x"));
@@ -79,6 +90,7 @@ enum PolicySource {
             properties.add("rollcall.defaults.bulkhead.max-concurrent-calls=2");
             properties.add("rollcall.defaults.bulkhead.max-queued-calls=0");
             properties.add("rollcall.services.users-short-timeout.timeout=200ms");
+            properties.add("rollcall.services.users-sharded.require.shard.same-as=x-shard");
         }
         if (this == CODE_OR_PROPERTIES) {
             properties.add("rollcall.services.users-mixed.routes[0].split[0].weight=90");
