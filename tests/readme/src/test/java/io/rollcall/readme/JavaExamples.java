@@ -48,7 +48,7 @@ record JavaExamples(String header, String members) {
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
         List<String> options =
                 List.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", classes.toString());
-        synchronized (FILES) { // The file manager also holds the output folder.
+        synchronized (FILES) { // The file manager is not thread-safe, and test classes run concurrently.
             JAVAC.getTask(null, FILES, diagnostics, options, null, List.of(new Source(toCompilationUnit(example))))
                     .call();
         }

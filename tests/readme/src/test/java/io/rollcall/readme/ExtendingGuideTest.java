@@ -1,0 +1,79 @@
+package io.rollcall.readme;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.DiscoveredService;
+import io.rollcall.Rollcall;
+import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+
+/** Starts an application with the beans and the properties of the guide "Extending the load balancer". */
+@Tag("extended")
+class ExtendingGuideTest {
+    private static final Path PAGE = Path.of("../../docs/guides/extending.md");
+    private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
+    private static final String TENANTS = "@Bean Tenants tenants() { return Map.of(\"acme\", \"a\")::get; }\n";
+    private static final String REGISTRY = String.join(
+            ";",
+            "static:orders=127.0.0.1:1?shard=b,127.0.0.1:2?shard=a",
+            "ledger=127.0.0.1:1?priority=10,127.0.0.1:2?priority=9,127.0.0.1:3",
+            "search=127.0.0.1:1?version=1.9.0,127.0.0.1:2?version=1.10.0",
+            "reports=127.0.0.1:1,127.0.0.1:2");
+
+    @Test
+    void eachExampleSelectsSecondInstance(@TempDir Path classes) throws Exception {
+        String beans =
+                JavaExamples.of(PAGE).filter(code -> code.contains("@Bean")).collect(joining());
+        assertThat(DocumentationTest.EXAMPLES.errors(TENANTS + beans, classes)).isEmpty();
+        String yaml = YAML.matcher(Files.readString(PAGE))
+                .results()
+                .map(match -> match.group(1))
+                .collect(joining());
+        PropertySource<?> properties = new YamlPropertySourceLoader()
+                .load("guide", new ByteArrayResource(yaml.getBytes(UTF_8)))
+                .get(0);
+
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
+            new ApplicationContextRunner()
+                    .withClassLoader(loader)
+                    .withConfiguration(AutoConfigurations.of(RollcallAutoConfiguration.class))
+                    .withUserConfiguration(loader.loadClass("Frame"))
+                    .withInitializer(context ->
+                            context.getEnvironment().getPropertySources().addFirst(properties))
+                    .withPropertyValues("rollcall.registry=" + REGISTRY, "rollcall.discovery.lookup-timeout=1m")
+                    .run(context -> {
+                        Rollcall rollcall = context.getBean(Rollcall.class);
+                        rollcall.service("reports").select(RequestContext.empty()); // The first instance is now busy.
+
+                        assertThat(List.of("orders", "ledger", "search", "reports"))
+                                .allSatisfy(service -> assertThat(choosePorts(rollcall.service(service)))
+                                        .containsOnly(2));
+                    });
+        }
+    }
+
+    private static Stream<Integer> choosePorts(DiscoveredService service) {
+        return Stream.generate(() -> service.choose(RequestContext.of("x-tenant", "acme")))
+                .limit(20)
+                .map(ServiceInstance::port);
+    }
+}
