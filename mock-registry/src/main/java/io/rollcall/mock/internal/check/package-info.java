@@ -1,4 +1,4 @@
-/** Validates method arguments ({@code Require}) and limits client input ({@code ClientText}, {@code Json}). */
+/** Validates method arguments ({@code Require}) and limits client input ({@code ClientText}, {@code RegistryJson}). */
 @NullMarked
 package io.rollcall.mock.internal.check;
 

@@ -1,6 +1,6 @@
 package io.rollcall.mock.internal.data;
 
-import io.rollcall.mock.internal.check.Json;
+import io.rollcall.mock.internal.check.RegistryJson;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,7 +79,7 @@ public final class DataDirectory implements AutoCloseable {
             if (Files.isDirectory(file)) {
                 return recoverFromDamage("it is a folder");
             }
-            RegistryData data = Json.MAPPER.readValue(Files.readAllBytes(file), RegistryData.class);
+            RegistryData data = RegistryJson.MAPPER.readValue(Files.readAllBytes(file), RegistryData.class);
             return data == null ? recoverFromDamage("it is null") : data;
         } catch (JacksonException e) {
             return recoverFromDamage(e.getOriginalMessage());
@@ -144,7 +144,7 @@ public final class DataDirectory implements AutoCloseable {
         // Write with a stream instead of a FileChannel. This thread may be interrupted during shutdown, and an
         // interrupt would close a FileChannel.
         try (FileOutputStream out = new FileOutputStream(tempFile.toFile())) {
-            out.write(Json.MAPPER.writeValueAsBytes(registrations));
+            out.write(RegistryJson.MAPPER.writeValueAsBytes(registrations));
             // Flush the content to disk before renaming the file. If the machine crashed without this flush, the
             // renamed file could be incomplete.
             out.getFD().sync();

@@ -2,7 +2,7 @@ package io.rollcall.mock.internal.dialect;
 
 import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.check.ClientText;
-import io.rollcall.mock.internal.check.Json;
+import io.rollcall.mock.internal.check.RegistryJson;
 import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,7 +16,7 @@ public final class DialectJson {
     private DialectJson() {}
 
     public static ObjectNode object() {
-        return Json.MAPPER.createObjectNode();
+        return RegistryJson.MAPPER.createObjectNode();
     }
 
     /**
@@ -29,13 +29,13 @@ public final class DialectJson {
             return object;
         }
         throw RejectedRequestException.invalid(
-                "body", "malformed", "one JSON object in UTF-8, at most " + Json.MAX_DEPTH + " levels deep");
+                "body", "malformed", "one JSON object in UTF-8, at most " + RegistryJson.MAX_DEPTH + " levels deep");
     }
 
     /** Parses JSON, and returns an empty result if the input is malformed. */
     public static Optional<JsonNode> parse(byte[] text) {
         try {
-            return Optional.of(Json.MAPPER.readTree(ClientText.decodeUtf8(text)));
+            return Optional.of(RegistryJson.MAPPER.readTree(ClientText.decodeUtf8(text)));
         } catch (JacksonException | CharacterCodingException e) {
             return Optional.empty();
         }
@@ -61,13 +61,13 @@ public final class DialectJson {
     }
 
     public static byte[] bytes(JsonNode node) {
-        return Json.MAPPER.writeValueAsBytes(node);
+        return RegistryJson.MAPPER.writeValueAsBytes(node);
     }
 
     /** Creates a reply that streams its JSON, which avoids building a JSON tree in memory for long lists. */
     public static Reply streamingReply(Consumer<JsonGenerator> content) {
         return Reply.list("application/json", out -> {
-            try (JsonGenerator json = Json.MAPPER.createGenerator(out)) {
+            try (JsonGenerator json = RegistryJson.MAPPER.createGenerator(out)) {
                 content.accept(json);
             }
         });

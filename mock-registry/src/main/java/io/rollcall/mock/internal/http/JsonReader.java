@@ -5,7 +5,7 @@ import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.check.ClientText;
-import io.rollcall.mock.internal.check.Json;
+import io.rollcall.mock.internal.check.RegistryJson;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
 import io.rollcall.mock.internal.store.InstanceStore;
 import java.nio.charset.CharacterCodingException;
@@ -26,13 +26,13 @@ import tools.jackson.databind.ObjectReader;
 /** Parses JSON request bodies. Unknown fields are ignored, and fields of the wrong type are rejected. Immutable. */
 public final class JsonReader {
     private static final int MAX_DISPLAY_LENGTH = 200;
-    private static final ObjectReader BODY_READER = Json.MAPPER
+    private static final ObjectReader BODY_READER = RegistryJson.MAPPER
             .reader()
             .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     /** Reads metadata as strings, which keeps the spelling of numbers. In a tree, version 1.10 would become 1.1. */
     private static final ObjectReader METADATA_READER =
-            Json.MAPPER.readerForMapOf(String.class).at("/metadata");
+            RegistryJson.MAPPER.readerForMapOf(String.class).at("/metadata");
 
     /**
      * The body of a heartbeat request.
@@ -125,8 +125,8 @@ public final class JsonReader {
     private static ProblemException malformedBody(String description) {
         return new ProblemException(
                 Kind.MALFORMED_JSON,
-                "body: " + description + " (expected: one JSON object, each field once, at most " + Json.MAX_DEPTH
-                        + " levels deep)",
+                "body: " + description + " (expected: one JSON object, each field once, at most "
+                        + RegistryJson.MAX_DEPTH + " levels deep)",
                 "Send the JSON object that /openapi.yaml describes.");
     }
 

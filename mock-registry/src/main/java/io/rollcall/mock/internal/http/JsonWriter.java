@@ -9,7 +9,7 @@ import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredService;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RejectedRequestException;
-import io.rollcall.mock.internal.check.Json;
+import io.rollcall.mock.internal.check.RegistryJson;
 import io.rollcall.mock.internal.store.Departure;
 import io.rollcall.mock.internal.store.LeaseConfig;
 import io.rollcall.mock.internal.store.LeaseInfo;
@@ -171,7 +171,7 @@ public record JsonWriter(String incarnation) {
     }
 
     private static Consumer<OutputStream> writerOf(Object body) {
-        return out -> Json.MAPPER.writeValue(out, body);
+        return out -> RegistryJson.MAPPER.writeValue(out, body);
     }
 
     // These records have the shape of the schemas in openapi.yaml.

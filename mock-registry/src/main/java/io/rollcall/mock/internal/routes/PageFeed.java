@@ -1,7 +1,7 @@
 package io.rollcall.mock.internal.routes;
 
 import io.rollcall.mock.instance.RegisteredService;
-import io.rollcall.mock.internal.check.Json;
+import io.rollcall.mock.internal.check.RegistryJson;
 import io.rollcall.mock.internal.http.JsonWriter;
 import io.rollcall.mock.internal.push.UnsentBytes;
 import io.rollcall.mock.internal.store.InstanceQueries;
@@ -153,7 +153,7 @@ final class PageFeed implements EventCallback {
                     serializeLists(changedSnapshots),
                     leases);
             sentRevisions.keySet().retainAll(names);
-            connection.send(Json.MAPPER.writeValueAsString(state), "state", null, this);
+            connection.send(RegistryJson.MAPPER.writeValueAsString(state), "state", null, this);
         }
     }
 

@@ -4,7 +4,7 @@ import io.rollcall.mock.fault.Fault;
 import io.rollcall.mock.fault.FaultBuilder;
 import io.rollcall.mock.fault.FaultEffect;
 import io.rollcall.mock.fault.FaultSchedule;
-import io.rollcall.mock.internal.check.Json;
+import io.rollcall.mock.internal.check.RegistryJson;
 import io.rollcall.mock.internal.fault.FaultPlan;
 import io.rollcall.mock.internal.http.JsonBody;
 import io.rollcall.mock.internal.http.JsonWriter;
@@ -216,7 +216,7 @@ final class PageRoutes {
     private void injectFault(HttpServerExchange exchange) throws Exception {
         body.receive(exchange, (completeExchange, bytes) -> {
             try {
-                Json.MAPPER.readValue(bytes, FaultForm.class).injectFault(faults);
+                RegistryJson.MAPPER.readValue(bytes, FaultForm.class).injectFault(faults);
             } catch (JacksonException | IllegalArgumentException | NullPointerException e) {
                 throw new ProblemException(
                         Kind.INVALID_VALUE,

@@ -1,7 +1,7 @@
 package io.rollcall.mock.internal.server;
 
 import io.rollcall.mock.clock.RegistryClock;
-import io.rollcall.mock.internal.check.Json;
+import io.rollcall.mock.internal.check.RegistryJson;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
@@ -119,7 +119,7 @@ public final class AccessLog implements HttpHandler, AutoCloseable {
     }
 
     private static byte[] encodeLine(Object line) {
-        return (Json.MAPPER.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
+        return (RegistryJson.MAPPER.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Waits up to one second for queued lines, then stops the writer thread. The output stream stays open. */

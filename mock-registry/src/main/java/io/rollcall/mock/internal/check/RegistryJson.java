@@ -7,7 +7,7 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The registry's JSON mapper, which limits what it reads. */
-public final class Json {
+public final class RegistryJson {
     public static final int MAX_DEPTH = 16;
 
     /** Does not wrap exceptions while it writes, because an output rejects a large response by throwing one. */
@@ -21,5 +21,5 @@ public final class Json {
             .disable(SerializationFeature.WRAP_EXCEPTIONS)
             .build();
 
-    private Json() {}
+    private RegistryJson() {}
 }
