@@ -90,6 +90,18 @@ class RankingTest {
     }
 
     @Test
+    void retriesFollowRankingOutsideOfEarlierPreference() {
+        List<ServiceInstance> fleet = IntStream.of(4, 2, 6, 1, 5, 3)
+                .mapToObj(priority -> instance("p" + priority, "" + priority)
+                        .zone(priority > 4 ? "a" : "b")
+                        .build())
+                .toList();
+
+        assertThat(attempts(Balancers.of(policy.preferOnly(List.of(Subset.zone("a"), LOWEST_PRIORITY)), fleet)))
+                .containsExactly("p5", "p6", "p1", "p2", "p3", "p4");
+    }
+
+    @Test
     void ranksUnreadableInstanceLast() {
         LoadBalancer balancer = Balancers.of(policy, fleet("high", "2", "1"));
 

@@ -6,8 +6,8 @@ import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import io.rollcall.loadbalancer.strategy.Candidate;
 import io.rollcall.loadbalancer.strategy.Picker;
 import io.rollcall.model.RequestContext;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param candidates the tagged candidates, of which there is at least one
  * @param tag the tag of this pool
  * @param picker the picker that the strategy compiled for these candidates
- * @param ranks the order in which retries try the candidates, by instance id. Candidates without a rank come last.
+ * @param retryOrder the order in which retries try the candidates, or null if no preference ranks them
  */
 public record Pool(
         PoolKey key,
@@ -27,7 +27,7 @@ public record Pool(
         List<TrackedCandidate> candidates,
         PoolTag tag,
         Picker picker,
-        Map<String, Integer> ranks)
+        @Nullable Comparator<Candidate> retryOrder)
         implements RouteTarget {
 
     @Override
@@ -46,19 +46,15 @@ public record Pool(
 
     /** Extends {@code isExcluded} to the candidates that rank below the best remaining candidate. */
     Predicate<Candidate> excludeLowerRanks(Predicate<Candidate> isExcluded) {
-        if (ranks.isEmpty()) {
+        Comparator<Candidate> order = retryOrder;
+        if (order == null) {
             return isExcluded;
         }
-        int bestRank = candidates.stream()
+        return candidates.stream()
                 .filter(isExcluded.negate())
-                .mapToInt(this::rankOf)
-                .min()
-                .orElse(0);
-        return isExcluded.or(candidate -> rankOf(candidate) > bestRank);
-    }
-
-    private int rankOf(Candidate candidate) {
-        return ranks.getOrDefault(candidate.instance().id(), Integer.MAX_VALUE);
+                .min(order)
+                .map(best -> isExcluded.or(candidate -> order.compare(candidate, best) > 0))
+                .orElse(isExcluded);
     }
 
     /** Picks another candidate for a retry, or returns null if the strategy leaves the choice to the balancer. */
