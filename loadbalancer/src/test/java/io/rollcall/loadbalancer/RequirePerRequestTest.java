@@ -234,7 +234,19 @@ class RequirePerRequestTest {
 
         assertThatExceptionOfType(NoInstanceException.class)
                 .isThrownBy(() -> balancer.choose(RequestContext.of(header, value)))
+                .withMessageContaining("check the request's x-tenant")
                 .withMessageContaining("shard looked up by x-tenant required, " + reason);
+    }
+
+    @Test
+    void keepsVisitorsValueOutOfError() {
+        LoadBalancer balancer = Balancers.of(
+                ServicePolicy.builder().require(Subset.metadata("shard").sameAs("x-shard")), FLEET);
+
+        assertThatExceptionOfType(NoInstanceException.class)
+                .isThrownBy(() -> balancer.choose(RequestContext.of("x-shard", "from-visitor")))
+                .withMessageContaining("no instance has the request's x-shard")
+                .withMessageNotContaining("from-visitor");
     }
 
     @Test
