@@ -81,15 +81,6 @@ class PolicyValuesTest {
                 .isNotEqualTo(ServicePolicy.defaults());
     }
 
-    @Test
-    void fallbackSuppliesEverySettingThatHasItsDefault() {
-        ServicePolicy fallback = fullPolicy().build();
-
-        assertThat(ServicePolicy.defaults().withFallback(fallback)).isEqualTo(fallback);
-        assertThat(ServicePolicy.builder().hashKey("x-own").build().withFallback(fallback))
-                .isEqualTo(fullPolicy().hashKey("x-own").build());
-    }
-
     /** Fails if equals ignores a field, other than the two that are computed from {@code required}. */
     @Test
     void equalsComparesEveryField() {

@@ -1,12 +1,14 @@
 package io.rollcall.spring.internal.config;
 
 import java.util.AbstractMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /**
@@ -31,8 +33,9 @@ final class NamedBeans<T> extends AbstractMap<String, T> {
 
     @Override
     public @Nullable T get(Object name) {
-        if (keySet().contains(name)) {
-            return beans.getBean(name.toString(), type);
+        String beanName = name.toString();
+        if (beans.containsBean(beanName) && beans.isSingleton(beanName) && beans.isTypeMatch(beanName, type)) {
+            return beans.getBean(beanName, type);
         }
         Function<T, String> nameOfBean = ownName;
         List<T> matches = nameOfBean == null
@@ -48,10 +51,19 @@ final class NamedBeans<T> extends AbstractMap<String, T> {
         return Set.of(beans.getBeanNamesForType(type, /* includeNonSingletons= */ false, /* allowEagerInit= */ false));
     }
 
+    /** Creates the beans, and skips those that need Rollcall. */
     @Override
     public Set<Map.Entry<String, T>> entrySet() {
-        return keySet().stream()
-                .map(name -> Map.entry(name, beans.getBean(name, type)))
-                .collect(Collectors.toSet());
+        Map<String, T> beansByName = new HashMap<>();
+        for (String name : keySet()) {
+            try {
+                beansByName.put(name, beans.getBean(name, type));
+            } catch (BeanCreationException e) {
+                if (!e.contains(BeanCurrentlyInCreationException.class)) {
+                    throw e;
+                }
+            }
+        }
+        return beansByName.entrySet();
     }
 }

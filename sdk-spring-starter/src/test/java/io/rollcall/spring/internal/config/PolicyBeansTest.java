@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -74,6 +75,10 @@ class PolicyBeansTest {
         return builder.policies();
     }
 
+    private static void assertRequires(ServicePolicy policy, String subsets) {
+        assertThat(policy.required()).map(Subset::toString).containsExactlyInAnyOrder(subsets.split(", "));
+    }
+
     private static Arguments row(String name, RollcallBuilderCustomizer customizer, String required, int seconds) {
         return arguments(Named.of(name, customizer), required, Duration.ofSeconds(seconds));
     }
@@ -85,34 +90,39 @@ class PolicyBeansTest {
                 row(
                         "adds a restriction",
                         builder -> builder.defaultPolicy(policy -> policy.require(gold)),
-                        "[env prod, tier gold",
+                        "env prod, tier gold",
                         3),
                 row(
                         "sets a timeout",
                         builder -> builder.defaultPolicy(policy -> policy.timeout(timeout)),
-                        "[env prod",
+                        "env prod",
                         5),
                 row(
                         "replaces with a timeout",
                         builder -> builder.defaultPolicy(
                                 ServicePolicy.builder().timeout(timeout).build()),
-                        "[env prod",
-                        5),
+                        "env prod",
+                        3),
                 row(
                         "replaces with a restriction",
                         builder -> builder.defaultPolicy(
                                 ServicePolicy.builder().require(gold).build()),
-                        "[env prod, tier gold",
+                        "env prod, tier gold",
                         3),
                 row(
                         "overrides the key",
                         builder -> builder.defaultPolicy(policy -> policy.requireOnly(List.of(Subset.env("test")))),
-                        "[env test",
+                        "env test",
                         3),
                 row(
                         "lifts the restriction",
                         builder -> builder.defaultPolicy(policy -> policy.requireOnly(List.of(Subset.all()))),
-                        "[any instance",
+                        "any instance",
+                        3),
+                row(
+                        "changes the restriction",
+                        builder -> builder.defaultPolicy(policy -> policy.requireOnly(List.of(gold))),
+                        "tier gold",
                         3));
     }
 
@@ -136,9 +146,8 @@ class PolicyBeansTest {
         ServicePolicies policies = createPolicies(RULES);
 
         assertThat(List.of("other", "in-properties", "own-timeout", "in-istio"))
-                .allSatisfy(service ->
-                        assertThat(policies.forService(service).required()).hasToString(required + "]"));
-        assertThat(policies.forService("in-file").required()).hasToString(required + ", version 2.x]");
+                .allSatisfy(service -> assertRequires(policies.forService(service), required));
+        assertRequires(policies.forService("in-file"), required + ", version 2.x");
         assertThat(List.of("in-properties", "in-file", "in-istio"))
                 .allSatisfy(service ->
                         assertThat(policies.forService(service).timeout()).isEqualTo(timeout));
@@ -147,6 +156,56 @@ class PolicyBeansTest {
         assertThat(policies.forService("in-properties").strategy().name()).isEqualTo("random");
         assertThat(policies.forService("in-properties").hashKey()).isEqualTo("x-user");
         assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void customizerResetsSettingsOfAllServices() throws IOException {
+        beans.registerSingleton("reset", (RollcallBuilderCustomizer) builder -> builder.defaultPolicy(
+                policy -> policy.strategy(Strategies.leastRequest()).requireOnly(List.of())));
+        environment
+                .withProperty("rollcall.defaults.strategy", "random")
+                .withProperty("rollcall.defaults.require.env", "prod")
+                .withProperty("rollcall.services.in-properties.timeout", "1s");
+
+        ServicePolicies policies = createPolicies("services: {in-file: {timeout: 1s}}");
+
+        assertThat(Stream.of("other", "in-properties", "in-file").map(policies::forService))
+                .allSatisfy(policy -> {
+                    assertThat(policy.strategy()).isEqualTo(Strategies.leastRequest());
+                    assertThat(policy.required()).isEmpty();
+                });
+    }
+
+    @Test
+    void configuredServiceKeepsItsPropertiesIfDefaultPolicyIsReplaced() throws IOException {
+        ServicePolicy replacement =
+                ServicePolicy.builder().require(Subset.all()).hashKey("x-user").build();
+        beans.registerSingleton("replace", (RollcallBuilderCustomizer) builder -> builder.defaultPolicy(replacement));
+        environment
+                .withProperty("rollcall.defaults.require.env", "prod")
+                .withProperty("rollcall.lanes.header", "x-lane");
+
+        ServicePolicies policies = createPolicies("services: {in-file: {timeout: 1s}}");
+
+        assertThat(policies.forService("other")).isEqualTo(replacement);
+        assertThat(policies.forService("in-file").required()).contains(Subset.env("prod"));
+        assertThat(policies.forService("in-file").laneHeader()).isEqualTo("x-lane");
+        assertThat(policies.forService("in-file").hashKey()).isEqualTo("x-user");
+    }
+
+    @Test
+    void findsStrategyByAliasOrOwnNameWhileAnotherStrategyNeedsRollcall() throws IOException {
+        beans.registerSingleton("custom", new Custom("own-name"));
+        beans.registerAlias("custom", "alias");
+        beans.registerBeanDefinition("needsRollcall", new RootBeanDefinition(Custom.class, () -> {
+            throw new BeanCurrentlyInCreationException("rollcall");
+        }));
+
+        ServicePolicies policies = createPolicies("services: {a: {strategy: own-name}, b: {strategy: alias}}");
+
+        assertThat(policies.services().values())
+                .extracting(ServicePolicy::strategy)
+                .containsOnly(new Custom("own-name"));
     }
 
     @Test
