@@ -255,17 +255,22 @@ class TestingGuidesTest {
         assertThat(lastStatus).isEqualTo(status);
     }
 
-    /** OkHttp appends {@code charset=utf-8} if the type of a string has no charset. */
+    /** The body is a byte array, because OkHttp would append a charset to the type of a string. */
     @ParameterizedTest
-    @ValueSource(strings = {"application/json", "application/json; charset=utf-8", "application/json; charset=UTF-8"})
-    void recommendedMatcherAcceptsContentType(String contentType) throws Exception {
+    @CsvSource({
+        "containing, application/json",
+        "containing, application/json; charset=utf-8",
+        "equalToIgnoreCase, application/json; charset=utf-8",
+        "equalToIgnoreCase, application/json; charset=UTF-8"
+    })
+    void recommendedMatcherAcceptsContentType(String matcherName, String contentType) throws Exception {
         try (Recipes page = new Recipes("getting-started/wiremock.md", folder)) {
             StringValuePattern matcher =
-                    (StringValuePattern) page.run("return " + page.findInlineCode("equalToIgnoreCase") + ";", registry);
+                    (StringValuePattern) page.run("return " + page.findInlineCode(matcherName) + ";", registry);
             addStub().stubFor(post("/").withHeader("Content-Type", matcher).willReturn(ok()));
         }
 
-        assertThat(call(new Request.Builder().post(RequestBody.create("{}", MediaType.get(contentType)))))
+        assertThat(call(new Request.Builder().post(RequestBody.create(new byte[2], MediaType.get(contentType)))))
                 .isEqualTo(200);
     }
 
