@@ -15,10 +15,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
+import io.rollcall.event.RollcallListener;
+import io.rollcall.event.ServiceChangedEvent;
 import io.rollcall.grpc.RollcallGrpc;
 import io.rollcall.http.ServiceCallException;
 import io.rollcall.mock.MockRegistry;
-import io.rollcall.mock.request.Operation;
+import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.relay.Relay;
 import io.rollcall.spring.RollcallBuilderCustomizer;
 import io.rollcall.spring.testing.Fleet;
@@ -34,6 +36,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -128,6 +131,21 @@ class PolicyContractTest {
     /** Paused during the first call, so that a busy machine cannot use up the 1 s wait for the slower registry. */
     private final PausableClock clock = new PausableClock();
 
+    /** Completes when a registry has reported the first instances of the service. */
+    private final CompletableFuture<ServiceChangedEvent> firstInstances = new CompletableFuture<>();
+
+    private final RollcallListener listener = new RollcallListener() {
+        @Override
+        public void onServiceChanged(ServiceChangedEvent event) {
+            if (event.service().equals(SERVICE)) {
+                firstInstances.complete(event);
+            }
+        }
+    };
+
+    /** The proxy in front of the primary registry, if there are two registries. */
+    private @Nullable TcpProxy slowerRegistry;
+
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -161,7 +179,7 @@ class PolicyContractTest {
             Application app = startApplication(caller, policy, publishInstances(fleet, source));
             app.rollcall.service(SHORT_TIMEOUT_SERVICE).awaitInstances(1, AWAIT_TIMEOUT);
 
-            assertThat(clock.pauseDuring(() -> app.call(SERVICE, "/"))).isIn("stable", "canary");
+            assertThat(clock.pauseDuring(() -> makeFirstCall(app))).isIn("stable", "canary");
             if (caller == Caller.GRPC) {
                 assertSplitBeforeAndAfterIdle(app);
             } else {
@@ -174,6 +192,21 @@ class PolicyContractTest {
                     .succeedsWithin(Duration.ofSeconds(25))
                     .isIn("TIMEOUT", "status 504", "DEADLINE_EXCEEDED");
         }
+    }
+
+    /** Makes the first call. A slower registry responds only after the faster one, however busy the machine is. */
+    private String makeFirstCall(Application app) {
+        if (slowerRegistry == null) {
+            return app.call(SERVICE, "/");
+        }
+        slowerRegistry.stall();
+        CompletableFuture<String> call = CompletableFuture.supplyAsync(() -> app.call(SERVICE, "/"), threads);
+        assertThat(firstInstances).succeedsWithin(AWAIT_TIMEOUT);
+        assertThat(app.rollcall.service(SERVICE).ready())
+                .as("the lookup, while only excluded instances are known")
+                .isNotDone();
+        slowerRegistry.heal();
+        return call.join();
     }
 
     /** Makes a batch of calls, none of which may fail or reach the staging or the draining instance. */
@@ -234,11 +267,8 @@ class PolicyContractTest {
             case TWO_REGISTRIES -> {
                 MockRegistry fasterRegistry = closeLater(Fleet.registry());
                 fleet.excludedInstances.forEach(fasterRegistry::register);
-                registry.faults()
-                        .on(Operation.INSTANCES, Operation.EVENTS)
-                        .delay(Duration.ofMillis(200))
-                        .untilCleared();
-                yield new Registries(registry.uri(), fasterRegistry.uri());
+                slowerRegistry = closeLater(TcpProxy.to(registry.uri()));
+                yield new Registries(slowerRegistry.uri(), fasterRegistry.uri());
             }
             case RELAY ->
                 new Registries(
@@ -275,7 +305,8 @@ class PolicyContractTest {
 
     private Application startPlainApplication(Caller caller, PolicySource policy, Registries registries)
             throws IOException {
-        RollcallBuilder builder = newBuilder(registries.primary).clock(clock).snapshotDirectory(directory);
+        RollcallBuilder builder =
+                newBuilder(registries.primary).clock(clock).listener(listener).snapshotDirectory(directory);
         if (registries.second != null) {
             builder.alsoDiscoverFrom(registries.second.toString());
         }
@@ -316,8 +347,8 @@ class PolicyContractTest {
             builder.properties("rollcall.also-discover-from=" + registries.second);
         }
         policy.toProperties(directory).forEach(builder::properties);
-        RollcallBuilderCustomizer clockCustomizer = rollcall -> rollcall.clock(clock);
-        builder.initializers(context -> context.getBeanFactory().registerSingleton("clockCustomizer", clockCustomizer));
+        RollcallBuilderCustomizer customizer = rollcall -> rollcall.clock(clock).listener(listener);
+        builder.initializers(context -> context.getBeanFactory().registerSingleton("customizer", customizer));
         ConfigurableApplicationContext context = closeLater(builder.run());
         return new Application(context.getBean(Rollcall.class), ClientsApplication.client(kind, context));
     }
