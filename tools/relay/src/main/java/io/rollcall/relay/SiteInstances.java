@@ -42,11 +42,14 @@ final class SiteInstances {
     /**
      * Converts an upstream instance for the embedded server. Returns null if the server, which validates more strictly
      * than the SDK, rejects the instance.
+     *
+     * @param service the name that a client has requested. If the upstream registry ignores case, the instance has the
+     *     spelling of the relay's first lookup
      */
-    static @Nullable RegisteredInstance toServer(ServiceInstance instance) {
+    static @Nullable RegisteredInstance toServer(String service, ServiceInstance instance) {
         try {
             return new RegisteredInstance(
-                    instance.service(),
+                    service,
                     instance.id(),
                     instance.host(),
                     instance.port(),

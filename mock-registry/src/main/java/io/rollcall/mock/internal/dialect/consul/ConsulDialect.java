@@ -23,6 +23,7 @@ import io.rollcall.mock.internal.store.UpdateResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -354,16 +355,21 @@ public final class ConsulDialect implements Dialect {
             return rejection;
         }
         return new Action(store.spellings(name), "", Queries.awaitedChange(request, name), access -> {
-            List<Snapshot> services =
-                    store.spellings(name).stream().map(access::snapshot).toList();
-            List<ConsulInstance> instances = services.stream()
-                    .flatMap(ConsulDialect::instances)
-                    .filter(instance -> hasTags(request, instance))
-                    .toList();
+            Map<String, ConsulInstance> instances = new LinkedHashMap<>();
+            long revision = 0;
+            for (String spelling : store.spellings(name)) {
+                Snapshot service = access.snapshot(spelling);
+                revision = Math.max(revision, service.revision());
+                // A relay copies the upstream list for each spelling, and a copy can list instances that have left the
+                // site. Another spelling therefore counts only if it has local instances, and then takes precedence.
+                boolean mayBeCopy = access.source() != null && !spelling.equals(name);
+                if (!mayBeCopy || !access.leases(spelling).isEmpty()) {
+                    instances(service).forEach(instance -> instances.put(instance.id(), instance));
+                }
+            }
+            instances.values().removeIf(instance -> !hasTags(request, instance));
             Iterable<? extends JsonNode> list =
-                    () -> instances.stream().flatMap(json).iterator();
-            long revision =
-                    services.stream().mapToLong(Snapshot::revision).max().orElseThrow();
+                    () -> instances.values().stream().flatMap(json).iterator();
             return DialectJson.arrayReply(list).withHeaders(headers(revision));
         });
     }
