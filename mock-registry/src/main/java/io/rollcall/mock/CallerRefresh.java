@@ -40,7 +40,7 @@ final class CallerRefresh {
             return;
         }
         Set<String> urls = new HashSet<>(List.of(registry.toString()));
-        if ("127.0.0.1".equals(registry.getHost())) {
+        if (registry.getHost().equals("127.0.0.1")) {
             urls.add(registry.getScheme() + "://localhost:" + registry.getPort());
         }
         try {
