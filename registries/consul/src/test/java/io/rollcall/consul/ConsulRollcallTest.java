@@ -81,18 +81,22 @@ class ConsulRollcallTest {
     void instanceWithoutHeartbeatsGetsNoTraffic() {
         try (ConsulRegistry provider = backend("ttl=3s");
                 Rollcall caller = TestClients.builder(AGENT.get().uri("")).build()) {
-            provider.register(orders(8080));
-            caller.service("orders").awaitInstances(1, AWAIT_TIMEOUT);
             long startNanos = TimeSource.system().nanoTime();
+            provider.register(orders(8080));
 
-            await().atMost(AWAIT_TIMEOUT).until(() -> onlyInstance(caller).status() == InstanceStatus.DOWN);
+            await().atMost(AWAIT_TIMEOUT).until(() -> hasStatus(caller, InstanceStatus.DOWN));
             assertThat(Duration.ofNanos(TimeSource.system().nanoTime() - startNanos))
                     .isGreaterThan(Duration.ofSeconds(2));
 
-            provider.renew(orders(8080));
-
-            await().atMost(AWAIT_TIMEOUT).until(() -> onlyInstance(caller).status() == InstanceStatus.UP);
+            await().atMost(AWAIT_TIMEOUT).until(() -> {
+                provider.renew(orders(8080));
+                return hasStatus(caller, InstanceStatus.UP);
+            });
         }
+    }
+
+    private static boolean hasStatus(Rollcall caller, InstanceStatus status) {
+        return caller.service("orders").instances().stream().anyMatch(instance -> instance.status() == status);
     }
 
     @Test

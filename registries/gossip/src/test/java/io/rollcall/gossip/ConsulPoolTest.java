@@ -20,6 +20,12 @@ import org.junit.jupiter.api.Test;
 /** Tests joining the LAN gossip pool of Consul agents. */
 @Tag("process")
 class ConsulPoolTest {
+    /**
+     * In development mode, Consul suspects a member that pauses for 100 ms. If the member's refutation arrives after
+     * its leave intent, Consul discards the intent and lists the member as failed.
+     */
+    private static final String LONG_PROBE_TIMEOUT =
+            "-hcl=gossip_lan { probe_interval = \"2m\" probe_timeout = \"1m\" }";
 
     private static Path consul() {
         return Prerequisite.program(
@@ -42,7 +48,7 @@ class ConsulPoolTest {
         try (ServerProcess agent = new ServerProcess(ConsulPoolTest::consul)
                         .with("agent", "-dev", "-bind=127.0.0.1", "-http-port=" + http, "-serf-lan-port=" + serf)
                         .with("-server-port=" + ServerProcess.freePort(), "-serf-wan-port=-1", "-dns-port=-1")
-                        .with("-grpc-port=-1", "-node=server");
+                        .with("-grpc-port=-1", "-node=server", LONG_PROBE_TIMEOUT);
                 RegistryBackend backend = new GossipRegistryProvider()
                         .create(URI.create("gossip://127.0.0.1:" + serf + "?name=ours"), context)) {
             agent.launch();

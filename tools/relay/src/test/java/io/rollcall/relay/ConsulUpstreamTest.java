@@ -17,9 +17,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests a site's two relays with a real Consul, which lists an instance as DOWN after its lease has expired. */
 @Tag("process")
+@Execution(ExecutionMode.CONCURRENT) // Each test has its own servers, and mostly waits.
 class ConsulUpstreamTest {
     @Test
     void bothRelaysObeyCriticalCheckButNotExpiredLease() {

@@ -1,6 +1,7 @@
 package io.rollcall.relay;
 
 import static io.rollcall.testing.process.RealTime.sleep;
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +12,7 @@ import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.registration.Registration;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.SteadyCaller;
 import io.rollcall.testing.process.ServerProcess;
 import java.time.Duration;
@@ -30,7 +32,6 @@ import org.junit.jupiter.api.Test;
 class CutLineTest {
     private static final Duration LEASE = Duration.ofMillis(1_500);
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(400);
-    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(20);
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final MockRegistry upstream = closeLater(MockRegistry.builder()
@@ -54,7 +55,7 @@ class CutLineTest {
     }
 
     private Relay relay(int number) {
-        RollcallBuilder other = Rollcall.builder().registry("http://127.0.0.1:" + ports[1 - number] + "/relayed");
+        RollcallBuilder other = LongTimeouts.builder().registry("http://127.0.0.1:" + ports[1 - number] + "/relayed");
         return closeLater(Relay.to(Rollcall.builder()
                         .registry(uplink.uri().toString())
                         .heartbeatInterval(HEARTBEAT_INTERVAL)
@@ -68,7 +69,7 @@ class CutLineTest {
 
     /** Returns a builder for a process in the site, configured with both relays. */
     private RollcallBuilder process() {
-        return Rollcall.builder()
+        return LongTimeouts.builder()
                 .registry("http://127.0.0.1:" + ports[0], "http://127.0.0.1:" + ports[1])
                 .drainDelay(Duration.ofMillis(200));
     }
@@ -79,8 +80,10 @@ class CutLineTest {
     }
 
     private Registration registerTill(Rollcall process, String id) {
-        return process.register(
+        Registration registration = process.register(
                 closeLater(HttpInstance.start("till", id)).instance().build());
+        registration.awaitUp(AWAIT_TIMEOUT);
+        return registration;
     }
 
     private List<String> upstreamIds() {
