@@ -3,9 +3,16 @@ package io.rollcall.mock.internal.check;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import tools.jackson.core.StreamReadConstraints;
 
 /** Decodes and sanitizes untrusted strings from clients. */
 public final class ClientText {
+    public static final int MAX_JSON_DEPTH = 16;
+    public static final StreamReadConstraints JSON_LIMITS = StreamReadConstraints.builder()
+            .maxNestingDepth(MAX_JSON_DEPTH)
+            .maxNumberLength(64)
+            .build();
+
     private ClientText() {}
 
     /**

@@ -29,7 +29,7 @@ public final class DialectJson {
             return object;
         }
         throw RejectedRequestException.invalid(
-                "body", "malformed", "one JSON object in UTF-8, at most " + RegistryJson.MAX_DEPTH + " levels deep");
+                "body", "malformed", "one JSON object in UTF-8, at most " + ClientText.MAX_JSON_DEPTH + " levels deep");
     }
 
     /** Parses JSON, and returns an empty result if the input is malformed. */

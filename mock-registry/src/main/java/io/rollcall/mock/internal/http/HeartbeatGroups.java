@@ -1,6 +1,5 @@
 package io.rollcall.mock.internal.http;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,8 +24,7 @@ public final class HeartbeatGroups {
     private int size;
 
     /** An instance whose lease the group renews. */
-    public record Member(
-            String serviceName, @JsonProperty("instanceId") String id, long generation) {}
+    public record Member(String serviceName, String id, long generation) {}
 
     public synchronized @Nullable List<Member> get(String group) {
         return groups.get(group);

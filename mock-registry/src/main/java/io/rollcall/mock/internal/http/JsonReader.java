@@ -5,34 +5,37 @@ import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.check.ClientText;
-import io.rollcall.mock.internal.check.RegistryJson;
 import io.rollcall.mock.internal.http.ProblemDetail.Kind;
 import io.rollcall.mock.internal.store.InstanceStore;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.exc.StreamReadException;
-import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
-/** Parses JSON request bodies. Unknown fields are ignored, and fields of the wrong type are rejected. Immutable. */
+/**
+ * Parses JSON request bodies, without the mapper of {@code RegistryJson}. Unknown fields are ignored, and fields of the
+ * wrong type are rejected. Immutable.
+ */
 public final class JsonReader {
     private static final int MAX_DISPLAY_LENGTH = 200;
-    private static final ObjectReader BODY_READER = RegistryJson.MAPPER
-            .reader()
-            .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-    /** Reads metadata as strings, which keeps the spelling of numbers. In a tree, version 1.10 would become 1.1. */
-    private static final ObjectReader METADATA_READER =
-            RegistryJson.MAPPER.readerForMapOf(String.class).at("/metadata");
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .streamReadConstraints(ClientText.JSON_LIMITS)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
 
     /**
      * The body of a heartbeat request.
@@ -40,9 +43,7 @@ public final class JsonReader {
      * @param status the reported status, or null if absent
      * @param generation the reported generation, or {@link InstanceStore#ANY_GENERATION} if absent
      */
-    public record Heartbeat(@Nullable RegisteredStatus status, long generation) {
-        static final Heartbeat EMPTY = new Heartbeat(null, InstanceStore.ANY_GENERATION);
-    }
+    public record Heartbeat(@Nullable RegisteredStatus status, long generation) {}
 
     public RegistrationRequest readRegistration(byte[] body) {
         JsonNode json = parseObject(body);
@@ -59,13 +60,13 @@ public final class JsonReader {
         if (generation != null) {
             builder.generation(generation);
         }
-        readMetadata(json, body, builder);
+        readMetadata(json, builder);
         return builder.build();
     }
 
     public Heartbeat readHeartbeat(byte[] body) {
         if (body.length == 0) {
-            return Heartbeat.EMPTY;
+            return new Heartbeat(null, InstanceStore.ANY_GENERATION);
         }
         JsonNode json = parseObject(body);
         readNumber(json, "timestamp");
@@ -106,15 +107,15 @@ public final class JsonReader {
 
     private JsonNode parseObject(byte[] body) {
         JsonNode json;
-        try (JsonParser parser = BODY_READER.createParser(ClientText.decodeUtf8(body))) {
-            json = BODY_READER.readTree(parser);
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), ClientText.decodeUtf8(body))) {
+            json = parser.nextToken() == null ? null : readValue(parser);
             if (parser.nextToken() != null) {
                 throw new StreamReadException(parser, "unexpected content after the JSON value");
             }
         } catch (CharacterCodingException e) {
             throw malformedBody("is not in UTF-8");
         } catch (JacksonException e) {
-            throw malformedBody(shortenMessage(e.getOriginalMessage()) + describeLocation(e));
+            throw malformedBody(describeFailure(e));
         }
         if (json == null || !json.isObject()) {
             throw malformedBody(json == null ? "is empty" : "is " + json.getNodeType());
@@ -122,22 +123,48 @@ public final class JsonReader {
         return json;
     }
 
+    /** Reads the value that starts at the parser's current token. */
+    private static JsonNode readValue(JsonParser parser) {
+        if (parser.isExpectedStartObjectToken()) {
+            ObjectNode object = NODES.objectNode();
+            while (parser.nextValue() != JsonToken.END_OBJECT) {
+                object.set(parser.currentName(), readValue(parser));
+            }
+            return object;
+        }
+        if (parser.isExpectedStartArrayToken()) {
+            ArrayNode array = NODES.arrayNode();
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                array.add(readValue(parser));
+            }
+            return array;
+        }
+        // Numbers in metadata keep their spelling, so that version 1.10 does not become 1.1.
+        var parent = parser.streamReadContext().getParent();
+        if (parser.currentToken().isNumeric() && parent != null && "metadata".equals(parent.currentName())) {
+            return NODES.stringNode(parser.getString());
+        }
+        return switch (parser.currentToken()) {
+            case VALUE_STRING -> NODES.stringNode(parser.getString());
+            case VALUE_NUMBER_INT -> NODES.numberNode(parser.getBigIntegerValue());
+            case VALUE_NUMBER_FLOAT -> NODES.numberNode(parser.getDoubleValue());
+            case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
+            default -> NODES.nullNode();
+        };
+    }
+
     private static ProblemException malformedBody(String description) {
         return new ProblemException(
                 Kind.MALFORMED_JSON,
                 "body: " + description + " (expected: one JSON object, each field once, at most "
-                        + RegistryJson.MAX_DEPTH + " levels deep)",
+                        + ClientText.MAX_JSON_DEPTH + " levels deep)",
                 "Send the JSON object that /openapi.yaml describes.");
     }
 
-    private static String describeLocation(JacksonException failure) {
+    private static String describeFailure(JacksonException failure) {
         var location = failure.getLocation();
-        return location == null ? "" : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
-    }
-
-    private static String shortenMessage(@Nullable String message) {
-        String line = String.valueOf(message).replaceAll("[\\p{Cntrl}\\p{Cs}]+", " ");
-        return line.length() <= MAX_DISPLAY_LENGTH ? line : line.substring(0, MAX_DISPLAY_LENGTH) + "…";
+        return ClientText.displayText(String.valueOf(failure.getOriginalMessage()), MAX_DISPLAY_LENGTH)
+                + (location == null ? "" : " at line " + location.getLineNr() + ", column " + location.getColumnNr());
     }
 
     private static String requireText(JsonNode json, String field) {
@@ -187,7 +214,7 @@ public final class JsonReader {
         return value.isIntegralNumber() && value.canConvertToLong() && value.longValue() >= 0;
     }
 
-    private static void readMetadata(JsonNode json, byte[] body, RegistrationRequest.Builder builder) {
+    private static void readMetadata(JsonNode json, RegistrationRequest.Builder builder) {
         JsonNode metadata =
                 readOptional(json, "metadata", JsonNode::isObject, "an object of strings, numbers and booleans");
         if (metadata == null) {
@@ -198,7 +225,7 @@ public final class JsonReader {
             if (value.isContainer() || value.isNull()) {
                 throw RejectedRequestException.invalid("metadata." + key, value, "a string, a number or a boolean");
             }
+            builder.metadata(key, value.asString());
         });
-        METADATA_READER.<Map<String, String>>readValue(body).forEach(builder::metadata);
     }
 }

@@ -1,15 +1,8 @@
 package io.rollcall.mock.internal.http;
 
-import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
-import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
-import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
-
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredService;
-import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RejectedRequestException;
-import io.rollcall.mock.internal.check.RegistryJson;
 import io.rollcall.mock.internal.store.Departure;
 import io.rollcall.mock.internal.store.LeaseConfig;
 import io.rollcall.mock.internal.store.LeaseInfo;
@@ -28,13 +21,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
-/** Writes the JSON bodies of responses and events. Immutable. */
+/** Writes the JSON bodies of responses and events, without the mapper of {@code RegistryJson}. Immutable. */
 public record JsonWriter(String incarnation) {
+    private static final JsonFactory FACTORY = new JsonFactory();
     /** The blank line that terminates a server-sent event. */
     private static final byte[] EVENT_TERMINATOR = {'\n', '\n'};
 
@@ -46,7 +42,7 @@ public record JsonWriter(String incarnation) {
             if (state instanceof Snapshot snapshot) {
                 instances(snapshot, snapshot.instances()).accept(bytes);
             } else if (state instanceof ServiceChanges changes) {
-                changes(changes).accept(bytes);
+                objectWriter(json -> writeChanges(json, changes)).accept(bytes);
             }
             bytes.writeBytes(EVENT_TERMINATOR);
             return bytes.toByteArray();
@@ -91,139 +87,143 @@ public record JsonWriter(String incarnation) {
 
     /** @param instances the instances of the snapshot that match the client's filter */
     public Consumer<OutputStream> instances(Snapshot snapshot, List<RegisteredInstance> instances) {
-        List<Instance> entries = map(instances, instance -> toJson(instance, snapshot));
-        List<Departed> departures = map(
-                snapshot.departures(), entry -> new Departed(entry.id(), entry.generation(), nameOf(entry.reason())));
-        return writerOf(new Instances(snapshot.serviceName(), snapshot.revision(), incarnation, entries, departures));
+        return objectWriter(json -> {
+            json.writeStringProperty("serviceName", snapshot.serviceName());
+            json.writeNumberProperty("revision", snapshot.revision());
+            json.writeStringProperty("incarnation", incarnation);
+            writeObjects(json, "instances", instances, instance -> writeInstance(json, instance, snapshot));
+            if (!snapshot.departures().isEmpty()) {
+                writeObjects(json, "departures", snapshot.departures(), departure -> {
+                    json.writeStringProperty("instanceId", departure.id());
+                    json.writeNumberProperty("generation", departure.generation());
+                    writeUnlessNull(json, "reason", nameOf(departure.reason()));
+                });
+            }
+        });
     }
 
-    private static Consumer<OutputStream> changes(ServiceChanges state) {
-        List<Instance> entries = map(state.instances(), instance -> toJson(instance, state));
-        List<Removed> removals = map(state.removed(), entry -> new Removed(entry.id(), nameOf(entry.reason())));
-        return writerOf(new Changes(state.serviceName(), state.revision(), state.baseRevision(), entries, removals));
-    }
-
-    public Consumer<OutputStream> services(long revision, List<RegisteredService> services) {
-        return writerOf(new Services(revision, incarnation, services));
-    }
-
-    public Consumer<OutputStream> lease(RegisteredInstance instance, LeaseConfig config) {
-        return writerOf(new Lease(
-                instance.id(),
-                config.ttl().toMillis(),
-                config.heartbeat().toMillis(),
-                instance.generation(),
-                instance.timestamp()));
-    }
-
-    /** @param leases the leases, keyed by service name */
-    public Consumer<OutputStream> leases(Map<String, List<LeaseInfo>> leases, LeaseConfig config) {
-        Function<LeaseInfo, LeaseAge> toAge = info -> new LeaseAge(info.id(), info.silentMillis(), info.leftMillis());
-        List<ServiceLeases> services =
-                map(leases.entrySet(), entry -> new ServiceLeases(entry.getKey(), map(entry.getValue(), toAge)));
-        return writerOf(new Leases(
-                incarnation, config.ttl().toMillis(), config.heartbeat().toMillis(), services));
-    }
-
-    /** Serializes the instances that a batched heartbeat could not renew. */
-    public Consumer<OutputStream> rejectedRenewals(List<HeartbeatGroups.Member> members) {
-        return writerOf(Map.of("refused", members));
-    }
-
-    Consumer<OutputStream> problem(ProblemDetail problem) {
-        ProblemDetail.Kind kind = problem.kind();
-        return writerOf(new Problem(
-                kind.type(),
-                kind.title(),
-                kind.status(),
-                problem.detail(),
-                problem.field(),
-                problem.rule(),
-                problem.action(),
-                problem.holder() == null ? null : toJson(problem.holder())));
-    }
-
-    private static Registered toJson(RejectedRequestException.Holder holder) {
-        return new Registered(
-                holder.generation(), holder.age().toMillis(), holder.remaining().toMillis());
-    }
-
-    private static Instance toJson(RegisteredInstance instance, ServiceState state) {
-        return new Instance(
-                instance.id(),
-                instance.serviceName(),
-                instance.ip(),
-                instance.port(),
-                instance.secure(),
-                instance.status(),
-                state.isSuspect(instance),
-                instance.generation(),
-                instance.timestamp(),
-                new TreeMap<>(instance.metadata()));
+    private static void writeChanges(JsonGenerator json, ServiceChanges changes) {
+        json.writeStringProperty("serviceName", changes.serviceName());
+        json.writeNumberProperty("revision", changes.revision());
+        json.writeNumberProperty("since", changes.baseRevision());
+        writeObjects(json, "changed", changes.instances(), instance -> writeInstance(json, instance, changes));
+        writeObjects(json, "removed", changes.removed(), removal -> {
+            json.writeStringProperty("instanceId", removal.id());
+            writeUnlessNull(json, "reason", nameOf(removal.reason()));
+        });
     }
 
     private static @Nullable String nameOf(Departure.@Nullable Reason reason) {
         return reason == null ? null : reason.name().toLowerCase(Locale.ROOT);
     }
 
-    private static <T, R> List<R> map(Collection<T> items, Function<T, R> mapper) {
-        return items.stream().map(mapper).toList();
+    public Consumer<OutputStream> services(long revision, List<RegisteredService> services) {
+        return objectWriter(json -> {
+            json.writeNumberProperty("revision", revision);
+            json.writeStringProperty("incarnation", incarnation);
+            writeObjects(json, "services", services, service -> {
+                json.writeStringProperty("name", service.name());
+                json.writeNumberProperty("instances", service.instances());
+                json.writeNumberProperty("revision", service.revision());
+            });
+        });
     }
 
-    private static Consumer<OutputStream> writerOf(Object body) {
-        return out -> RegistryJson.MAPPER.writeValue(out, body);
+    public Consumer<OutputStream> lease(RegisteredInstance instance, LeaseConfig config) {
+        return objectWriter(json -> json.writeStringProperty("instanceId", instance.id())
+                .writeNumberProperty("ttlMillis", config.ttl().toMillis())
+                .writeNumberProperty("heartbeatMillis", config.heartbeat().toMillis())
+                .writeNumberProperty("generation", instance.generation())
+                .writeNumberProperty("timestamp", instance.timestamp()));
     }
 
-    // These records have the shape of the schemas in openapi.yaml.
+    /** @param leases the leases, keyed by service name */
+    public Consumer<OutputStream> leases(Map<String, List<LeaseInfo>> leases, LeaseConfig config) {
+        return objectWriter(json -> {
+            json.writeStringProperty("incarnation", incarnation);
+            json.writeNumberProperty("ttlMillis", config.ttl().toMillis());
+            json.writeNumberProperty("heartbeatMillis", config.heartbeat().toMillis());
+            writeObjects(json, "services", leases.entrySet(), service -> {
+                json.writeStringProperty("serviceName", service.getKey());
+                writeObjects(json, "leases", service.getValue(), lease -> {
+                    json.writeStringProperty("instanceId", lease.id());
+                    json.writeNumberProperty("silentMillis", lease.silentMillis());
+                    json.writeNumberProperty("leftMillis", lease.leftMillis());
+                });
+            });
+        });
+    }
 
-    private record Instance(
-            String instanceId,
-            String serviceName,
-            String ip,
-            int port,
-            boolean secure,
-            RegisteredStatus status,
-            @JsonInclude(NON_DEFAULT) boolean suspect,
-            long generation,
-            long timestamp,
-            Map<String, String> metadata) {}
+    /** Serializes the instances that a batched heartbeat could not renew. */
+    public Consumer<OutputStream> rejectedRenewals(List<HeartbeatGroups.Member> members) {
+        return objectWriter(json -> writeObjects(json, "refused", members, member -> {
+            json.writeStringProperty("serviceName", member.serviceName());
+            json.writeStringProperty("instanceId", member.id());
+            json.writeNumberProperty("generation", member.generation());
+        }));
+    }
 
-    private record Instances(
-            String serviceName,
-            long revision,
-            String incarnation,
-            List<Instance> instances,
-            @JsonInclude(NON_EMPTY) List<Departed> departures) {}
+    Consumer<OutputStream> problem(ProblemDetail problem) {
+        return objectWriter(json -> {
+            json.writeStringProperty("type", problem.kind().type());
+            json.writeStringProperty("title", problem.kind().title());
+            json.writeNumberProperty("status", problem.kind().status());
+            json.writeStringProperty("detail", problem.detail());
+            writeUnlessNull(json, "field", problem.field());
+            writeUnlessNull(json, "rule", problem.rule());
+            json.writeStringProperty("action", problem.action());
+            RejectedRequestException.Holder holder = problem.holder();
+            if (holder != null) {
+                json.writeObjectPropertyStart("registered");
+                json.writeNumberProperty("generation", holder.generation());
+                json.writeNumberProperty("ageMillis", holder.age().toMillis());
+                json.writeNumberProperty("leftMillis", holder.remaining().toMillis());
+                json.writeEndObject();
+            }
+        });
+    }
 
-    private record Departed(
-            String instanceId, long generation, @Nullable String reason) {}
+    private static void writeInstance(JsonGenerator json, RegisteredInstance instance, ServiceState state) {
+        json.writeStringProperty("instanceId", instance.id());
+        json.writeStringProperty("serviceName", instance.serviceName());
+        json.writeStringProperty("ip", instance.ip());
+        json.writeNumberProperty("port", instance.port());
+        json.writeBooleanProperty("secure", instance.secure());
+        json.writeStringProperty("status", instance.status().name());
+        if (state.isSuspect(instance)) {
+            json.writeBooleanProperty("suspect", true);
+        }
+        json.writeNumberProperty("generation", instance.generation());
+        json.writeNumberProperty("timestamp", instance.timestamp());
+        json.writeObjectPropertyStart("metadata");
+        new TreeMap<>(instance.metadata()).forEach(json::writeStringProperty);
+        json.writeEndObject();
+    }
 
-    private record Changes(
-            String serviceName, long revision, long since, List<Instance> changed, List<Removed> removed) {}
+    private static <T> void writeObjects(
+            JsonGenerator json, String name, Collection<T> items, Consumer<T> fieldWriter) {
+        json.writeArrayPropertyStart(name);
+        for (T item : items) {
+            json.writeStartObject();
+            fieldWriter.accept(item);
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
 
-    @JsonInclude(NON_NULL)
-    private record Removed(String instanceId, @Nullable String reason) {}
+    private static void writeUnlessNull(JsonGenerator json, String name, @Nullable String value) {
+        if (value != null) {
+            json.writeStringProperty(name, value);
+        }
+    }
 
-    private record Services(long revision, String incarnation, List<RegisteredService> services) {}
-
-    private record Lease(String instanceId, long ttlMillis, long heartbeatMillis, long generation, long timestamp) {}
-
-    private record Leases(String incarnation, long ttlMillis, long heartbeatMillis, List<ServiceLeases> services) {}
-
-    private record ServiceLeases(String serviceName, List<LeaseAge> leases) {}
-
-    private record LeaseAge(String instanceId, long silentMillis, long leftMillis) {}
-
-    @JsonInclude(NON_NULL)
-    private record Problem(
-            String type,
-            String title,
-            int status,
-            String detail,
-            @Nullable String field,
-            @Nullable String rule,
-            String action,
-            @Nullable Registered registered) {}
-
-    private record Registered(long generation, long ageMillis, long leftMillis) {}
+    private static Consumer<OutputStream> objectWriter(Consumer<JsonGenerator> content) {
+        return out -> {
+            try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
+                json.writeStartObject();
+                content.accept(json);
+                json.writeEndObject();
+            }
+        };
+    }
 }
