@@ -22,6 +22,8 @@ import okhttp3.Request;
 import okhttp3.Response;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 class HttpClientsTest {
@@ -51,6 +53,23 @@ class HttpClientsTest {
 
             assertThatThrownBy(() -> read(client, url)).isInstanceOf(InterruptedIOException.class);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PT0S, 15000 ms", "PT1M, 30000 ms"})
+    void keepsReadTimeoutOfStreamThatEqualsRequestTimeout(Duration callTimeout, String readTimeout) {
+        HttpUrl url = HttpUrl.get("http://registry/");
+        BackendContext context = BackendContext.of(TimeSource.system(), Duration.ofSeconds(15))
+                .withMaxRequestTimeout(Duration.ofSeconds(30));
+        OkHttpClient client = HttpClients.builder(context, url, new ReadTimeout("registry", context))
+                .callTimeout(callTimeout)
+                .readTimeout(Duration.ofSeconds(15))
+                .addInterceptor(chain -> {
+                    throw new SocketTimeoutException(chain.readTimeoutMillis() + " ms");
+                })
+                .build();
+
+        assertThatThrownBy(() -> read(client, url)).hasMessage(readTimeout);
     }
 
     private static void read(OkHttpClient client, HttpUrl url) throws IOException {
