@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -167,12 +168,7 @@ class RollcallServiceRegistryTest {
             """)
     void leavesNoEntryIfChangedInstanceIsRegisteredAgain(
             String id, String newId, int newPort, boolean secure, boolean sameObject, int instanceCount) {
-        try (Rollcall rollcall = Rollcall.builder()
-                .registry(registry.uri().toString())
-                .registryTimeout(AWAIT_TIMEOUT)
-                .drainDelay(Duration.ZERO)
-                .closeOnShutdown(false)
-                .build()) {
+        try (Rollcall rollcall = connect()) {
             ServiceRegistry<Registration> serviceRegistry = new RollcallServiceRegistry(rollcall, null);
             Sidecar sidecar = new Sidecar(id, "sidecar", "10.0.0.9", 9000, false, Map.of());
             serviceRegistry.register(sidecar);
@@ -192,6 +188,38 @@ class RollcallServiceRegistryTest {
             assertThat(rollcall.registrations()).isEmpty();
             assertThat(registry.instances("sidecar")).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {9000, 9001})
+    void deregistersOnlyEarlierInstanceThatTemplateNames(int removedPort) {
+        try (Rollcall rollcall = connect()) {
+            ServiceRegistry<Registration> serviceRegistry = new RollcallServiceRegistry(rollcall, null);
+            Sidecar template = new Sidecar("", "sidecar", "10.0.0.9", 0, false, Map.of());
+            for (int port = 9000; port < 9003; port++) {
+                template.setInstanceId("sidecar-" + port);
+                template.setPort(port);
+                serviceRegistry.register(template);
+            }
+
+            template.setInstanceId("sidecar-" + removedPort);
+            template.setPort(removedPort);
+            serviceRegistry.deregister(template);
+
+            assertThat(rollcall.registrations())
+                    .extracting(registration -> registration.instance().port())
+                    .hasSize(2)
+                    .doesNotContain(removedPort);
+        }
+    }
+
+    private Rollcall connect() {
+        return Rollcall.builder()
+                .registry(registry.uri().toString())
+                .registryTimeout(AWAIT_TIMEOUT)
+                .drainDelay(Duration.ZERO)
+                .closeOnShutdown(false)
+                .build();
     }
 
     @Test
