@@ -95,7 +95,9 @@ class CancellationTest {
 
             awaitThat("nothing is in flight", () -> inFlight.getOrDefault(service, 0) == 0);
             // Spring's connector for the JDK's client keeps a cancelled response open, also without Rollcall.
-            if (kind != Kind.WEB_CLIENT_OVER_JDK || (stage != Stage.HEADERS && stage != Stage.BODY)) {
+            // Before a retry, Rollcall cancels the discarded response if draining it takes more than 1 s.
+            boolean mayCancelResponse = stage == Stage.HEADERS || stage == Stage.BODY || stage == Stage.RETRY_DELAY;
+            if (kind != Kind.WEB_CLIENT_OVER_JDK || !mayCancelResponse) {
                 awaitThat("the instance can finish", () -> instance.activeRequests.get() == 0);
             }
             clients.rollcall().service(service).setPolicy(POLICY);
