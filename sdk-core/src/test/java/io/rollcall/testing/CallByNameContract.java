@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.rollcall.Rollcall;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.registration.Registration;
 import io.rollcall.registry.RegistryException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -38,12 +39,13 @@ public interface CallByNameContract {
         server.start();
         try (Rollcall owner = connect(registryUrl());
                 Rollcall caller = connect(registryUrl())) {
-            for (String service : services) {
-                owner.register(ServiceInstance.named(service)
-                        .host("127.0.0.1")
-                        .port(server.getAddress().getPort())
-                        .build());
-            }
+            List<Registration> registrations = services.stream()
+                    .map(service -> owner.register(ServiceInstance.named(service)
+                            .host("127.0.0.1")
+                            .port(server.getAddress().getPort())
+                            .build()))
+                    .toList();
+            registrations.forEach(registration -> registration.awaitUp(AWAIT_TIMEOUT));
             // The caller lists the names only every 5 s, and must not learn a spelling from a lookup.
             await().ignoreException(RegistryException.class)
                     .until(() -> caller.services().size() >= services.size());
