@@ -357,6 +357,7 @@ public final class ConsulDialect implements Dialect {
         return new Action(store.spellings(name), "", Queries.awaitedChange(request, name), access -> {
             Map<String, ConsulInstance> instances = new LinkedHashMap<>();
             long revision = 0;
+            // Find the spellings again, because a new spelling may have been registered while the query waited.
             for (String spelling : store.spellings(name)) {
                 Snapshot service = access.snapshot(spelling);
                 revision = Math.max(revision, service.revision());
