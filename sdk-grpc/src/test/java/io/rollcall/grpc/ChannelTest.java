@@ -88,12 +88,13 @@ class ChannelTest {
         fleet.startServer("b");
         fleet.startServer("c");
         killedServer.close();
+        ManagedChannel channel = fleet.channel();
 
-        call(fleet.channel(), 40);
-
-        await().untilAsserted(() -> assertThat(
-                        fleet.rollcall.service("greeter").explain().toString())
-                .contains("a not reachable (connection refused)"));
+        await().untilAsserted(() -> {
+            call(channel, 40);
+            assertThat(fleet.rollcall.service("greeter").explain().toString())
+                    .contains("a not reachable (connection refused)");
+        });
     }
 
     /** Otherwise the first calls would try each unknown host in turn. */
@@ -190,6 +191,7 @@ class ChannelTest {
             hashFleet.startServer("a");
             hashFleet.startServer("dead").close();
             hashFleet.rollcall.register(ServiceInstance.named("greeter")
+                    .id("frozen") // The id determines which keys lead to an instance.
                     .host("127.0.0.1")
                     .port(frozenServer.getLocalPort())
                     .build());
@@ -203,7 +205,9 @@ class ChannelTest {
                             .map(options ->
                                     ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, options, "hello")))
                     .containsOnly("a");
-            assertThat(hashFleet.outcomes).containsOnly("a SUCCESS", "dead CONNECTION_REFUSED");
+            await().pollDelay(Duration.ZERO)
+                    .untilAsserted(
+                            () -> assertThat(hashFleet.outcomes).containsOnly("a SUCCESS", "dead CONNECTION_REFUSED"));
         }
     }
 

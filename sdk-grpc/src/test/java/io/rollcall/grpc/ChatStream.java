@@ -11,6 +11,10 @@ import java.util.concurrent.TimeUnit;
 /** A bidirectional stream. */
 record ChatStream(StreamObserver<String> requests, BlockingQueue<String> responses) {
     static ChatStream open(Channel channel) {
+        return open(channel, CallOptions.DEFAULT);
+    }
+
+    static ChatStream open(Channel channel, CallOptions options) {
         BlockingQueue<String> responses = new LinkedBlockingQueue<>();
         StreamObserver<String> responseObserver = new StreamObserver<>() {
             @Override
@@ -27,8 +31,7 @@ record ChatStream(StreamObserver<String> requests, BlockingQueue<String> respons
             public void onCompleted() {}
         };
         return new ChatStream(
-                ClientCalls.asyncBidiStreamingCall(
-                        channel.newCall(GreeterServer.CHAT, CallOptions.DEFAULT), responseObserver),
+                ClientCalls.asyncBidiStreamingCall(channel.newCall(GreeterServer.CHAT, options), responseObserver),
                 responses);
     }
 

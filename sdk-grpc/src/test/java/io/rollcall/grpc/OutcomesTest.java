@@ -153,9 +153,10 @@ class OutcomesTest {
         await().untilAsserted(() -> {
             fleet.outcomes.clear();
             CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(300, TimeUnit.MILLISECONDS);
-            ClientCalls.asyncBidiStreamingCall(channel.newCall(GreeterServer.CHAT, options), new NoopObserver())
-                    .onNext("hello");
-            await().until(() -> !fleet.outcomes.isEmpty());
+            ChatStream conversation = ChatStream.open(channel, options);
+            conversation.requests().onNext("hello");
+            // Wait for the failure, because a call that expires before it is sent has no outcome.
+            await().until(() -> conversation.responses().toString().contains("StatusRuntimeException"));
             assertThat(fleet.outcomes).containsExactly("a SUCCESS");
         });
     }

@@ -16,7 +16,9 @@ import static org.awaitility.Awaitility.await;
 import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
 import com.github.tomakehurst.wiremock.http.Fault;
 import com.github.tomakehurst.wiremock.matching.RequestPatternBuilder;
+import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.test.RecordingListener;
+import io.rollcall.testing.VirtualScheduler;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -34,8 +36,12 @@ class ManyServicesTest {
 
     private static final Set<String> SERVICES = Set.of("a", "b", "c", "d");
 
-    private final ConsulRegistry backend =
-            TestBackends.of(AGENT.uri(""), new WatchConfig(2, Duration.ofMinutes(5), Duration.ofMillis(100)));
+    /** The clock stands still, because only a connection that closes within two seconds counts as rejected. */
+    private final ConsulRegistry backend = new ConsulRegistry(
+            ConsulUrl.of(AGENT.uri("")),
+            BackendContext.of(new VirtualScheduler(), TestBackends.CONTEXT.requestTimeout()),
+            new WatchConfig(2, Duration.ofMinutes(5), Duration.ofMillis(100)));
+
     private final Set<String> servicesInUse = ConcurrentHashMap.newKeySet();
     private final Set<String> pausedServices = ConcurrentHashMap.newKeySet();
     private final RecordingListener listener = new RecordingListener() {

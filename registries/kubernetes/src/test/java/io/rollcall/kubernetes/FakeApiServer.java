@@ -67,6 +67,7 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
     private volatile StreamMode streamMode = StreamMode.NORMAL;
     private volatile boolean reportsGoneInStream = true;
     private volatile boolean hasEtcd = true;
+    private volatile boolean reportsEtcdTimeout;
     private volatile boolean isCacheFrozen;
     private volatile int acceptedLists;
 
@@ -158,6 +159,11 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         hasEtcd = reachable;
     }
 
+    /** Sets whether consistent lists time out at once with status 504, so that a test needs no short timeout. */
+    void reportEtcdTimeout(boolean timesOut) {
+        reportsEtcdTimeout = timesOut;
+    }
+
     void setStreamMode(StreamMode mode) {
         streamMode = mode;
     }
@@ -202,6 +208,8 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         try (exchange) {
             if (token != null && !("Bearer " + token).equals(authorization)) {
                 respond(exchange, 401, status(401, "Unauthorized"));
+            } else if (reportsEtcdTimeout && url.queryParameter("resourceVersion") == null) {
+                respond(exchange, 504, status(504, "Timeout: request did not complete within the allotted timeout"));
             } else if (errorStatus != 0) {
                 exchange.getResponseHeaders().set("Retry-After", "2");
                 respond(exchange, errorStatus, status(errorStatus, "endpointslices.discovery.k8s.io is forbidden"));
@@ -357,6 +365,7 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         streamMode = StreamMode.NORMAL;
         reportsGoneInStream = true;
         hasEtcd = true;
+        reportsEtcdTimeout = false;
         isCacheFrozen = false;
         acceptedLists = 0;
     }

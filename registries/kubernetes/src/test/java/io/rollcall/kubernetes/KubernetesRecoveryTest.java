@@ -222,33 +222,28 @@ class KubernetesRecoveryTest {
     @Test
     void skipsTimeoutOfFurtherFirstFetchesUntilEtcdReturns() {
         ServiceView consistentView = backend.fetch("orders", null).orElseThrow();
-        server.setEtcdReachable(false);
-        try (KubernetesRegistry shortTimeoutBackend = connect(Duration.ofSeconds(1))) {
-            shortTimeoutBackend.fetch("orders", null);
-            int requestCount = server.requests("list").size();
+        server.reportEtcdTimeout(true);
+        backend.fetch("orders", null);
+        int requestCount = server.requests("list").size();
 
-            shortTimeoutBackend.fetch("users", null);
-            assertThat(server.requests("list")).hasSize(requestCount + 2);
+        backend.fetch("users", null);
+        assertThat(server.requests("list")).hasSize(requestCount + 2);
 
-            server.setEtcdReachable(true);
-            shortTimeoutBackend.fetch("orders", consistentView);
-            ServiceView firstView = shortTimeoutBackend.fetch("payments", null).orElseThrow();
-            assertThat(firstView.revision()).isPositive();
-        }
+        server.reportEtcdTimeout(false);
+        backend.fetch("orders", consistentView);
+        ServiceView firstView = backend.fetch("payments", null).orElseThrow();
+        assertThat(firstView.revision()).isPositive();
     }
 
     @Test
     void stopsReadingServerCacheOnceWatchHasListed() {
-        server.setEtcdReachable(false);
-        try (KubernetesRegistry shortTimeoutBackend = connect(Duration.ofSeconds(1))) {
-            shortTimeoutBackend.fetch("orders", null);
-            server.setEtcdReachable(true);
-            shortTimeoutBackend.watch(Set.of("orders"), listener);
-            awaitHosts("10.0.0.1");
+        server.reportEtcdTimeout(true);
+        backend.fetch("orders", null);
+        server.reportEtcdTimeout(false);
+        backend.watch(Set.of("orders"), listener);
+        awaitHosts("10.0.0.1");
 
-            assertThat(shortTimeoutBackend.fetch("users", null).orElseThrow().revision())
-                    .isPositive();
-        }
+        assertThat(backend.fetch("users", null).orElseThrow().revision()).isPositive();
     }
 
     @Test

@@ -11,7 +11,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The page of faults names every row, and tests that exist and say which row they show. */
@@ -68,14 +67,12 @@ class FaultsPageTest {
 
     /** The source of each test class of all modules, by its file's name. */
     static Map<String, String> tests() throws IOException {
-        try (Stream<Path> files = Files.find(
-                ROOT,
-                20,
-                (file, attributes) ->
-                        attributes.isRegularFile() && file.toString().endsWith("Test.java"))) {
-            return files.collect(Collectors.toMap(
-                    file -> file.getFileName().toString(), FaultsPageTest::text, (first, second) -> first + second));
-        }
+        return JavaSources.findIn(ROOT).stream()
+                .filter(file -> file.toString().endsWith("Test.java"))
+                .collect(Collectors.toMap(
+                        file -> file.getFileName().toString(),
+                        FaultsPageTest::text,
+                        (first, second) -> first + second));
     }
 
     private static String text(Path file) {
