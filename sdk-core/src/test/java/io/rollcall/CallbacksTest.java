@@ -15,8 +15,10 @@ import io.rollcall.loadbalancer.strategy.Picker;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.loadbalancer.strategy.Strategy;
 import io.rollcall.mock.MockRegistry;
+import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.registration.Registration;
 import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.testing.LongTimeouts;
@@ -61,7 +63,7 @@ class CallbacksTest {
         Rollcall rollcall = connect(new RollcallListener() {});
         CountDownLatch callbacksBlocked = new CountDownLatch(2);
         for (int port = 1; port <= 4; port++) {
-            rollcall.register(instance("orders", port)).whenUp().thenRun(() -> hang(callbacksBlocked));
+            registerWithHangingStage(rollcall, port, callbacksBlocked);
         }
         await().atMost(AWAIT_TIMEOUT).until(() -> callbacksBlocked.getCount() == 0);
 
@@ -116,7 +118,7 @@ class CallbacksTest {
         Rollcall rollcall = connect(new RollcallListener() {});
         CountDownLatch callbacksBlocked = new CountDownLatch(2);
         for (int port = 1; port <= 2; port++) {
-            rollcall.register(instance("orders", port)).whenUp().thenRun(() -> hang(callbacksBlocked));
+            registerWithHangingStage(rollcall, port, callbacksBlocked);
         }
         await().atMost(AWAIT_TIMEOUT).until(() -> callbacksBlocked.getCount() == 0);
 
@@ -178,11 +180,15 @@ class CallbacksTest {
                 .hasSize(1);
     }
 
-    @Test
-    void failsInsteadOfBlockingAfterClose() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failsInsteadOfBlockingAfterClose(boolean afterFailedLookup) {
         Rollcall rollcall = connect(new RollcallListener() {});
         registry.stop();
         DiscoveredService users = rollcall.service("users");
+        if (afterFailedLookup) {
+            assertThatThrownBy(users::choose).isInstanceOf(RegistryException.class);
+        }
 
         rollcall.close();
 
@@ -209,6 +215,15 @@ class CallbacksTest {
 
     private static <T> CompletableFuture<T> runOnNewThread(Supplier<T> task) {
         return CompletableFuture.supplyAsync(task, run -> new Thread(run).start());
+    }
+
+    /** Adds the action before the instance is up, because a completed stage would run it on the test's thread. */
+    private void registerWithHangingStage(Rollcall rollcall, int port, CountDownLatch callbacksBlocked) {
+        Registration registration = rollcall.register(instance("orders", port).toBuilder()
+                .status(InstanceStatus.STARTING)
+                .build());
+        registration.whenUp().thenRun(() -> hang(callbacksBlocked));
+        registration.setStatus(InstanceStatus.UP);
     }
 
     private void hang(CountDownLatch callbacksBlocked) {
