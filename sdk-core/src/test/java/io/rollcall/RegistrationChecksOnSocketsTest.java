@@ -96,13 +96,13 @@ class RegistrationChecksOnSocketsTest {
 
         orders.close();
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(probeReadiness()).isEqualTo("200 {\"ready\":true,\"registrations\":1}"));
-        assertThat(meters.find("rollcall.registration.healthy")
-                        .tag("service", "orders")
-                        .gauges())
-                .isEmpty();
+        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
+            assertThat(probeReadiness()).isEqualTo("200 {\"ready\":true,\"registrations\":1}");
+            assertThat(meters.find("rollcall.registration.healthy")
+                            .tag("service", "orders")
+                            .gauges())
+                    .isEmpty();
+        });
     }
 
     private HealthCheck hangingUninterruptibly() {

@@ -1,5 +1,6 @@
 package io.rollcall.mock;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -21,6 +22,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Scanner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -49,6 +51,7 @@ class MockRegistryTest {
         try (EventStream stream = EventStream.open(registry.uri(), "service=orders");
                 Socket idleSocket = new Socket("127.0.0.1", registry.port())) {
             stream.next();
+            awaitAccepted(idleSocket);
             assertThat(registryThreads())
                     .hasSizeGreaterThan(initialThreads.size())
                     .allMatch(name -> name.startsWith("rollcall-mock-"));
@@ -61,6 +64,13 @@ class MockRegistryTest {
             await().untilAsserted(() -> assertThat(registryThreads()).isSubsetOf(initialThreads));
             assertThatThrownBy(() -> new Socket("127.0.0.1", registry.port())).isInstanceOf(ConnectException.class);
         }
+    }
+
+    /** Exchanges a request and a response, because a connection that the registry has not accepted yet is reset. */
+    private static void awaitAccepted(Socket socket) throws IOException {
+        socket.getOutputStream().write("GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
+        Scanner response = new Scanner(socket.getInputStream(), US_ASCII);
+        assertThat(response.findWithinHorizon("\"UP\"}", 0)).isNotNull();
     }
 
     @Test

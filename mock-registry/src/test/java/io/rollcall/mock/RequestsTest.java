@@ -65,13 +65,15 @@ class RequestsTest {
         HttpClient.newHttpClient().sendAsync(request, BodyHandlers.ofString());
 
         RequestPattern leases = RequestPattern.of(Operation.LEASES);
-        await().until(() -> !registry.requests(leases).isEmpty());
-        RecordedRequest servicesRequest = registry.requests().get(0);
-        RecordedRequest leasesRequest = registry.requests(leases).get(0);
-        assertThat(servicesRequest.fault()).isEqualTo("services: respond 503");
-        assertThat(servicesRequest.status()).isEqualTo(503);
-        assertThat(leasesRequest.fault()).isEqualTo("leases: reset");
-        assertThat(leasesRequest.status()).isZero();
+        await().untilAsserted(() -> {
+            assertThat(registry.requests(leases)).isNotEmpty();
+            RecordedRequest servicesRequest = registry.requests().get(0);
+            RecordedRequest leasesRequest = registry.requests(leases).get(0);
+            assertThat(servicesRequest.fault()).isEqualTo("services: respond 503");
+            assertThat(servicesRequest.status()).isEqualTo(503);
+            assertThat(leasesRequest.fault()).isEqualTo("leases: reset");
+            assertThat(leasesRequest.status()).isZero();
+        });
     }
 
     @Test
@@ -133,7 +135,9 @@ class RequestsTest {
     }
 
     private List<RecordedRequest> awaitRequests(int count) {
-        await().until(() -> registry.requests().size() == count);
+        // The registry records the status after it has sent the response.
+        await().untilAsserted(() ->
+                assertThat(registry.requests()).hasSize(count).noneMatch(request -> request.status() == 0));
         return registry.requests();
     }
 }

@@ -140,8 +140,10 @@ class LocalCallerTest {
 
     @Test
     void neitherRecordsRequestNorUsesFault() {
+        // Without a push, the lookup must wait for the first fetch, so that fetch cannot arrive later.
+        Fault hangingWatch = registry.faults().on(EVENTS).hang().once();
         assertThat(ports(rollcall)).isEmpty();
-        await().atMost(AWAIT_TIMEOUT).until(() -> requests(EVENTS) > 0);
+        await().atMost(AWAIT_TIMEOUT).until(() -> hangingWatch.hits() == 1);
         Fault fault = registry.faults().on(INSTANCES).respond(503).once();
         long initialRequests = requests(INSTANCES);
 
@@ -152,20 +154,21 @@ class LocalCallerTest {
         assertThat(ports(rollcall)).hasSize(20);
         assertThat(requests(INSTANCES)).isEqualTo(initialRequests);
         assertThat(fault.hits()).isZero();
+        hangingWatch.clear();
     }
 
     @Test
     void leavesCacheStaleWhilePushesAreFrozenOrRegistryIsStopped() {
+        // Without fetches, the lookup must wait for the stream's first event, which a freeze does not hold back.
+        Fault hangingFetch = registry.faults().on(INSTANCES).hang().untilCleared();
         add(1);
         assertThat(ports(rollcall)).containsExactly(1);
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> registry.requests().stream()
-                        .anyMatch(request -> request.request().operation() == EVENTS && request.status() == 200));
 
         registry.faults().freezePushes();
         add(2);
         assertThat(ports(rollcall)).containsExactly(1);
 
+        hangingFetch.clear();
         registry.stop();
         registry.faults().clear();
         add(3);

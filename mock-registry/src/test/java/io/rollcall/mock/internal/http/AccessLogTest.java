@@ -29,11 +29,19 @@ class AccessLogTest {
         return out.toString(StandardCharsets.UTF_8).lines().map(JSON::readTree).toList();
     }
 
+    /** Waits for a line, because a stopping registry waits only briefly for its log. */
+    private void awaitLineOf(String path) {
+        await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> out.toString(StandardCharsets.UTF_8), text -> text.contains(path) && text.endsWith("\n"));
+    }
+
     @Test
     void hasALineOfJsonForEachRequest() {
         try (MockRegistry registry = MockRegistry.builder().accessLog(out).start()) {
             Api.of(registry).get("/services/orders/instances?password=s3cret", "User-Agent", "a \"test\"");
             Api.of(registry).get("/unknown", "Authorization", "Bearer s3cret");
+            awaitLineOf("/unknown");
         }
 
         assertThat(lines()).hasSize(2);
@@ -93,6 +101,7 @@ class AccessLogTest {
             Api.of(registry).get("/healthz");
             isFull.set(false);
             Api.of(registry).get("/readyz");
+            awaitLineOf("/readyz");
         }
 
         assertThat(lines())

@@ -71,10 +71,7 @@ public final class EventStream implements AutoCloseable {
 
     /** Returns the next event, or fails after a timeout. */
     public Event next() throws IOException {
-        List<String> lines = readBlock();
-        while (lines.get(0).startsWith(":")) {
-            lines = readBlock();
-        }
+        List<String> lines = readBlockAfterComments();
         Event event = new Event(Long.parseLong(value(lines, "id")), value(lines, "event"), value(lines, "data"));
         assertThat(CONTRACT.faultsBySchema("Instances", event.data)).isEmpty();
         assertThat(event.json().get("revision").longValue()).isEqualTo(event.id);
@@ -90,12 +87,20 @@ public final class EventStream implements AutoCloseable {
 
     /** Returns whether the registry sends a retry hint and closes the stream instead of sending another event. */
     public boolean closesGracefully() throws IOException {
-        return readBlock().equals(List.of("retry: 1000")) && reader.readLine() == null;
+        return readBlockAfterComments().equals(List.of("retry: 1000")) && reader.readLine() == null;
     }
 
     @Override
     public void close() {
         connection.disconnect();
+    }
+
+    private List<String> readBlockAfterComments() throws IOException {
+        List<String> lines = readBlock();
+        while (lines.get(0).startsWith(":")) {
+            lines = readBlock();
+        }
+        return lines;
     }
 
     private List<String> readBlock() throws IOException {

@@ -5,9 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.clock.VirtualClock;
-import java.io.IOException;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -34,12 +31,10 @@ class ProbesAndMetricsHttpTest {
 
     @Test
     void isNotReadyWhileStopping() throws Exception {
-        api.get("/readyz");
-        try (Socket socket = new Socket("127.0.0.1", registry.port())) {
-            send(
-                    socket,
-                    "POST /services/register HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 99\r\n\r\n{");
-            await().until(() -> api.get("/metrics").body().contains("route=\"/readyz\""));
+        try (RawConnection connection = RawConnection.to(registry.port())) {
+            connection.send("POST /services/register HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
+                    + "Expect: 100-continue\r\nContent-Length: 99\r\n\r\n");
+            assertThat(connection.readLine()).as("the request is being handled").isEqualTo("HTTP/1.1 100 Continue");
             Thread stopThread = new Thread(registry::stop);
             stopThread.start();
 
@@ -47,7 +42,7 @@ class ProbesAndMetricsHttpTest {
                 Api.Response response = api.get("/readyz");
                 return response.status() == 503 && response.problem("type").endsWith(":stopping");
             });
-            socket.close(); // The shutdown was waiting for this request.
+            connection.close(); // The shutdown was waiting for this request.
             stopThread.join();
         }
     }
@@ -87,9 +82,5 @@ class ProbesAndMetricsHttpTest {
         }
         assertThat(api.get("/metrics").body().lines().filter(line -> line.contains("requests_total{")))
                 .hasSizeLessThan(5);
-    }
-
-    private static void send(Socket socket, String text) throws IOException {
-        socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     }
 }

@@ -60,6 +60,7 @@ class HalfOpenConnectionTest {
     private final VirtualScheduler time = new VirtualScheduler();
     private final MockWebServer server = new MockWebServer();
     private final CountDownLatch release = new CountDownLatch(1);
+    private final AtomicInteger connectedAttempts = new AtomicInteger();
     private TestedService users = TestedService.onRealTime();
     private OkHttpClient client = new OkHttpClient();
     private TcpProxy proxy = TcpProxy.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
@@ -227,7 +228,10 @@ class HalfOpenConnectionTest {
     }
 
     private void startInstance(boolean secure, UnaryOperator<ServicePolicy.Builder> policy) throws Exception {
-        OkHttpClient.Builder base = new OkHttpClient.Builder();
+        OkHttpClient.Builder base = new OkHttpClient.Builder().addNetworkInterceptor(chain -> {
+            connectedAttempts.incrementAndGet();
+            return chain.proceed(chain.request());
+        });
         if (secure) {
             Certificate certificate = Certificate.shared("users");
             server.useHttps(certificate.context().getSocketFactory());
@@ -252,9 +256,12 @@ class HalfOpenConnectionTest {
     /** Returns the result of a call that ends by a timeout. */
     private String callUntilTimeout(String path) {
         time.advance(TIMEOUT);
+        int previousAttempts = connectedAttempts.get();
         CompletableFuture<String> result = call(path);
         await().atMost(AWAIT_TIMEOUT).until(() -> {
-            time.advance(TIMEOUT);
+            if (connectedAttempts.get() > previousAttempts) { // An earlier timeout says nothing about the connection.
+                time.advance(TIMEOUT);
+            }
             return result.isDone();
         });
         return result.join();

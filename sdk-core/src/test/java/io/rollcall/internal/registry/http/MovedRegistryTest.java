@@ -91,11 +91,12 @@ class MovedRegistryTest {
     }
 
     private List<InetAddress> lookup(String host) throws UnknownHostException {
+        List<String> currentAddresses = addresses; // The test may change them as soon as the lookup is counted.
         lookups.incrementAndGet();
-        if (addresses.isEmpty()) {
+        if (currentAddresses.isEmpty()) {
             throw new UnknownHostException(host);
         }
-        return addresses.stream()
+        return currentAddresses.stream()
                 .map(address -> new InetSocketAddress(address, 0).getAddress())
                 .toList();
     }
