@@ -384,7 +384,6 @@ public abstract class RegistryCostContract {
 
     private static Duration awaitInstances(DistantClient client, String service, int count, long startNanos) {
         await().pollInSameThread()
-                .dontCatchUncaughtExceptions()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .atMost(TIMEOUT)
