@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import io.rollcall.event.InstrumentationListener;
 import io.rollcall.event.InvalidEntriesEvent;
@@ -136,6 +137,8 @@ class AllowedInstancesTest {
                 + "{\"instanceId\":\"out\",\"ip\":\"192.0.2.1\",\"port\":80,\"status\":\"UP\"}");
         try (Rollcall firstRun = builder().snapshotDirectory(directory).build()) {
             firstRun.service("users").awaitInstances(2, AWAIT_TIMEOUT);
+            Path file = directory.resolve("rollcall-users.json"); // close() waits only 2 s for the write.
+            await().untilAsserted(() -> assertThat(file).exists());
         }
         registry.faults().on().respond(503).untilCleared();
 

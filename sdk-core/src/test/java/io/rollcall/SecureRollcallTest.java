@@ -80,6 +80,8 @@ class SecureRollcallTest {
         provider.register(instance("u-1"));
         try (Rollcall first = connectWithSnapshots()) {
             first.service("users").awaitInstances(1, AWAIT_TIMEOUT);
+            Path file = directory.resolve("snapshots/rollcall-users.json"); // close() waits only 2 s for the write.
+            await().untilAsserted(() -> assertThat(file).content().contains("u-1"));
         }
         registry.stop();
 
