@@ -54,7 +54,7 @@ class RequirePerRequestTest {
     }
 
     /** In any state, a request can reach the same instances as if the policy required the request's shard. */
-    @Seeds(20)
+    @Seeds(60)
     void noAttemptLeavesRestriction(Seeds.Generator random) {
         List<ServiceInstance> fleet = createFleet(random);
         ServicePolicy base = createPolicy(random);
