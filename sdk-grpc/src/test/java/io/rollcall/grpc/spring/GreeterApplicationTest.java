@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.BindableService;
-import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -54,18 +56,27 @@ import org.springframework.grpc.server.GlobalServerInterceptor;
         })
 @AutoConfigureMockRegistry
 class GreeterApplicationTest {
-    @Autowired
-    private GrpcChannelFactory channels;
+    private ManagedChannel channel;
+
+    @BeforeEach
+    void openChannel(@Autowired GrpcChannelFactory channels) {
+        channel = channels.createChannel("greeter");
+    }
+
+    /** A channel that is open when the application deregisters itself would delay the JVM's exit by 5 s. */
+    @AfterEach
+    void closeChannel() {
+        channel.shutdownNow();
+    }
 
     @Test
     void registersAndIsFound(@Autowired MockRegistry registry) {
         assertThat(registry).service("greeter").hasInstances(1).within(Duration.ofMinutes(1));
-        assertThat(GreeterServer.greet(channels.createChannel("greeter"))).isEqualTo("hello");
+        assertThat(GreeterServer.greet(channel)).isEqualTo("hello");
     }
 
     @Test
     void keepsRetriesOfServiceConfig(@Autowired AtomicInteger failures) {
-        Channel channel = channels.createChannel("greeter");
         GreeterServer.greet(channel);
 
         failures.set(2);
@@ -77,7 +88,7 @@ class GreeterApplicationTest {
     @Test
     void observesCallOnceWithOpenTelemetryNames(
             @Autowired MeterRegistry meters, @Autowired List<Observation.Context> observed) {
-        GreeterServer.greet(channels.createChannel("greeter"));
+        GreeterServer.greet(channel);
 
         await().untilAsserted(() -> assertThat(meters.find("rpc.client.call.duration")
                         .tags("rpc.system.name", "grpc", "rpc.method", "greeter.Greeter/Greet", "rpc.status_code", "OK")
@@ -95,7 +106,7 @@ class GreeterApplicationTest {
     void appliesDefaultDeadlineIfInheritedDeadlineIsLater() {
         String timeLeft;
         try (Deadline.Scope scope = Deadline.after(Duration.ofHours(1)).open()) {
-            timeLeft = GreeterServer.greet(channels.createChannel("greeter"), "deadline");
+            timeLeft = GreeterServer.greet(channel, "deadline");
         }
 
         assertThat(Duration.parse(timeLeft)).isLessThanOrEqualTo(Duration.ofMinutes(5));
@@ -107,7 +118,7 @@ class GreeterApplicationTest {
         PropagatedHeaders incomingHeaders =
                 new PropagatedHeaders(Map.of("x-lane", "pr-417", "x!team", "a", "x-raw-bin", "b"));
         try (PropagatedHeaders.Scope scope = incomingHeaders.open()) {
-            GreeterServer.greet(channels.createChannel("greeter"));
+            GreeterServer.greet(channel);
         }
 
         assertThat(received)

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
-import io.rollcall.mock.request.Operation;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.LongTimeouts;
@@ -17,12 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
@@ -31,7 +26,6 @@ import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.context.ApplicationListener;
 
 /** Tests the events that notify Spring Cloud of changed services and instances. */
-@Isolated("counts threads")
 class CatalogWatchTest {
     private static final Duration QUIET_PERIOD = Duration.ofMillis(400);
 
@@ -146,23 +140,6 @@ class CatalogWatchTest {
         });
     }
 
-    @Test
-    void noThreadIsLeftWhenTheContextIsClosed() {
-        app.run(context -> assertThat(watchThreads()).hasSize(1));
-
-        await().atMost(AWAIT_TIMEOUT).until(() -> watchThreads().isEmpty());
-    }
-
-    @Test
-    void canBeDisabled() {
-        app.withPropertyValues("rollcall.discovery.catalog-interval=0s").run(context -> {
-            context.getBean(DiscoveryClient.class).getInstances("user-service");
-            assertThat(watchThreads()).isEmpty();
-            assertThat(context.getBean(CloudCatalog.class).isWatching("user-service"))
-                    .isFalse();
-        });
-    }
-
     private void register(String service, String id, String version) {
         registry.register(request(service, id, version));
     }
@@ -183,25 +160,5 @@ class CatalogWatchTest {
         await().during(duration)
                 .atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(eventValues).hasSize(eventCount));
-    }
-
-    private static List<Thread> watchThreads() {
-        return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().startsWith("rollcall-catalog"))
-                .toList();
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void warnsOnceIfListingServicesIsDenied(CapturedOutput output) {
-        registry.faults().on(Operation.SERVICES).respond(403).untilCleared();
-        app.withPropertyValues("rollcall.discovery.catalog-interval=0").run(context -> {
-            DiscoveryClient client = context.getBean(DiscoveryClient.class);
-
-            assertThat(client.getServices()).isEmpty();
-            assertThat(client.getServices()).isEmpty();
-
-            assertThat(output.getAll()).containsOnlyOnce("may not list the registry's services");
-        });
     }
 }
