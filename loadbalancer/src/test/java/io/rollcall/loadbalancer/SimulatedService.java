@@ -9,11 +9,9 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 import io.rollcall.random.Randomness;
-import io.rollcall.time.VirtualTime;
-import java.time.Duration;
+import io.rollcall.time.EventQueue;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,15 +44,9 @@ final class SimulatedService implements LoadBalancerListener {
     double timeLimit = 10;
     Outcome timeLimitOutcome = Outcome.TIMEOUT;
 
-    private final VirtualTime time = new VirtualTime();
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::order));
+    private final EventQueue events = new EventQueue();
     private final Map<Integer, PriorityQueue<Double>> workerFreeTimes = new HashMap<>();
     private final Map<String, Double> ejectionTimes = new HashMap<>();
-    private long nanos;
-    private long order;
-
-    private record Event(long nanos, long order, Runnable action) {}
 
     /** The results of the calls that {@link #sendTraffic} made. */
     static final class Traffic {
@@ -82,7 +74,7 @@ final class SimulatedService implements LoadBalancerListener {
     SimulatedService(int instances, ServicePolicy.Builder policy) {
         balancer = LoadBalancer.builder(Fleet.SERVICE)
                 .policy(policy.build())
-                .clock(time)
+                .clock(events.clock())
                 .randomness(Randomness.seeded(1))
                 .listener(this)
                 .build();
@@ -111,7 +103,7 @@ final class SimulatedService implements LoadBalancerListener {
         for (double offsetSeconds = 0;
                 offsetSeconds < seconds;
                 offsetSeconds += random.nextExponential() / callsPerSecond) {
-            schedule(offsetSeconds, () -> sendCall(traffic));
+            events.schedule(offsetSeconds, () -> sendCall(traffic));
         }
         advanceTime(seconds);
         return traffic;
@@ -129,7 +121,7 @@ final class SimulatedService implements LoadBalancerListener {
         Outcome outcome = latency > timeLimit ? timeLimitOutcome : Outcome.ofStatus(response);
         traffic.instances.add(instance);
         traffic.totalLatency += Math.min(latency, timeLimit);
-        schedule(Math.min(latency, timeLimit), () -> {
+        events.schedule(Math.min(latency, timeLimit), () -> {
             traffic.failures += outcome == Outcome.SUCCESS ? 0 : 1;
             selection.complete(outcome);
         });
@@ -139,19 +131,13 @@ final class SimulatedService implements LoadBalancerListener {
     private double enqueue(int instance) {
         PriorityQueue<Double> freeTimes = workerFreeTimes.computeIfAbsent(
                 instance, key -> new PriorityQueue<>(Collections.nCopies(workers, 0.0)));
-        double end = Math.max(now(), freeTimes.remove()) + serviceTime.applyAsDouble(instance);
+        double end = Math.max(events.now(), freeTimes.remove()) + serviceTime.applyAsDouble(instance);
         freeTimes.add(end);
-        return end - now();
+        return end - events.now();
     }
 
     void advanceTime(double seconds) {
-        long end = nanos + Math.round(seconds * 1e9);
-        while (events.element().nanos() <= end) {
-            Event event = events.remove();
-            advanceTo(event.nanos());
-            event.action().run();
-        }
-        advanceTo(end);
+        events.advanceTime(seconds);
     }
 
     String explanation() {
@@ -161,12 +147,12 @@ final class SimulatedService implements LoadBalancerListener {
     @Override
     public void onInstanceEjected(InstanceEjectedEvent event) {
         ejections.add(event);
-        ejectionTimes.put(event.instance().id(), now());
+        ejectionTimes.put(event.instance().id(), events.now());
     }
 
     @Override
     public void onInstanceReturned(InstanceReturnedEvent event) {
-        ejectedSeconds.add(now() - ejectionTimes.remove(event.instance().id()));
+        ejectedSeconds.add(events.now() - ejectionTimes.remove(event.instance().id()));
     }
 
     @Override
@@ -176,19 +162,6 @@ final class SimulatedService implements LoadBalancerListener {
 
     private void tick() {
         balancer.tick();
-        schedule(0.25, this::tick);
-    }
-
-    private void advanceTo(long target) {
-        time.advance(Duration.ofNanos(target - nanos));
-        nanos = target;
-    }
-
-    private void schedule(double seconds, Runnable action) {
-        events.add(new Event(nanos + Math.round(seconds * 1e9), order++, action));
-    }
-
-    private double now() {
-        return nanos / 1e9;
+        events.schedule(0.25, this::tick);
     }
 }

@@ -32,8 +32,8 @@ public final class PeerGroups {
      * @param chooseCalled the flag that the balancer sets in {@code choose}. Such calls count for the shared instances.
      */
     public PeerGroups(EjectionEvents events, AtomicBoolean chooseCalled, TimeSource clock) {
-        this.sharedGroup = PeerGroup.create(events, chooseCalled, clock);
-        this.laneFactory = lane -> PeerGroup.create(events, new AtomicBoolean(), clock);
+        this.sharedGroup = new PeerGroup(events, chooseCalled, clock);
+        this.laneFactory = lane -> new PeerGroup(events, new AtomicBoolean(), clock);
     }
 
     /** Returns the group of {@code candidate}. */
