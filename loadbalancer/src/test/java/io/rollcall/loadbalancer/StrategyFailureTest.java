@@ -21,9 +21,11 @@ import org.junit.jupiter.api.Test;
 class StrategyFailureTest {
     private final DependentStrategy strategy = new DependentStrategy();
     private final List<StrategyFailureEvent> events = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private final LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
             .randomness(Randomness.seeded(1))
             .policy(ServicePolicy.builder().strategy(strategy).build())
+            .warningLog(warnings::add)
             .listener(new LoadBalancerListener() {
                 @Override
                 public void onStrategyFailure(StrategyFailureEvent event) {
@@ -60,8 +62,19 @@ class StrategyFailureTest {
         assertThat(events).last().isEqualTo(new StrategyFailureEvent(Fleet.SERVICE, "dependent", null));
     }
 
+    @Test
+    void writesFailedCompilationToTheWarningLogOnce() {
+        strategy.isBroken = true;
+
+        balancer.update(Fleet.of(1));
+        balancer.update(Fleet.of(2));
+
+        assertThat(warnings).singleElement().asString().contains("dependent for users failed to compile", "no table");
+    }
+
     private static final class DependentStrategy implements Strategy {
         private @Nullable String failure;
+        private boolean isBroken;
 
         @Override
         public String name() {
@@ -70,6 +83,9 @@ class StrategyFailureTest {
 
         @Override
         public Picker compile(Candidates candidates) {
+            if (isBroken) {
+                throw new IllegalStateException("no table");
+            }
             Candidate first = candidates.list().get(0);
             return request -> first;
         }

@@ -60,12 +60,17 @@ public final class Callbacks {
     /** Logs {@code failure}, unless the callback with this name has failed before. */
     public void recordFailure(String name, Throwable failure) {
         if (!failedCallbacks.contains(name) && failedCallbacks.add(name)) {
-            StringWriter stackTrace = new StringWriter();
-            failure.printStackTrace(new PrintWriter(stackTrace));
-            warn(service + ": " + name + " failed, which affects only what depends on its result. Further failures"
-                    + " are not logged. Next: fix the cause of "
-                    + stackTrace.toString().strip());
+            String message = service + ": " + name + " failed, which affects only what depends on its result."
+                    + " Further failures are not logged.";
+            warn(message, failure);
         }
+    }
+
+    /** Logs {@code warning} with the stack trace of {@code cause}. */
+    public void warn(String warning, Throwable cause) {
+        StringWriter stackTrace = new StringWriter();
+        cause.printStackTrace(new PrintWriter(stackTrace));
+        warn(warning + " Next: fix the cause of " + stackTrace.toString().strip());
     }
 
     /** Logs {@code warning}. A log can block, so a warning under the balancer's lock waits for {@link #flush}. */
