@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SplitTest {
@@ -151,5 +152,21 @@ class SplitTest {
 
     private static RequestContext user(int i) {
         return RequestContext.of("user-id", "u" + i);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 49, 50", "50, 49, 1", "49, 1, 50", "0, 10, 90"})
+    void retriesTryHeavierDestinationsFirst(int firstWeight, int secondWeight, int thirdWeight) {
+        int[] weights = {firstWeight, secondWeight, thirdWeight};
+        LoadBalancer balancer = Balancers.of(ServicePolicy.builder().route(split(weights)), FLEET.subList(0, 3));
+
+        for (int i = 0; i < 100; i++) {
+            Selection firstRetry =
+                    balancer.select(RequestContext.empty()).next().orElseThrow();
+            Selection secondRetry = firstRetry.next().orElseThrow();
+
+            assertThat(weights[FLEET.indexOf(firstRetry.instance())])
+                    .isGreaterThan(weights[FLEET.indexOf(secondRetry.instance())]);
+        }
     }
 }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number the position of the route in {@link PlanInputs#routes}, starting at 1
  * @param target selects the pool for each request
- * @param destinations the pools of the destinations that have a usable instance
+ * @param destinations the pools of the destinations that have a usable instance. The heaviest destination comes first,
+ *     so that retries do not flood a small canary.
  * @param fallbacks the pools of the fallbacks that have a usable instance, in order
  */
 public record CompiledRoute(int number, Route route, RouteTarget target, List<Pool> destinations, List<Pool> fallbacks)
