@@ -153,4 +153,40 @@ class DocumentsOverPoliciesTest {
 
         assertThat(policy(document).required()).hasToString(expected);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            {shard: {in: [a, b]}};    true;  true
+            {shard: [a, b]};          true;  true
+            {shard: {present: true}}; true;  true
+            {zone: a};                true;  true
+            {shard: b};               false; true
+            {shard: {absent: true}};  false; true
+            {shard: {sameAs: other}}; false; false
+            any;                      false; false
+            [any, {shard: b}];        false; false
+            {any: true};              false; false
+            {any: true, zone: a};     false; false
+            {any: {is: true}};        true;  true
+            """)
+    void keepsInheritedShardUnlessItIsLifted(String override, boolean keepsPlainSameAs, boolean keepsLookup) {
+        Subset.Entry shard = Subset.metadata("shard");
+
+        assertThat(isInherited(shard.sameAs("x-shard"), override)).isEqualTo(keepsPlainSameAs);
+        assertThat(isInherited(shard.sameAs("x-tenant", tenant -> "a"), override))
+                .isEqualTo(keepsLookup);
+    }
+
+    private static boolean isInherited(Subset subset, String override) {
+        ServicePolicy base = ServicePolicy.builder().require(subset).build();
+        RuleDocument document = RuleDocument.parse(
+                "services: {users: {require: " + override + "}}", "rules.yaml", CallerIdentity.unknown(), name -> base);
+        return policy(document).required().contains(subset);
+    }
+
+    @Test
+    void rejectsAnyThatIsFalse() {
+        assertThatThrownBy(() -> parseOverBase("services: {users: {require: {any: false}}}"))
+                .hasMessageContainingAll("require.any", "true, or omit the key");
+    }
 }

@@ -232,6 +232,23 @@ class PolicyBeansTest {
         assertThat(policies.forService("orders").strategy()).isEqualTo(new Custom("own-name"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            require.named    | require.any  | true | shard looked up by x-tenant, any instance
+            require[0].named | require.any  | true | shard looked up by x-tenant, any instance
+            require[0].named | require.zone | a    | env prod, shard looked up by x-tenant, zone a
+            """)
+    void combinesNamedSubsetWithAnotherKey(String namedKey, String otherKey, String value, String required)
+            throws IOException {
+        beans.registerSingleton("tenantShard", TENANT_SHARD);
+        environment
+                .withProperty("rollcall.defaults.require.env", "prod")
+                .withProperty("rollcall.services.users." + namedKey, "tenantShard")
+                .withProperty("rollcall.services.users." + otherKey, value);
+
+        assertRequires(createPolicies(RULES).forService("users"), required);
+    }
+
     @Test
     void createsNoBeanThatIsNotNamed() throws IOException {
         AtomicInteger createdBeans = new AtomicInteger();
