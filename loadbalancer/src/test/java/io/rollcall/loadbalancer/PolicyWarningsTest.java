@@ -7,6 +7,7 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.RequestMatch;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.loadbalancer.route.Subset;
+import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.time.VirtualTime;
 import java.time.Duration;
@@ -38,6 +39,7 @@ class PolicyWarningsTest {
                 Arguments.of(policy(split(10, "2.x")), "version", "- 2.0.0", "i0 (no version) matches no route"),
                 Arguments.of(policy(split(0, "2.x")), "version", "a1b2c3d 2.0.0", "no instance has version 1.x"),
                 Arguments.of(policy(split(10, "1.5.x")), "version", "1.4.0 1.5.0", "i1 is in two destinations"),
+                Arguments.of(policy(split(0, "2.x")), "version", "2.0.0", "version 2.x has weight 0"),
                 Arguments.of(policy(), "env", "prod - staging", "prod (i0) and staging (i2)"),
                 Arguments.of(policy(), "lane", "- pr-1", "the preview i1 (lane pr-1)"));
     }
@@ -74,6 +76,9 @@ class PolicyWarningsTest {
                 Arguments.of(policy(split(10, "1.x")), "version", "1.4.0"),
                 Arguments.of(policy(split(10, "2.x").strict()), "version", "1.4.0 3.0.0"),
                 Arguments.of(policy(split(10, "2.x")).require(Subset.version("<3")), "version", "1.4.0 3.0.0"),
+                Arguments.of(policy(split(0, "2.x").strict()), "version", "2.0.0"),
+                Arguments.of(policy(split(0, "2.x").orElse(Subset.version("2.x"))), "version", "2.0.0"),
+                Arguments.of(policy(split(0, "2.x"), Route.to(Subset.version("3.x"))), "version", "2.0.0 3.0.0"),
                 Arguments.of(policy(), "env", "- prod"),
                 Arguments.of(policy().require(Subset.all()), "env", "prod staging"),
                 Arguments.of(policy().prefer(Subset.env("prod")), "env", "prod staging"),
@@ -92,6 +97,20 @@ class PolicyWarningsTest {
         balancer.tick();
 
         assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void warnsIfEjectionMovesCallsToDestinationWithWeightZero() {
+        LoadBalancer balancer = balancer(policy(split(0, "2.x")), warnings::add);
+        balancer.update(fleet("version", "1.4.0 2.0.0"));
+        balancer.tick();
+        assertThat(warnings).isEmpty();
+
+        balancer.select(RequestContext.empty()).eject("broken");
+        balancer.tick();
+
+        assertThat(balancer.choose().version()).isEqualTo("2.0.0");
+        assertThat(warnings).singleElement().asString().contains("version 2.x has weight 0, but takes over");
     }
 
     @Test
