@@ -1,56 +1,24 @@
 package io.rollcall;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.loadbalancer.LoadBalancer;
-import io.rollcall.loadbalancer.policy.Locality;
-import io.rollcall.loadbalancer.policy.OutlierDetection;
+import io.rollcall.call.CallRequest;
 import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicies;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.policy.SlowStart;
-import io.rollcall.model.ServiceInstance;
-import io.rollcall.registration.RegistrationOptions;
-import io.rollcall.registry.security.Tls;
-import java.lang.reflect.Method;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class BuilderMisuseTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     @Test
-    void everyBuilderMethodRejectsNullAndNamesItself() {
-        Stream.of(
-                        Rollcall.builder(),
-                        ServicePolicy.builder(),
-                        RetryPolicy.builder(),
-                        OutlierDetection.builder(),
-                        SlowStart.builder(),
-                        Locality.builder(),
-                        LoadBalancer.builder("users"),
-                        ServiceInstance.named("users"),
-                        RegistrationOptions.builder(),
-                        Tls.builder())
-                .forEach(builder -> Stream.of(builder.getClass().getMethods())
-                        .filter(method -> method.getReturnType() == builder.getClass() && forbidsNull(method))
-                        .forEach(method -> assertThatThrownBy(
-                                        () -> method.invoke(builder, new Object[method.getParameterCount()]),
-                                        "%s",
-                                        method)
-                                .cause()
-                                .as("%s", method)
-                                .hasMessageStartingWith(method.getName())));
-    }
+    void nullStandsForMissingAttributeOfRequest() {
+        CallRequest request = CallRequest.http("POST", "/orders").and("Idempotency-Key", null);
 
-    private static boolean forbidsNull(Method method) {
-        return method.getParameterCount() > 0
-                && Arrays.stream(method.getParameterTypes()).noneMatch(Class::isPrimitive)
-                && !method.getAnnotatedParameterTypes()[0].isAnnotationPresent(Nullable.class);
+        assertThat(request.isIdempotent()).isFalse();
+        request.context().forEach((name, value) -> assertThat(value).isNotNull());
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.rollcall.mock.upstream.Upstream;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A builder for stub HTTP servers that register as instances of a service. Each call to {@link #start()} starts new
@@ -45,6 +46,8 @@ public final class UpstreamBuilder {
 
     /** Adds a metadata entry, such as {@code version}, to all instances. */
     public UpstreamBuilder metadata(String key, String value) {
+        Objects.requireNonNull(key, "metadata: key");
+        Objects.requireNonNull(value, "metadata: value");
         metadata.put(key, value);
         return this;
     }
@@ -59,6 +62,7 @@ public final class UpstreamBuilder {
      * replaced with the instance ID. By default, each instance responds with status 200 and its ID.
      */
     public UpstreamBuilder respond(int status, String body) {
+        Objects.requireNonNull(body, "respond: body");
         this.status = status;
         this.body = body;
         return this;
@@ -66,11 +70,14 @@ public final class UpstreamBuilder {
 
     /** Sets a fixed delay for each response. The default is no delay. */
     public UpstreamBuilder latency(Duration duration) {
+        Objects.requireNonNull(duration, "latency: duration");
         return latency(duration, duration);
     }
 
     /** Sets a random delay for each response, uniformly distributed between the given bounds. */
     public UpstreamBuilder latency(Duration min, Duration max) {
+        Objects.requireNonNull(min, "latency: min");
+        Objects.requireNonNull(max, "latency: max");
         this.minLatency = min;
         this.maxLatency = max;
         return this;

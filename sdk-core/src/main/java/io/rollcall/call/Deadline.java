@@ -78,6 +78,8 @@ public final class Deadline {
 
     /** Creates a deadline that expires after {@code timeout}, as measured by the given time source. */
     public static Deadline after(Duration timeout, TimeSource time) {
+        Objects.requireNonNull(timeout, "after: timeout");
+        Objects.requireNonNull(time, "after: time");
         return new Deadline(time, time.nanoTime(), timeout);
     }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Signals that the instances of a service have changed. Instances are matched by id. An instance counts as changed if
@@ -36,6 +37,8 @@ public record ServiceChangedEvent(
     /** Returns an event that describes the differences between two snapshots of a service. */
     @Experimental
     public static ServiceChangedEvent between(ServiceSnapshot before, ServiceSnapshot after) {
+        Objects.requireNonNull(before, "between: before");
+        Objects.requireNonNull(after, "between: after");
         List<ServiceInstance> oldInstances = before.instances();
         List<ServiceInstance> newInstances = after.instances();
         int minSize = Math.min(oldInstances.size(), newInstances.size());

@@ -24,10 +24,10 @@ class LoadBalancerArchitectureTest {
     static final ArchRule algorithmsAreSelfContained = restrictDependencies(BALANCER + ".internal.algorithm");
 
     @ArchTest
-    static final ArchRule modelDependsOnlyOnTime = restrictDependencies("io.rollcall.model", "io.rollcall.time");
+    static final ArchRule modelDependsOnlyOnTime = restrictDependencies("io.rollcall.model..", "io.rollcall.time");
 
     @ArchTest
-    static final ArchRule routesDependOnlyOnModel = restrictDependencies(BALANCER + ".route", "io.rollcall.model");
+    static final ArchRule routesDependOnlyOnModel = restrictDependencies(BALANCER + ".route", "io.rollcall.model..");
 
     @ArchTest
     static final ArchRule strategiesDoNotDependOnPlans = restrictDependencies(

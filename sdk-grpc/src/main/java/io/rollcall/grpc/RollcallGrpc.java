@@ -13,6 +13,7 @@ import io.rollcall.grpc.internal.PropagatedMetadata;
 import io.rollcall.grpc.internal.ServiceResolverProvider;
 import io.rollcall.model.Experimental;
 import io.rollcall.model.RequestContext;
+import java.util.Objects;
 
 /**
  * Creates grpc-java channels that use Rollcall for service discovery and load balancing. For example:
@@ -61,6 +62,8 @@ public final class RollcallGrpc {
      *     {@code A-Za-z0-9._:@-}
      */
     public static ManagedChannelBuilder<?> channel(Rollcall rollcall, String service) {
+        Objects.requireNonNull(rollcall, "channel: rollcall");
+        Objects.requireNonNull(service, "channel: service");
         return balance(ManagedChannelBuilder.forTarget(SCHEME + ":///" + service), rollcall);
     }
 
@@ -83,6 +86,8 @@ public final class RollcallGrpc {
      * @return {@code builder}
      */
     public static <B extends ManagedChannelBuilder<?>> B balance(B builder, Rollcall rollcall) {
+        Objects.requireNonNull(builder, "balance: builder");
+        Objects.requireNonNull(rollcall, "balance: rollcall");
         builder.setNameResolverArg(ServiceResolverProvider.ROLLCALL, rollcall);
         builder.defaultLoadBalancingPolicy(POLICY);
         CallInterceptor interceptor = new CallInterceptor(rollcall);
@@ -110,6 +115,9 @@ public final class RollcallGrpc {
      * @throws IllegalArgumentException if a name is not a valid key for ASCII metadata
      */
     public static ServerInterceptor propagation(String... names) {
+        for (String name : Objects.requireNonNull(names, "propagation: names")) {
+            Objects.requireNonNull(name, "propagation: names");
+        }
         return new PropagatedMetadata(names);
     }
 }

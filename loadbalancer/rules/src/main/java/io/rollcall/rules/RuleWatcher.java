@@ -72,6 +72,7 @@ public final class RuleWatcher implements AutoCloseable {
 
     /** Returns a builder for a watcher of {@code file}. */
     public static Builder builder(Path file) {
+        Objects.requireNonNull(file, "file");
         return new Builder(file);
     }
 
@@ -175,7 +176,7 @@ public final class RuleWatcher implements AutoCloseable {
                 e -> LOG.log(Level.WARNING, "Rejected the new rules and kept the previous rules: {0}", e.getMessage());
 
         private Builder(Path file) {
-            this.file = Objects.requireNonNull(file);
+            this.file = file;
         }
 
         /** Sets the caller for which documents are loaded. Default: {@link CallerIdentity#unknown()}. */

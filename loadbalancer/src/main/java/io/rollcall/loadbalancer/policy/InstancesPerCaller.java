@@ -36,6 +36,7 @@ public final class InstancesPerCaller {
      * @throws IllegalArgumentException if {@code size} is less than 1 or {@code caller} is empty
      */
     public static InstancesPerCaller of(int size, String caller) {
+        Objects.requireNonNull(caller, "caller");
         return new InstancesPerCaller(
                 PolicyChecks.requireAtLeast("size", size, 1), PolicyChecks.requireNonEmpty("caller", caller));
     }

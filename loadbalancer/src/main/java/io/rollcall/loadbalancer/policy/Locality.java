@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.policy;
 
+import io.rollcall.model.internal.NullChecks;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -123,6 +124,7 @@ public final class Locality {
          * @throws IllegalArgumentException if {@code zone} is empty
          */
         public Builder zone(String zone) {
+            Objects.requireNonNull(zone, "zone");
             this.zone = PolicyChecks.requireNonEmpty("zone", zone);
             return this;
         }
@@ -142,7 +144,7 @@ public final class Locality {
          * proportion to their spare capacity.
          */
         public Builder fallback(String... zones) {
-            Objects.requireNonNull(zones, "fallback");
+            NullChecks.requireNoNulls(zones, "fallback: zones");
             return fallback(List.of(zones));
         }
 

@@ -1,6 +1,8 @@
 package io.rollcall.loadbalancer.route;
 
 import io.rollcall.model.RequestContext;
+import io.rollcall.model.internal.NullChecks;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ public final class RequestMatch {
 
     /** Starts a condition on the attribute or header {@code name}. */
     public static Attribute attribute(String name) {
+        Objects.requireNonNull(name, "attribute: name");
         return new Attribute(RequestContext.canonical(name));
     }
 
@@ -27,6 +30,7 @@ public final class RequestMatch {
      * Starts a condition on the header {@code name}, ignoring the case of the name. A header is an {@link #attribute}.
      */
     public static Attribute header(String name) {
+        Objects.requireNonNull(name, "header: name");
         return attribute(name);
     }
 
@@ -42,6 +46,7 @@ public final class RequestMatch {
 
     /** Starts a condition on the query parameter {@code name}. */
     public static Attribute query(String name) {
+        Objects.requireNonNull(name, "query: name");
         return new Attribute(RequestContext.QUERY_PREFIX + name);
     }
 
@@ -52,11 +57,13 @@ public final class RequestMatch {
 
     /** Returns a condition that matches if both this condition and {@code other} match. */
     public RequestMatch and(RequestMatch other) {
+        Objects.requireNonNull(other, "and: other");
         return new RequestMatch(new And(condition, other.condition));
     }
 
     /** Returns a condition that matches if this condition or {@code other} matches. */
     public RequestMatch or(RequestMatch other) {
+        Objects.requireNonNull(other, "or: other");
         return new RequestMatch(new Or(condition, other.condition));
     }
 
@@ -137,11 +144,13 @@ public final class RequestMatch {
 
         /** Matches if the attribute equals {@code value}. A query parameter without a value equals the empty string. */
         public RequestMatch is(String value) {
+            Objects.requireNonNull(value, "is: value");
             return toMatch(new ValueMatch.Is(value));
         }
 
         /** Matches if the attribute starts with {@code value}. */
         public RequestMatch prefix(String value) {
+            Objects.requireNonNull(value, "prefix: value");
             return toMatch(new ValueMatch.Prefix(value));
         }
 
@@ -153,6 +162,7 @@ public final class RequestMatch {
          * @throws java.util.regex.PatternSyntaxException if {@code pattern} is invalid
          */
         public RequestMatch regex(String pattern) {
+            Objects.requireNonNull(pattern, "regex: pattern");
             return toMatch(ValueMatch.Satisfies.regex(pattern));
         }
 
@@ -163,6 +173,8 @@ public final class RequestMatch {
          * @param text a description such as {@code "ends with .png"}. Conditions with the same description are equal.
          */
         public RequestMatch satisfies(String text, Predicate<String> condition) {
+            Objects.requireNonNull(text, "satisfies: text");
+            Objects.requireNonNull(condition, "satisfies: condition");
             return toMatch(new ValueMatch.Satisfies(text, condition));
         }
 
@@ -178,11 +190,13 @@ public final class RequestMatch {
 
         /** Matches if the attribute equals one of {@code values}. */
         public RequestMatch in(String... values) {
+            NullChecks.requireNoNulls(values, "in: values");
             return toMatch(new ValueMatch.In(Set.of(values), true));
         }
 
         /** Matches if the attribute is missing or equals none of {@code values}. */
         public RequestMatch notIn(String... values) {
+            NullChecks.requireNoNulls(values, "notIn: values");
             return toMatch(new ValueMatch.In(Set.of(values), false));
         }
 

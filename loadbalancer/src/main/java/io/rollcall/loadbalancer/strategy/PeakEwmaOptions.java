@@ -2,6 +2,7 @@ package io.rollcall.loadbalancer.strategy;
 
 import io.rollcall.loadbalancer.internal.text.DurationFormat;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * The options for {@link Strategies#peakEwma(java.util.function.Consumer)}. This class is not thread-safe.
@@ -24,6 +25,7 @@ public final class PeakEwmaOptions {
      * @throws IllegalArgumentException if {@code decay} is not positive, or is longer than one hour
      */
     public PeakEwmaOptions decay(Duration decay) {
+        Objects.requireNonNull(decay, "decay");
         this.decay = requireInRange("decay", decay);
         return this;
     }
@@ -34,6 +36,7 @@ public final class PeakEwmaOptions {
      * @throws IllegalArgumentException if {@code initial} is not positive, or is longer than one hour
      */
     public PeakEwmaOptions initial(Duration initial) {
+        Objects.requireNonNull(initial, "initial");
         this.initial = requireInRange("initial", initial);
         return this;
     }

@@ -2,6 +2,7 @@ package io.rollcall.loadbalancer.strategy;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -88,6 +89,7 @@ public final class Strategies {
 
     /** Returns the {@link #peakEwma() peak-ewma} strategy with custom options. */
     public static Strategy peakEwma(Consumer<PeakEwmaOptions> options) {
+        Objects.requireNonNull(options, "peakEwma: options");
         return new PeakEwma(applyOptions(options, new PeakEwmaOptions()));
     }
 
@@ -103,6 +105,7 @@ public final class Strategies {
 
     /** Returns the {@link #ringHash() ring-hash} strategy with custom options. */
     public static Strategy ringHash(Consumer<RingHashOptions> options) {
+        Objects.requireNonNull(options, "ringHash: options");
         return new RingHash(applyOptions(options, new RingHashOptions()));
     }
 
@@ -117,6 +120,7 @@ public final class Strategies {
 
     /** Returns the {@link #maglev() maglev} strategy with custom options. */
     public static Strategy maglev(Consumer<MaglevOptions> options) {
+        Objects.requireNonNull(options, "maglev: options");
         return new Maglev(applyOptions(options, new MaglevOptions()));
     }
 
@@ -147,6 +151,7 @@ public final class Strategies {
      * @throws IllegalArgumentException if no strategy has this name
      */
     public static Strategy named(String name) {
+        Objects.requireNonNull(name, "named: name");
         int colon = name.indexOf(':');
         if (colon >= 0) {
             return findProvider(name, name.substring(0, colon)).create(name);

@@ -11,6 +11,7 @@ import io.rollcall.wasm.ModuleName.Source;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
@@ -42,6 +43,7 @@ public record ModuleCheck(Path file, List<String> problems, double pickNanos, do
 
     /** Checks the module in {@code file}. The check takes about one second, or less if it finds a problem. */
     public static ModuleCheck of(Path file) {
+        Objects.requireNonNull(file, "file");
         List<String> loadProblems = findLoadProblems(file);
         if (!loadProblems.isEmpty()) {
             return new ModuleCheck(file, loadProblems, 0, 0);

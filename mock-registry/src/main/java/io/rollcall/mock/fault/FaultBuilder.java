@@ -2,6 +2,7 @@ package io.rollcall.mock.fault;
 
 import io.rollcall.mock.request.RequestPattern;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -58,16 +59,20 @@ public final class FaultBuilder {
 
     /** Responds with the given status and JSON body, without processing the request. */
     public FaultSchedule respond(int status, String body) {
+        Objects.requireNonNull(body, "respond: body");
         return withEffect(new FaultEffect(FaultEffect.Kind.RESPOND, status, body));
     }
 
     /** Processes the request after a fixed delay. */
     public FaultSchedule delay(Duration delay) {
+        Objects.requireNonNull(delay, "delay");
         return delay(delay, delay);
     }
 
     /** Processes the request after a random delay, uniformly distributed between the given bounds. */
     public FaultSchedule delay(Duration min, Duration max) {
+        Objects.requireNonNull(min, "delay: min");
+        Objects.requireNonNull(max, "delay: max");
         return withEffect(FaultEffect.of(FaultEffect.Kind.DELAY)).after(min, max);
     }
 
@@ -117,6 +122,7 @@ public final class FaultBuilder {
      * @throws IllegalArgumentException if the kind is {@link FaultEffect.Kind#RESPOND}, which needs a status
      */
     public FaultSchedule effect(FaultEffect.Kind kind) {
+        Objects.requireNonNull(kind, "effect: kind");
         return withEffect(FaultEffect.of(kind));
     }
 

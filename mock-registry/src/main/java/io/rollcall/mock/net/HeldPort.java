@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ public final class HeldPort implements AutoCloseable {
      * @throws IOException if a server is listening on the address, or the address is not local
      */
     public static HeldPort at(InetSocketAddress address) throws IOException {
+        Objects.requireNonNull(address, "address");
         for (int attempt = 1; attempt < MAX_ATTEMPTS; attempt++) {
             try {
                 return at(address, NEEDS_PEER);

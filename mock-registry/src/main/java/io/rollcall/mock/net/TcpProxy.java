@@ -14,6 +14,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -73,6 +74,7 @@ public final class TcpProxy implements AutoCloseable {
      * @throws UncheckedIOException if the proxy cannot open a socket
      */
     public static TcpProxy to(InetSocketAddress target) {
+        Objects.requireNonNull(target, "target");
         return start(target, "", 0);
     }
 
@@ -83,6 +85,7 @@ public final class TcpProxy implements AutoCloseable {
      * @throws UncheckedIOException if the port is in use
      */
     public static TcpProxy to(InetSocketAddress target, int port) {
+        Objects.requireNonNull(target, "target");
         return start(target, "", port);
     }
 
@@ -92,6 +95,7 @@ public final class TcpProxy implements AutoCloseable {
      * @throws UncheckedIOException if the proxy cannot open a socket
      */
     public static TcpProxy to(URI url) {
+        Objects.requireNonNull(url, "url");
         // URI finds no host and no port if the host has an underscore.
         String[] hostAndPort = url.getAuthority().replaceFirst(".*@", "").split(":(?=\\d+$)", 2);
         int port = hostAndPort.length == 2 ? Integer.parseInt(hostAndPort[1]) : -1;

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -50,6 +51,7 @@ public record RequestPattern(
      * @throws IllegalArgumentException if no operation is given
      */
     public static RequestPattern of(Operation... operations) {
+        Objects.requireNonNull(operations, "operations");
         return new RequestPattern(Set.copyOf(Arrays.asList(operations)), null, null, null);
     }
 
@@ -60,6 +62,7 @@ public record RequestPattern(
 
     /** Matches registrations of the given service. */
     public static RequestPattern register(String service) {
+        Objects.requireNonNull(service, "register: service");
         return register().service(service);
     }
 
@@ -70,6 +73,7 @@ public record RequestPattern(
 
     /** Matches heartbeats of the given service. */
     public static RequestPattern heartbeat(String service) {
+        Objects.requireNonNull(service, "heartbeat: service");
         return heartbeat().service(service);
     }
 
@@ -80,6 +84,7 @@ public record RequestPattern(
 
     /** Matches deregistrations of the given service. */
     public static RequestPattern deregister(String service) {
+        Objects.requireNonNull(service, "deregister: service");
         return deregister().service(service);
     }
 
@@ -90,6 +95,7 @@ public record RequestPattern(
 
     /** Matches queries for the instances of the given service. */
     public static RequestPattern query(String service) {
+        Objects.requireNonNull(service, "query: service");
         return query().service(service);
     }
 
@@ -100,21 +106,25 @@ public record RequestPattern(
 
     /** Matches requests that open an event stream for the given service. */
     public static RequestPattern watch(String service) {
+        Objects.requireNonNull(service, "watch: service");
         return watch().service(service);
     }
 
     /** Returns a copy of this pattern that matches only requests for the given service. */
     public RequestPattern service(String name) {
+        Objects.requireNonNull(name, "service: name");
         return new RequestPattern(operations, name, instanceId, client);
     }
 
     /** Returns a copy of this pattern that matches only requests for the given instance. */
     public RequestPattern instance(String id) {
+        Objects.requireNonNull(id, "instance: id");
         return new RequestPattern(operations, service, id, client);
     }
 
     /** Returns a copy of this pattern that matches only requests from the given IP address. */
     public RequestPattern client(String address) {
+        Objects.requireNonNull(address, "client: address");
         return new RequestPattern(operations, service, instanceId, address);
     }
 

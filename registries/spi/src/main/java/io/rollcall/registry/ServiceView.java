@@ -61,6 +61,7 @@ public record ServiceView(
      * empty or null.
      */
     public static Builder builder(String service) {
+        Objects.requireNonNull(service, "service");
         return new Builder(service);
     }
 
@@ -134,18 +135,21 @@ public record ServiceView(
 
         /** Sets {@link ServiceView#instances()}. */
         public Builder instances(List<ServiceInstance> instances) {
+            Objects.requireNonNull(instances, "instances");
             this.instances = instances;
             return this;
         }
 
         /** Sets {@link ServiceView#departures()}. */
         public Builder departures(Map<String, Departure> departures) {
+            Objects.requireNonNull(departures, "departures");
             this.departures = departures;
             return this;
         }
 
         /** Sets {@link ServiceView#suspects()}. */
         public Builder suspects(Set<String> suspects) {
+            Objects.requireNonNull(suspects, "suspects");
             this.suspects = suspects;
             return this;
         }
@@ -158,6 +162,7 @@ public record ServiceView(
 
         /** Sets {@link ServiceView#invalidEntries()}. */
         public Builder invalidEntries(List<InvalidEntry> invalidEntries) {
+            Objects.requireNonNull(invalidEntries, "invalidEntries");
             this.invalidEntries = invalidEntries;
             return this;
         }

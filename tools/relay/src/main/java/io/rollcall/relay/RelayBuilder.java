@@ -37,6 +37,7 @@ public final class RelayBuilder {
      * options.port(8848).token(secret))}. By default, the server listens on a free loopback port and requires no token.
      */
     public RelayBuilder server(Consumer<RelayServerOptions> customizer) {
+        Objects.requireNonNull(customizer, "server: customizer");
         customizer.accept(server);
         return this;
     }
@@ -54,6 +55,9 @@ public final class RelayBuilder {
      * visible only within the site. By default, no service is registered upstream.
      */
     public RelayBuilder register(String... services) {
+        for (String service : Objects.requireNonNull(services, "register: services")) {
+            Objects.requireNonNull(service, "register: services");
+        }
         forwardedServices.addAll(List.of(services));
         return this;
     }
@@ -64,7 +68,7 @@ public final class RelayBuilder {
      * the address of the other relay. By default, the site has only one relay.
      */
     public RelayBuilder otherRelay(RollcallBuilder connection) {
-        this.otherRelay = Objects.requireNonNull(connection);
+        this.otherRelay = Objects.requireNonNull(connection, "otherRelay: connection");
         return this;
     }
 
@@ -73,7 +77,7 @@ public final class RelayBuilder {
      * default, the state is kept only in memory.
      */
     public RelayBuilder dataDirectory(Path directory) {
-        this.dataDirectory = Objects.requireNonNull(directory);
+        this.dataDirectory = Objects.requireNonNull(directory, "dataDirectory: directory");
         return this;
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.mock.assertj;
 
 import io.rollcall.mock.MockRegistry;
+import java.util.Objects;
 import org.assertj.core.annotation.CheckReturnValue;
 
 /**
@@ -23,6 +24,7 @@ public final class RegistryAssertions {
 
     /** Starts an assertion on a mock registry. */
     public static RegistryAssert assertThat(MockRegistry registry) {
+        Objects.requireNonNull(registry, "registry");
         return new RegistryAssert(registry);
     }
 }

@@ -48,6 +48,8 @@ public final class Tls {
      * @param trust the trust manager that the context was initialized with
      */
     public static Tls of(SSLContext context, X509TrustManager trust) {
+        Objects.requireNonNull(context, "context");
+        Objects.requireNonNull(trust, "trust");
         return new Tls(() -> context, trust);
     }
 
@@ -58,6 +60,8 @@ public final class Tls {
      * @param trust the trust manager that the first context was initialized with
      */
     public static Tls of(Supplier<SSLContext> contextSupplier, X509TrustManager trust) {
+        Objects.requireNonNull(contextSupplier, "contextSupplier");
+        Objects.requireNonNull(trust, "trust");
         return new Tls(contextSupplier, trust);
     }
 

@@ -3,6 +3,7 @@ package io.rollcall.registry.support;
 import io.rollcall.registry.security.Credentials;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ public record Login(String user, String password) {
      * @throws io.rollcall.registry.RegistryException of kind UNAUTHORIZED if the credentials are unavailable
      */
     public static @Nullable Login of(Credentials credentials) {
+        Objects.requireNonNull(credentials, "credentials");
         String authorization =
                 credentials.isBasic() ? RegistryFailures.readCredentials(credentials::authorization) : null;
         if (authorization == null) {

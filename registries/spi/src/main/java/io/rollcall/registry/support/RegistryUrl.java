@@ -89,6 +89,8 @@ public final class RegistryUrl {
      * @throws IllegalArgumentException if {@code uri} does not match {@code form}
      */
     public static RegistryUrl parse(URI uri, Form form) {
+        Objects.requireNonNull(uri, "uri");
+        Objects.requireNonNull(form, "form");
         String scheme = Objects.requireNonNullElse(uri.getScheme(), "").toLowerCase(Locale.ROOT);
         String remainder = uri.toString().substring(scheme.length());
         String authority = uri.getRawAuthority();

@@ -5,6 +5,7 @@ import io.rollcall.registry.internal.json.InstanceJson;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.internal.json.UnreadableException;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 
 /**
  * Converts an instance to and from a JSON string in the format of Rollcall's wire protocol. Use this class for
@@ -27,6 +28,8 @@ public final class InstanceText {
      *     the name of the invalid field, as {@link io.rollcall.registry.support.InvalidEntries} requires
      */
     public static ServiceInstance read(String service, String text) {
+        Objects.requireNonNull(service, "service");
+        Objects.requireNonNull(text, "text");
         try {
             return InstanceJson.read(service, Json.object(text.getBytes(StandardCharsets.UTF_8)));
         } catch (UnreadableException e) {
