@@ -8,8 +8,8 @@ import org.springframework.boot.ssl.SslBundle;
 /**
  * The details required to connect to the registry. If a bean of this type exists, Rollcall ignores
  * {@code rollcall.registry}, the credential properties, {@code rollcall.tls.*}, {@code rollcall.fallback},
- * {@code rollcall.also-register-in} and {@code rollcall.also-discover-from}. Such a bean is useful in tests that start
- * a registry.
+ * {@code rollcall.also-register-in} and {@code rollcall.also-discover-from}. The bean's values also replace those of a
+ * {@link RollcallBuilderCustomizer}. Such a bean is useful in tests that start a registry.
  *
  * <pre>{@code
  * @Bean

@@ -258,6 +258,23 @@ class ConnectionSettingsTest {
     }
 
     @Test
+    void customizerReplacesRegistryOfPropertiesButNotOfConnectionDetails() {
+        ApplicationContextRunner customizedApp = app.withPropertyValues("rollcall.registry=http://127.0.0.1:1")
+                .withBean(RollcallBuilderCustomizer.class, () -> builder -> builder.registry("http://127.0.0.1:2"));
+        RollcallConnectionDetails details = () -> List.of("http://127.0.0.1:3", "http://127.0.0.1:4");
+
+        customizedApp.run(context -> assertThat(context.getBean(Rollcall.class).discoveryRegistries())
+                .containsExactly("http://127.0.0.1:2"));
+        customizedApp
+                .withBean(RollcallConnectionDetails.class, () -> details)
+                .run(context -> assertThat(context.getBean(Rollcall.class)
+                                .discoveryRegistries()
+                                .get(0))
+                        .contains(":3", ":4")
+                        .doesNotContain(":1", ":2"));
+    }
+
+    @Test
     void opensCircuitBreakerAsConfigured() {
         try (MockRegistry registry = Fleet.registry();
                 Fleet users = Fleet.start(registry, "user-service")) {
