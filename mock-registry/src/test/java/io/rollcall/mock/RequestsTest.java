@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestsTest {
     private final MockRegistry registry = MockRegistry.builder().journalSize(5).start();
@@ -33,7 +35,7 @@ class RequestsTest {
         api.heartbeat("orders", "o-2", "");
         api.get("/services");
 
-        List<RecordedRequest> requests = awaitRequests(3);
+        List<RecordedRequest> requests = registry.requests();
 
         assertThat(requests)
                 .extracting(recorded -> recorded.request().operation())
@@ -50,7 +52,7 @@ class RequestsTest {
     void recordsRejectedRequestWithoutService() {
         api.register("{'serviceName':'orders','port':1}");
 
-        RecordedRequest rejectedRequest = awaitRequests(1).get(0);
+        RecordedRequest rejectedRequest = registry.requests().get(0);
         assertThat(rejectedRequest.status()).isEqualTo(400);
         assertThat(rejectedRequest.request().services()).isEmpty();
     }
@@ -103,7 +105,7 @@ class RequestsTest {
             api.get("/services/s" + i + "/instances");
         }
 
-        assertThat(awaitRequests(5))
+        assertThat(registry.requests())
                 .extracting(recorded -> recorded.request().services().get(0))
                 .containsExactly("s2", "s3", "s4", "s5", "s6");
         assertThat(registry.requests(RequestPattern.query("s3"))).hasSize(1);
@@ -134,10 +136,15 @@ class RequestsTest {
         }
     }
 
-    private List<RecordedRequest> awaitRequests(int count) {
-        // The registry records the status after it has sent the response.
-        await().untilAsserted(() ->
-                assertThat(registry.requests()).hasSize(count).noneMatch(request -> request.status() == 0));
-        return registry.requests();
+    @ParameterizedTest
+    @ValueSource(strings = {"{'serviceName':'orders','ip':'10.0.0.1','port':1}", "{}"})
+    void recordsStatusBeforeClientHasResponse(String body) {
+        for (int i = 0; i < 100; i++) {
+            registry.reset();
+
+            int status = api.register(body).status();
+
+            assertThat(registry.requests()).extracting(RecordedRequest::status).containsExactly(status);
+        }
     }
 }

@@ -8,7 +8,6 @@ import static io.rollcall.mock.request.RequestPattern.query;
 import static io.rollcall.mock.request.RequestPattern.register;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredStatus;
@@ -104,9 +103,6 @@ class RegistryAssertionsTest {
         get("/services");
         get("/services/users/instances");
         post("{\"serviceName\":\"orders\",\"ip\":\"10.0.0.1\",\"port\":1,\"instanceId\":\"o-1\"}");
-        // The registry records the status after it has sent the response.
-        await().pollDelay(Duration.ZERO)
-                .until(() -> registry.requests().stream().noneMatch(request -> request.status() == 0));
 
         assertThatThrownBy(() -> assertThat(registry)
                         .received(register("orders"), atLeast(2))

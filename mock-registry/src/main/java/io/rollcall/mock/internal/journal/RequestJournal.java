@@ -104,7 +104,7 @@ public final class RequestJournal {
             fault = description;
         }
 
-        /** Records the status of an event stream that has just opened. */
+        /** Records the status of a response that is about to be sent. */
         public void recordResponseStart(int statusCode) {
             status = statusCode;
         }

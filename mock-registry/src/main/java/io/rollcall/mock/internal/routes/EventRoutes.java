@@ -82,7 +82,6 @@ record EventRoutes(
         if (isCompressed) {
             Compression.setGzipEncoding(exchange);
         }
-        interceptor.onResponseStart(exchange);
         // Create the subscriber in a separate task. Undertow still controls the exchange until this handler returns.
         exchange.dispatch(
                 exchange.getIoThread(),

@@ -161,6 +161,7 @@ public final class RegistryHandler implements HttpHandler {
     @Override
     public void handleRequest(HttpServerExchange exchange) {
         long start = clock.nanos();
+        exchange.addResponseCommitListener(interceptor::onResponseStart);
         exchange.addExchangeCompleteListener((completedExchange, next) -> {
             metrics.recordResponse(completedExchange, clock.nanos() - start);
             interceptor.onExchangeEnd(completedExchange);
