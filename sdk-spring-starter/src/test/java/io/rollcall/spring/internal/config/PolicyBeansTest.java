@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -156,6 +157,46 @@ class PolicyBeansTest {
         assertThat(policies.forService("in-properties").strategy().name()).isEqualTo("random");
         assertThat(policies.forService("in-properties").hashKey()).isEqualTo("x-user");
         assertThat(runs).hasValue(1);
+    }
+
+    static Stream<Arguments> pairsOfDocumentedLayers() throws IOException {
+        List<String[]> rows = Files.readAllLines(Path.of("../docs/integrations/spring.md")).stream()
+                .dropWhile(line -> !line.startsWith("| Layer |"))
+                .takeWhile(line -> !line.isEmpty())
+                .skip(2)
+                .map(line -> line.split(" ?\\| ?"))
+                .toList();
+        return rows.stream()
+                .flatMap(higherRow -> rows.subList(0, rows.indexOf(higherRow)).stream()
+                        .map(lowerRow -> arguments(lowerRow[2], higherRow[2], higherRow[3])));
+    }
+
+    @ParameterizedTest
+    @MethodSource("pairsOfDocumentedLayers")
+    void higherLayerTakesPrecedence(String lowerLayer, String higherLayer, String effectOnRequire) throws IOException {
+        String rules = configureLayer(higherLayer, "high") + configureLayer(lowerLayer, "low");
+
+        ServicePolicy policy = createPolicies("services: {" + rules + "}").forService("users");
+
+        assertThat(policy.hashKey()).isEqualTo("high");
+        assertRequires(policy, effectOnRequire.equals("added") ? "env low, env high" : "env high");
+    }
+
+    /** Sets the hash key and the required environment in one layer, and returns the layer's part of the rule file. */
+    private String configureLayer(String layer, String value) {
+        Consumer<ServicePolicy.Builder> change = policy -> policy.hashKey(value).require(Subset.env(value));
+        if (layer.equals("the rule file")) {
+            return "users: {hashKey: %s, require: {env: %s}}".formatted(value, value);
+        }
+        if (layer.contains("`defaultPolicy(")) {
+            beans.registerSingleton(value, (RollcallBuilderCustomizer) builder -> builder.defaultPolicy(change));
+        } else if (layer.contains("`service(")) {
+            beans.registerSingleton(value, (RollcallBuilderCustomizer) builder -> builder.service("users", change));
+        } else {
+            String prefix = layer.replace("`", "").replace("NAME", "users");
+            environment.withProperty(prefix + ".hash-key", value).withProperty(prefix + ".require.env", value);
+        }
+        return "";
     }
 
     @Test

@@ -1,0 +1,76 @@
+package io.rollcall.spring.internal.config;
+
+import io.rollcall.RollcallBuilder;
+import io.rollcall.loadbalancer.policy.ServicePolicies;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.Subset;
+import io.rollcall.rules.RuleDocument;
+import io.rollcall.spring.RollcallBuilderCustomizer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Combines the properties, the rule file and the customizers on one builder. The layers and their numbers are those of
+ * docs/integrations/spring.md#order-of-precedence. This class is not thread-safe.
+ */
+final class PolicyLayers {
+    private final ConfiguredPolicies config;
+    private final @Nullable RuleDocument rules;
+    private final RollcallBuilder builder;
+
+    /** The builder asks for one service at a time, but the properties and the rules are parsed for all services. */
+    private final Map<Base, ServicePolicies> policiesByBase = new HashMap<>();
+
+    /** The result of layers 1 and 2, and whether a customizer has replaced the default policy as a whole. */
+    private record Base(ServicePolicy policy, boolean isReplacement) {}
+
+    PolicyLayers(ConfiguredPolicies config, @Nullable RuleDocument rules, RollcallBuilder builder) {
+        this.config = config;
+        this.rules = rules;
+        this.builder = builder;
+    }
+
+    /** Applies layers 1, 3 and 4. The builder repeats layers 3 and 4 if a customizer changes the default policy. */
+    void applyConfiguration() {
+        ServicePolicies policies = config.policies().with(rules == null ? Map.of() : rules.policies());
+        policiesByBase.put(new Base(policies.defaultPolicy(), false), policies);
+        builder.policies(new ServicePolicies(policies.defaultPolicy(), Map.of()));
+        for (String service : policies.services().keySet()) {
+            builder.service(service, policy -> applyServiceLayers(service, policy));
+        }
+    }
+
+    /** Applies one customizer's part of layers 2 and 5. */
+    void applyCustomizer(RollcallBuilderCustomizer customizer) {
+        customizer.customize(builder);
+        if (builder.hasReplacedDefaultPolicy()) {
+            restoreRestrictions();
+        }
+    }
+
+    private void applyServiceLayers(String service, ServicePolicy.Builder policy) {
+        Base base = new Base(policy.build(), builder.hasReplacedDefaultPolicy());
+        policy.copyFrom(
+                policiesByBase.computeIfAbsent(base, this::parseServiceLayers).forService(service));
+    }
+
+    private ServicePolicies parseServiceLayers(Base base) {
+        ServicePolicy defaults = base.isReplacement() ? config.applyDefaults(base.policy()) : base.policy();
+        ServicePolicies policies = config.basedOn(defaults);
+        return rules == null
+                ? policies
+                : policies.with(rules.withBase(policies::forService).policies());
+    }
+
+    /** Restores the conditions of {@code rollcall.defaults.require} that a replaced default policy has dropped. */
+    private void restoreRestrictions() {
+        List<Subset> configuredSubsets = config.policies().defaultPolicy().required();
+        List<Subset> customizedSubsets = builder.policies().defaultPolicy().required();
+        List<Subset> mergedSubsets = Subset.mergeByKey(configuredSubsets, customizedSubsets);
+        if (!mergedSubsets.equals(customizedSubsets)) {
+            builder.defaultPolicy(policy -> policy.requireOnly(mergedSubsets));
+        }
+    }
+}
