@@ -17,16 +17,12 @@ import okio.ForwardingSource;
 import okio.Okio;
 
 /**
- * Applies a {@link ReadTimeout} to HTTP calls, and reports their outcomes to it. Calls that have their own read timeout
- * or no call timeout, such as watches, are left alone. This class is thread-safe.
+ * Applies a {@link ReadTimeout} to HTTP calls, and reports their outcomes to it. Watches opt out with
+ * {@link HttpClients#withFixedReadTimeout}. This class is thread-safe.
  */
 record ReadTimeoutInterceptor(ReadTimeout timeout, BackendContext context) implements Interceptor {
     @Override
     public Response intercept(Chain chain) throws IOException {
-        boolean isStream = chain.call().timeout().timeoutNanos() == 0;
-        if (isStream || chain.readTimeoutMillis() != context.requestTimeout().toMillis()) {
-            return chain.proceed(chain.request());
-        }
         Response response;
         try {
             response = chain.withReadTimeout((int) timeout.current().toMillis(), TimeUnit.MILLISECONDS)

@@ -56,15 +56,17 @@ class HttpClientsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PT0S, 15000 ms", "PT1M, 30000 ms"})
-    void keepsReadTimeoutOfStreamThatEqualsRequestTimeout(Duration callTimeout, String readTimeout) {
+    @CsvSource({"true, 15000 ms", "false, 30000 ms"})
+    void keepsFixedReadTimeoutThatEqualsRequestTimeout(boolean isFixed, String readTimeout) {
         HttpUrl url = HttpUrl.get("http://registry/");
         BackendContext context = BackendContext.of(TimeSource.system(), Duration.ofSeconds(15))
                 .withMaxRequestTimeout(Duration.ofSeconds(30));
-        OkHttpClient client = HttpClients.builder(context, url, new ReadTimeout("registry", context))
-                .callTimeout(callTimeout)
-                .readTimeout(Duration.ofSeconds(15))
-                .addInterceptor(chain -> {
+        OkHttpClient baseClient = HttpClients.builder(context, url, new ReadTimeout("registry", context))
+                .build();
+        OkHttpClient.Builder builder = isFixed
+                ? HttpClients.withFixedReadTimeout(baseClient, context.requestTimeout())
+                : HttpClients.derivedFrom(baseClient);
+        OkHttpClient client = builder.addInterceptor(chain -> {
                     throw new SocketTimeoutException(chain.readTimeoutMillis() + " ms");
                 })
                 .build();
