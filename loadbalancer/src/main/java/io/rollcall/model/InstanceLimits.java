@@ -1,5 +1,7 @@
 package io.rollcall.model;
 
+import static io.rollcall.model.internal.InstanceNames.invalidValue;
+
 import java.util.regex.Pattern;
 
 /**
@@ -12,45 +14,10 @@ final class InstanceLimits {
     static final int MAX_KEY_LENGTH = 128;
     static final int MAX_VALUE_LENGTH = 1_024;
 
-    private static final int MAX_NAME_LENGTH = 128;
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,9}");
     private static final Pattern WEIGHT = Pattern.compile("0|[1-9][0-9]{0,4}");
 
     private InstanceLimits() {}
-
-    /** Validates a service name. Colons are allowed for Dubbo names, and {@code @} for Nacos names (group@@service). */
-    static String requireService(String value) {
-        return requireName("service", value, "._-:@", "1 to 128 of A-Z a-z 0-9 . _ - : @, not . or ..");
-    }
-
-    static String requireId(String value) {
-        return requireName("id", value, "._-", "1 to 128 of A-Z a-z 0-9 . _ -, not . or ..");
-    }
-
-    /** Validates a name. {@code .} and {@code ..} are rejected because names appear in URL paths. */
-    private static String requireName(String field, String value, String allowedSymbols, String rule) {
-        boolean isValid =
-                !value.isEmpty() && value.length() <= MAX_NAME_LENGTH && !value.equals(".") && !value.equals("..");
-        for (int i = 0; isValid && i < value.length(); i++) {
-            char c = value.charAt(i);
-            isValid = (c < 0x80 && Character.isLetterOrDigit(c)) || allowedSymbols.indexOf(c) >= 0;
-        }
-        if (!isValid) {
-            throw invalidValue(field, value, rule);
-        }
-        return value;
-    }
-
-    static String requireHost(String value) {
-        if (!HostRule.isValid(value)) {
-            throw invalidValue(
-                    "host",
-                    value,
-                    "a host name or an IP address, without brackets or scope; no unspecified, multicast or broadcast"
-                            + " address");
-        }
-        return value;
-    }
 
     static int requirePort(String field, int value) {
         if (value < 1 || value > 65_535) {
@@ -94,10 +61,6 @@ final class InstanceLimits {
         }
     }
 
-    static IllegalArgumentException invalidValue(String field, String value, String rule) {
-        return new IllegalArgumentException(field + ": " + displayText(value) + " (expected: " + rule + ")");
-    }
-
     /** Returns whether the string has a control character or a lone surrogate, which UTF-8 cannot encode. */
     private static boolean hasInvalidCharacter(String text) {
         for (int i = 0; i < text.length(); i++) {
@@ -111,11 +74,5 @@ final class InstanceLimits {
             i += isPair ? 1 : 0;
         }
         return false;
-    }
-
-    /** Truncates and sanitizes an untrusted value for use in a message. */
-    private static String displayText(String value) {
-        String excerpt = value.length() <= 64 ? value : value.substring(0, 64) + "…";
-        return '"' + excerpt.replaceAll("[\\p{Cntrl}\\p{Cs}]", "?") + '"';
     }
 }

@@ -1,4 +1,4 @@
-package io.rollcall.model;
+package io.rollcall.model.internal;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;
