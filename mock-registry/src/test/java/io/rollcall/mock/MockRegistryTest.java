@@ -1,6 +1,5 @@
 package io.rollcall.mock;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +11,7 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.mock.instance.RejectedRequestException;
 import io.rollcall.mock.internal.http.Api;
 import io.rollcall.mock.internal.http.EventStream;
+import io.rollcall.mock.internal.http.RawConnection;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -22,7 +22,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Scanner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -49,9 +48,12 @@ class MockRegistryTest {
         MockRegistry registry = MockRegistry.start();
         Api.of(registry).register("{'serviceName':'orders','ip':'10.0.0.1','port':1}");
         try (EventStream stream = EventStream.open(registry.uri(), "service=orders");
-                Socket idleSocket = new Socket("127.0.0.1", registry.port())) {
+                RawConnection idleConnection = RawConnection.to(registry.port())) {
             stream.next();
-            awaitAccepted(idleSocket);
+            // A response proves that the registry has accepted the connection.
+            idleConnection
+                    .send("GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n")
+                    .skipResponse();
             assertThat(registryThreads())
                     .hasSizeGreaterThan(initialThreads.size())
                     .allMatch(name -> name.startsWith("rollcall-mock-"));
@@ -60,17 +62,10 @@ class MockRegistryTest {
             registry.close();
 
             assertThat(stream.closesGracefully()).isTrue();
-            assertThat(idleSocket.getInputStream().read()).isEqualTo(-1);
+            assertThat(idleConnection.in().read()).isEqualTo(-1);
             await().untilAsserted(() -> assertThat(registryThreads()).isSubsetOf(initialThreads));
             assertThatThrownBy(() -> new Socket("127.0.0.1", registry.port())).isInstanceOf(ConnectException.class);
         }
-    }
-
-    /** Exchanges a request and a response, because a connection that the registry has not accepted yet is reset. */
-    private static void awaitAccepted(Socket socket) throws IOException {
-        socket.getOutputStream().write("GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
-        Scanner response = new Scanner(socket.getInputStream(), US_ASCII);
-        assertThat(response.findWithinHorizon("\"UP\"}", 0)).isNotNull();
     }
 
     @Test

@@ -205,8 +205,7 @@ class ChannelTest {
                             .map(options ->
                                     ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, options, "hello")))
                     .containsOnly("a");
-            await().pollDelay(Duration.ZERO)
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> assertThat(hashFleet.outcomes).containsOnly("a SUCCESS", "dead CONNECTION_REFUSED"));
         }
     }

@@ -43,8 +43,7 @@ class ClosedConnectionsTest {
         ManagedChannel channel = fleet.channel();
         GreeterFleet.callAll(channel, "a", "b");
 
-        await().pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(1))
+        await().pollInterval(Duration.ofMillis(1))
                 .during(Duration.ofSeconds(1))
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> !greet(channel).isEmpty());

@@ -123,7 +123,7 @@ class TargetTest {
                 .metadata(key, value)
                 .build());
         fleet.startServer("a", instance -> instance.env("prod"));
-        await().pollDelay(Duration.ZERO).until(() -> greeter.instances().size() == 2);
+        await().until(() -> greeter.instances().size() == 2);
 
         assertThat(greet(fleet.channel())).isEqualTo("a");
     }

@@ -16,7 +16,6 @@ import static org.awaitility.Awaitility.await;
 import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
 import com.github.tomakehurst.wiremock.http.Fault;
 import com.github.tomakehurst.wiremock.matching.RequestPatternBuilder;
-import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.test.RecordingListener;
 import io.rollcall.testing.VirtualScheduler;
 import java.time.Duration;
@@ -37,10 +36,8 @@ class ManyServicesTest {
     private static final Set<String> SERVICES = Set.of("a", "b", "c", "d");
 
     /** The clock stands still, because only a connection that closes within two seconds counts as rejected. */
-    private final ConsulRegistry backend = new ConsulRegistry(
-            ConsulUrl.of(AGENT.uri("")),
-            BackendContext.of(new VirtualScheduler(), TestBackends.CONTEXT.requestTimeout()),
-            new WatchConfig(2, Duration.ofMinutes(5), Duration.ofMillis(100)));
+    private final ConsulRegistry backend = TestBackends.withClock(
+            new VirtualScheduler(), AGENT.uri(""), new WatchConfig(2, Duration.ofMinutes(5), Duration.ofMillis(100)));
 
     private final Set<String> servicesInUse = ConcurrentHashMap.newKeySet();
     private final Set<String> pausedServices = ConcurrentHashMap.newKeySet();

@@ -49,9 +49,8 @@ final class TestBackends {
                 ConsulUrl.of(uri), BackendContext.of(TimeSource.system(), requestTimeout), WatchConfig.of(50));
     }
 
-    static ConsulRegistry withClock(TimeSource clock, URI uri) {
-        return new ConsulRegistry(
-                ConsulUrl.of(uri), BackendContext.of(clock, CONTEXT.requestTimeout()), WatchConfig.of(50));
+    static ConsulRegistry withClock(TimeSource clock, URI uri, WatchConfig watchConfig) {
+        return new ConsulRegistry(ConsulUrl.of(uri), BackendContext.of(clock, CONTEXT.requestTimeout()), watchConfig);
     }
 
     static AbstractThrowableAssert<?, ? extends Throwable> assertKind(Kind kind, ThrowingCallable call) {

@@ -288,7 +288,6 @@ class VanishedHostTest {
     private static void awaitCondition(Callable<Boolean> condition) {
         await().atMost(AWAIT_TIMEOUT)
                 .pollInSameThread()
-                .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))
                 .until(condition);
     }

@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.testing.process.SourceFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,8 +68,7 @@ class FaultsPageTest {
 
     /** The source of each test class of all modules, by its file's name. */
     static Map<String, String> tests() throws IOException {
-        return JavaSources.findIn(ROOT).stream()
-                .filter(file -> file.toString().endsWith("Test.java"))
+        return SourceFiles.findIn(ROOT, ".*Test\\.java").stream()
                 .collect(Collectors.toMap(
                         file -> file.getFileName().toString(),
                         FaultsPageTest::text,

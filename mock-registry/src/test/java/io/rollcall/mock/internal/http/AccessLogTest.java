@@ -31,8 +31,7 @@ class AccessLogTest {
 
     /** Waits for a line, because a stopping registry waits only briefly for its log. */
     private void awaitLineOf(String path) {
-        await().pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(5))
+        await().pollInterval(Duration.ofMillis(5))
                 .until(() -> out.toString(StandardCharsets.UTF_8), text -> text.contains(path) && text.endsWith("\n"));
     }
 

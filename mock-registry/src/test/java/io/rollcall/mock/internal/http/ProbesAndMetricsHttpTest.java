@@ -38,7 +38,7 @@ class ProbesAndMetricsHttpTest {
             Thread stopThread = new Thread(registry::stop);
             stopThread.start();
 
-            await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).until(() -> {
+            await().pollInterval(Duration.ofMillis(5)).until(() -> {
                 Api.Response response = api.get("/readyz");
                 return response.status() == 503 && response.problem("type").endsWith(":stopping");
             });

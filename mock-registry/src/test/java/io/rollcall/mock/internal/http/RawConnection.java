@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A socket on which a test can send arbitrary bytes to the registry. */
-final class RawConnection implements AutoCloseable {
+public final class RawConnection implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
 
@@ -19,7 +19,7 @@ final class RawConnection implements AutoCloseable {
         this.in = new BufferedInputStream(socket.getInputStream(), 1 << 16);
     }
 
-    static RawConnection to(int port) throws IOException {
+    public static RawConnection to(int port) throws IOException {
         return withReceiveBuffer(port, 1 << 16);
     }
 
@@ -36,11 +36,11 @@ final class RawConnection implements AutoCloseable {
         return socket;
     }
 
-    InputStream in() {
+    public InputStream in() {
         return in;
     }
 
-    RawConnection send(String text) throws IOException {
+    public RawConnection send(String text) throws IOException {
         return send(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
@@ -73,7 +73,7 @@ final class RawConnection implements AutoCloseable {
     }
 
     /** Reads a response with a Content-Length. */
-    void skipResponse() throws IOException {
+    public void skipResponse() throws IOException {
         int length = 0;
         for (String line = readLine(); !line.isEmpty(); line = readLine()) {
             if (line.startsWith("Content-Length: ")) {

@@ -1,5 +1,6 @@
 package io.rollcall.testing.process;
 
+import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
@@ -13,6 +14,7 @@ public final class AwaitilityDefaults implements TestExecutionListener {
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
         Awaitility.setDefaultTimeout(TestTimeouts.AWAIT_TIMEOUT);
+        Awaitility.setDefaultPollDelay(Duration.ZERO);
         // By default, an exception in any thread fails the most recent wait, which may belong to another test.
         Awaitility.doNotCatchUncaughtExceptionsByDefault();
     }

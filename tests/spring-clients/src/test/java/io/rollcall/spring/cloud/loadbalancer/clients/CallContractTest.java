@@ -96,7 +96,6 @@ class CallContractTest {
         } else {
             // On a busy machine, a call can time out before it is sent. Only such a call is repeated.
             Reply reply = await().pollInSameThread()
-                    .pollDelay(Duration.ZERO)
                     .atMost(AWAIT_TIMEOUT)
                     .ignoreExceptionsMatching(e -> users.requests() == 0)
                     .until(() -> post(client), ignored -> true);
@@ -141,7 +140,6 @@ class CallContractTest {
         if (mayPause) {
             // On a busy machine, the response headers may arrive too late.
             await().atMost(AWAIT_TIMEOUT)
-                    .pollDelay(Duration.ZERO)
                     .ignoreExceptions()
                     .until(() -> caller.get(service).body().equals("ok"));
         } else {

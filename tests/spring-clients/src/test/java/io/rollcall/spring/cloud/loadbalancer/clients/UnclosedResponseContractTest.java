@@ -98,7 +98,6 @@ class UnclosedResponseContractTest {
         responses.clear();
 
         await().atMost(AWAIT_TIMEOUT)
-                .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> assertThat(countCallsAfterCollection()).isZero());
     }
@@ -132,7 +131,6 @@ class UnclosedResponseContractTest {
     private void awaitEndOf(ContractClient client, UnclosedResponse response) {
         await(client.name())
                 .atMost(AWAIT_TIMEOUT)
-                .pollDelay(Duration.ZERO)
                 .untilAsserted(() -> assertThat(countCalls()).isZero());
         Reference.reachabilityFence(response);
     }
