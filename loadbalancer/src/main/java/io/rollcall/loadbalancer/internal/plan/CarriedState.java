@@ -11,6 +11,9 @@ import java.util.function.Supplier;
  * works on a new {@linkplain #successor() successor} of this object. The successor copies only the entries that the new
  * plan asks for. Without this cleanup, entries for metadata values that no longer exist would accumulate.
  *
+ * <p>A plan's state holds its splits and its {@linkplain PoolCache pools}. Each pool has a separate state for its
+ * strategy.
+ *
  * <p><em>Concurrency:</em> this class is used only during plan compilation, under the balancer's lock. The stored
  * objects are thread-safe.
  */
@@ -38,7 +41,7 @@ public final class CarriedState {
     /**
      * Returns the state of the given type for {@code owner}, and creates the state if necessary.
      *
-     * @param owner the key of a pool or route, or a list for a nested owner such as one zone of a pool
+     * @param owner the key of a route, a pool or a zone
      */
     <T> T keep(Object owner, Class<T> type, Supplier<T> factory) {
         List<Object> key = List.of(partition, owner, type);
