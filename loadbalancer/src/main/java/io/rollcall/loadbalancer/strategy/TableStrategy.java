@@ -2,7 +2,9 @@ package io.rollcall.loadbalancer.strategy;
 
 import io.rollcall.loadbalancer.internal.algorithm.Hash;
 import io.rollcall.model.RequestContext;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,8 +70,13 @@ interface TableStrategy extends Strategy {
 
         @Nullable
         Candidate nextCandidate(long hash, Predicate<Candidate> excluded) {
-            int index = table.nextOwner(hash, i -> excluded.test(members[i]));
+            int index = findNextOwner(hash, i -> excluded.test(members[i]));
             return index < 0 ? null : members[index];
+        }
+
+        /** Tests the members first, because the table would search all of its slots if every member is excluded. */
+        int findNextOwner(long hash, IntPredicate excluded) {
+            return IntStream.range(0, members.length).allMatch(excluded) ? -1 : table.nextOwner(hash, excluded);
         }
     }
 
@@ -90,7 +97,7 @@ interface TableStrategy extends Strategy {
         @Override
         @Nullable
         Candidate nextCandidate(long hash, Predicate<Candidate> excluded) {
-            int index = table.nextOwner(hash, i -> excluded.test(members[i]) || !loadLimit.hasRoom(i));
+            int index = findNextOwner(hash, i -> excluded.test(members[i]) || !loadLimit.hasRoom(i));
             return index < 0 ? super.nextCandidate(hash, excluded) : members[index];
         }
     }

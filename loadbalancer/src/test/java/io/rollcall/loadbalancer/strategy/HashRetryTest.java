@@ -6,15 +6,20 @@ import io.rollcall.Balancers;
 import io.rollcall.Fleet;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.Selection;
+import io.rollcall.loadbalancer.policy.Locality;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +90,25 @@ class HashRetryTest {
             assertThat(retryTarget(balancer, "k" + i))
                     .isEqualTo(reducedBalancer.choose(request).id());
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("strategies")
+    void leavesExhaustedZoneWithoutSearchingItsTable(Strategy strategy) {
+        LoadBalancer balancer = Balancers.of(
+                ServicePolicy.builder().strategy(strategy).locality(Locality.ofZone("a")),
+                Stream.of("a", "b")
+                        .flatMap(zone -> Fleet.inZone(zone, 3).stream())
+                        .toList());
+        AtomicInteger tests = new AtomicInteger();
+
+        Optional<ServiceInstance> choice = balancer.choose(RequestContext.keyed("k"), instance -> {
+            tests.incrementAndGet();
+            return "a".equals(instance.zone());
+        });
+
+        assertThat(choice).map(ServiceInstance::zone).hasValue("b");
+        assertThat(tests).hasValueLessThan(20);
     }
 
     /** Excludes Maglev, which refills its table when an instance leaves. */
