@@ -1,6 +1,7 @@
 package io.rollcall.loadbalancer.internal.plan;
 
 import io.rollcall.loadbalancer.internal.candidate.PoolKey;
+import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,11 @@ public final class RouteTable {
         String value = requestedValue == null ? null : requestedValue.of(request);
         RouteTable partition = value == null ? null : partitions.get(value);
         return partition == null ? this : partition.restrictTo(request);
+    }
+
+    /** Returns the required condition that chooses among this table's partitions, or null if the table has routes. */
+    public Subset.@Nullable Comparison comparison() {
+        return requestedValue == null ? null : requestedValue.comparison();
     }
 
     /** Returns the route for {@code request}, or null if no route matches. */
