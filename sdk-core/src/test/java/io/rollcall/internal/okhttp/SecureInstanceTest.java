@@ -6,20 +6,28 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsExchange;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.rollcall.http.ServiceCallException;
+import io.rollcall.internal.call.shared.CallConfig;
+import io.rollcall.internal.call.shared.CircuitBreakers;
 import io.rollcall.internal.okhttp.request.ServiceNames;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.Certificate;
 import io.rollcall.testing.HttpInstance;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.X509TrustManager;
 import okhttp3.CertificatePinner;
+import okhttp3.Dns;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -45,6 +53,45 @@ class SecureInstanceTest {
 
         assertThat(call(client, "http://user-service/")).isEqualTo("u-1 over https");
         assertThat(call(client, "https://user-service/")).isEqualTo("u-1 over https");
+    }
+
+    @Test
+    void opensCircuitBreakerOfSecureInstance() throws Exception {
+        Certificate certificate = Certificate.shared("user-service");
+        instance.close();
+        instance = HttpInstance.secure(
+                "user-service", "u-1", certificate, exchange -> HttpInstance.sendResponse(exchange, 500, "error"));
+        setSecureInstance(instance.instance());
+        CircuitBreakerConfig breaker = CircuitBreakerConfig.custom()
+                .slidingWindowSize(2)
+                .minimumNumberOfCalls(2)
+                .waitDurationInOpenState(Duration.ofHours(1))
+                .build();
+        CallConfig config = CallRuntime.config().withCircuitBreaker(new CircuitBreakers(breaker, Map.of(), null));
+
+        try (BalancedClients guardedClients =
+                new BalancedClients(service -> balancer, ServiceNames.declared(Set.of()), CallRuntime.real(), config)) {
+            OkHttpClient client = guardedClients.newBalancedClient(plainClient(certificate));
+            call(client, "http://user-service/");
+            call(client, "http://user-service/");
+
+            assertThatThrownBy(() -> call(client, "http://user-service/")).hasMessageContaining("circuit breakers");
+        }
+    }
+
+    @Test
+    void resolvesInstanceWithDnsOfEachClient() throws Exception {
+        OkHttpClient client = serve("user-service");
+        setSecureInstance(instance.instance().host("u-1.test"));
+        Dns loopbackDns = host -> List.of(InetAddress.getByName("127.0.0.1"));
+        Dns failingDns = host -> {
+            throw new UnknownHostException(host);
+        };
+
+        assertThat(call(client.newBuilder().dns(loopbackDns).build(), "http://user-service/"))
+                .isEqualTo("u-1 over https");
+        assertThatThrownBy(() -> call(client.newBuilder().dns(failingDns).build(), "http://user-service/"))
+                .hasRootCauseInstanceOf(UnknownHostException.class);
     }
 
     @Test
