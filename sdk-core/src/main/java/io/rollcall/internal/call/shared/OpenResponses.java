@@ -4,7 +4,6 @@ import io.rollcall.loadbalancer.Selection;
 import java.lang.ref.PhantomReference;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,7 @@ public final class OpenResponses {
      */
     private static boolean isFinite(int status, @Nullable String contentType) {
         return status != SWITCHING_PROTOCOLS
-                && (contentType == null || !contentType.toLowerCase(Locale.ROOT).startsWith(EVENT_STREAM));
+                && (contentType == null || !contentType.regionMatches(true, 0, EVENT_STREAM, 0, EVENT_STREAM.length()));
     }
 
     public void untrack(Entry entry) {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.call.Deadline;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.internal.call.CallHistory;
+import io.rollcall.time.TimeSource;
 import okhttp3.Call;
 import okhttp3.EventListener;
 import okhttp3.Interceptor;
@@ -34,11 +35,12 @@ public final class CallerTag {
     }
 
     /**
-     * Returns the tag of {@code call}. If there is none, creates a tag with the start time {@code now} and the current
-     * thread's deadline.
+     * Returns the tag of {@code call}. If there is none, creates a tag with the current time and the current thread's
+     * deadline.
      */
-    public static CallerTag of(Call call, long now) {
-        return of(call, now, Deadline.current());
+    public static CallerTag of(Call call, TimeSource time) {
+        CallerTag tag = call.tag(CallerTag.class);
+        return tag != null ? tag : of(call, time.nanoTime(), Deadline.current());
     }
 
     static CallerTag of(Call call, long now, Deadline deadline) {
