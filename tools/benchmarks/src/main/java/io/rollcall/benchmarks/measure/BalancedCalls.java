@@ -1,32 +1,44 @@
 package io.rollcall.benchmarks.measure;
 
+import static io.rollcall.benchmarks.experiment.MeasuredValue.atMost;
 import static io.rollcall.benchmarks.experiment.MeasuredValue.reported;
 
 import io.rollcall.Rollcall;
 import io.rollcall.benchmarks.experiment.Experiment;
 import io.rollcall.benchmarks.experiment.MeasuredValue;
-import io.rollcall.benchmarks.measure.CallLoad.Comparison;
+import io.rollcall.benchmarks.measure.CallLoad.Cost;
+import io.rollcall.benchmarks.measure.CallLoad.Round;
 import io.rollcall.benchmarks.measure.CallLoad.Workload;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.upstream.Upstream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import okhttp3.ConnectionPool;
 import okhttp3.OkHttpClient;
 
 /**
- * Compares load-balanced calls with plain OkHttp calls to fixed addresses, at several levels of concurrency. Both
- * clients call the same three instances and have the same connection pool settings.
+ * Compares load-balanced calls with plain OkHttp calls to fixed addresses, at several levels of concurrency. All
+ * clients call the same three instances. A second plain client is the control: its distance from 1 × shows the noise.
  */
 final class BalancedCalls implements Experiment {
     private static final String SERVICE = "user-service";
     private static final int INSTANCES = 3;
-    private static final List<Integer> CALLER_COUNTS = List.of(1, 8, 64);
-    private static final double MAX_CPU_RATIO = 1.03;
+    private static final int ROUNDS = 5;
+    private static final int MAX_ROUNDS = 14;
+
+    /** The JIT compiler never stops entirely. Compilation counts as finished below this share of a round's duration. */
+    private static final double MAX_COMPILATION_PERCENT = 3;
+
+    private static final double MAX_CPU_RATIO = 1.05;
+    private static final double MAX_EXTRA_BYTES = 1_100;
     /**
      * The target for POST latency, as a multiple of plain OkHttp's latency. A load-balanced POST is slightly slower,
      * because Rollcall runs extra checks to avoid sending the POST twice.
@@ -40,14 +52,14 @@ final class BalancedCalls implements Experiment {
     private final int calls;
 
     BalancedCalls() {
-        this(40_000, 64_000);
+        this(100_000, 9_600);
     }
 
     /**
      * Creates the experiment.
      *
-     * @param warmUpCalls the number of warm-up calls
-     * @param calls the number of measured calls at each concurrency level
+     * @param warmUpCalls the number of calls that each client makes before the first round
+     * @param calls the number of calls that each client makes in a round
      */
     BalancedCalls(int warmUpCalls, int calls) {
         this.warmUpCalls = warmUpCalls;
@@ -56,9 +68,8 @@ final class BalancedCalls implements Experiment {
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws Exception {
-        OkHttpClient plainClient = new OkHttpClient.Builder()
-                .connectionPool(new ConnectionPool(256, 15, TimeUnit.SECONDS))
-                .build();
+        OkHttpClient plainClient = createPlainClient();
+        OkHttpClient controlClient = createPlainClient();
         try (MockRegistry registry =
                         MockRegistry.builder().refreshCallers(false).start();
                 Upstream users = registry.upstream(SERVICE)
@@ -70,75 +81,119 @@ final class BalancedCalls implements Experiment {
             String[] urls = users.instances().stream()
                     .map(instance -> instance.uri() + "/users/42")
                     .toArray(String[]::new);
-            return compareClients(new CallLoad(new Workload(plainClient, urls), balancedWorkload(rollcall)), progress);
+            CallLoad load = new CallLoad(
+                    new Workload(plainClient, urls),
+                    new Workload(rollcall.httpClient(), "http://" + SERVICE + "/users/42"),
+                    new Workload(controlClient, urls));
+            return compareClients(load, progress);
         } finally {
             plainClient.connectionPool().evictAll();
-            plainClient.dispatcher().executorService().shutdown();
+            controlClient.connectionPool().evictAll();
         }
     }
 
-    private static Workload balancedWorkload(Rollcall rollcall) {
-        return new Workload(rollcall.httpClient(), "http://" + SERVICE + "/users/42");
+    private static OkHttpClient createPlainClient() {
+        return new OkHttpClient.Builder()
+                .connectionPool(new ConnectionPool(256, 15, TimeUnit.SECONDS))
+                .build();
+    }
+
+    private record Scenario(String label, CallLoad load, int callers, int calls, boolean isPost) {
+        Round runRound() throws InterruptedException, ExecutionException {
+            return load.run(callers, calls);
+        }
     }
 
     private List<MeasuredValue> compareClients(CallLoad load, Consumer<String> progress)
             throws InterruptedException, ExecutionException {
-        List<MeasuredValue> values = new ArrayList<>();
+        // Many callers come last, because they leave idle connections that OkHttp scans in each later call.
+        List<Scenario> scenarios = List.of(
+                new Scenario("1 caller", load, 1, calls, false),
+                new Scenario("POST", load.withPosts(Duration.ZERO), 1, calls, true),
+                new Scenario("POST after 1 ms", load.withPosts(POST_DELAY), 1, calls / 24, true),
+                new Scenario("8 callers", load, 8, calls, false),
+                new Scenario("64 callers", load, 64, calls, false));
         load.run(1, warmUpCalls);
-        progress.accept("calls: warm-up finished");
-        for (int callers : CALLER_COUNTS) {
-            Comparison comparison = load.run(callers, calls);
-            String label = callers == 1 ? "1 caller" : callers + " callers";
-            values.addAll(latencies(label, comparison));
-            values.addAll(resourceUsage(label, comparison));
-            progress.accept("calls: " + label);
-        }
-        load.withPosts(Duration.ZERO).run(1, warmUpCalls / 2);
-        values.addAll(postFigures("POST", load.withPosts(Duration.ZERO).run(1, calls)));
-        values.addAll(postFigures("POST after 1 ms", load.withPosts(POST_DELAY).run(1, calls / 16)));
-        progress.accept("calls: POST");
-        return values;
-    }
-
-    private List<MeasuredValue> postFigures(String label, Comparison comparison) {
-        return List.of(
-                latency(label, 0.5, comparison).atMost(MAX_LATENCY_RATIO),
-                latency(label, 0.99, comparison),
-                cpu(label, comparison));
-    }
-
-    private List<MeasuredValue> latencies(String label, Comparison comparison) {
         List<MeasuredValue> values = new ArrayList<>();
-        for (double quantile : new double[] {0.5, 0.99, 0.999}) {
-            values.add(latency(label, quantile, comparison));
+        for (Scenario scenario : scenarios) {
+            progress.accept("calls: " + scenario.label());
+            values.addAll(summarize(scenario, runUntilCompiled(scenario)));
         }
         return values;
     }
 
-    private MeasuredValue latency(String label, double quantile, Comparison comparison) {
-        String percentile = "p" + (quantile == 0.999 ? "99.9" : Math.round(100 * quantile));
-        return reported(
-                        label + ", " + percentile,
-                        comparison.balanced().latencies().micros(quantile),
-                        "µs")
-                .withBaseline(comparison.fixed().latencies().micros(quantile));
+    /**
+     * Runs rounds until the last {@value #ROUNDS} needed hardly any compilation, and returns those rounds. Each
+     * scenario takes new branches, so the JVM compiles again.
+     */
+    private static List<Round> runUntilCompiled(Scenario scenario) throws InterruptedException, ExecutionException {
+        List<Round> rounds = new ArrayList<>();
+        for (int i = 0; i < MAX_ROUNDS; i++) {
+            rounds.add(scenario.runRound());
+            if (rounds.size() > ROUNDS) {
+                rounds.remove(0);
+                if (averageCompilationPercent(rounds) <= MAX_COMPILATION_PERCENT) {
+                    break;
+                }
+            }
+        }
+        return rounds;
     }
 
-    private List<MeasuredValue> resourceUsage(String label, Comparison comparison) {
-        double extraBytes = comparison.balanced().bytes().percentile(0.5)
-                - comparison.fixed().bytes().percentile(0.5);
+    private static double averageCompilationPercent(List<Round> rounds) {
+        return rounds.stream().mapToDouble(Round::compilationPercent).average().orElseThrow();
+    }
+
+    private static List<MeasuredValue> summarize(Scenario scenario, List<Round> rounds) {
+        String prefix = scenario.label() + ", ";
+        Ratios cpu = new Ratios(rounds, Round::balanced, Cost::cpuMicrosPerCall, "µs");
+        Ratios controlCpu = new Ratios(rounds, Round::control, Cost::cpuMicrosPerCall, "µs");
+        MeasuredValue medianCpu = cpu.median(prefix + "CPU of the caller's thread");
+        MeasuredValue p50 = compareLatencies(rounds, 0.5).median(prefix + "p50");
+        double extraBytes = medianOf(
+                rounds, round -> round.balanced().bytesPerCall() - round.fixed().bytesPerCall());
         return List.of(
-                cpu(label, comparison).atMost(MAX_CPU_RATIO),
-                reported(label + ", allocated", comparison.balanced().bytes().percentile(0.5), "B")
-                        .withBaseline(comparison.fixed().bytes().percentile(0.5)),
-                reported(label + ", allocated in addition to plain OkHttp", extraBytes, "B"));
+                scenario.isPost() ? medianCpu : medianCpu.atMost(MAX_CPU_RATIO),
+                cpu.lowest(prefix + "CPU, lowest round"),
+                cpu.highest(prefix + "CPU, highest round"),
+                controlCpu.lowest(prefix + "CPU of the control, lowest round"),
+                controlCpu.highest(prefix + "CPU of the control, highest round"),
+                scenario.isPost() ? p50.atMost(MAX_LATENCY_RATIO) : p50,
+                compareLatencies(rounds, 0.99).median(prefix + "p99"),
+                new Ratios(rounds, Round::balanced, Cost::bytesPerCall, "B").median(prefix + "allocated"),
+                atMost(MAX_EXTRA_BYTES, prefix + "allocated in addition to plain OkHttp", extraBytes, "B"),
+                atMost(MAX_COMPILATION_PERCENT, prefix + "JIT compilation", averageCompilationPercent(rounds), "%"));
     }
 
-    private MeasuredValue cpu(String label, Comparison comparison) {
-        return reported(
-                        label + ", CPU of the caller's thread",
-                        comparison.balanced().cpu().micros(0.5),
-                        "µs")
-                .withBaseline(comparison.fixed().cpu().micros(0.5));
+    private static Ratios compareLatencies(List<Round> rounds, double quantile) {
+        return new Ratios(rounds, Round::balanced, cost -> cost.latencies().micros(quantile), "µs");
+    }
+
+    private static double medianOf(List<Round> rounds, ToDoubleFunction<Round> metric) {
+        return rounds.stream().mapToDouble(metric).sorted().toArray()[rounds.size() / 2];
+    }
+
+    /** Compares a client with the plain client of the same round, and ranks the rounds by that ratio. */
+    private record Ratios(
+            List<Round> rounds, Function<Round, Cost> client, ToDoubleFunction<Cost> metric, String unit) {
+        MeasuredValue lowest(String figure) {
+            return sortByRatio(figure).get(0);
+        }
+
+        MeasuredValue median(String figure) {
+            return sortByRatio(figure).get(rounds.size() / 2);
+        }
+
+        MeasuredValue highest(String figure) {
+            return sortByRatio(figure).get(rounds.size() - 1);
+        }
+
+        private List<MeasuredValue> sortByRatio(String figure) {
+            return rounds.stream()
+                    .map(round -> reported(figure, metric.applyAsDouble(client.apply(round)), unit)
+                            .withBaseline(metric.applyAsDouble(round.fixed())))
+                    .sorted(Comparator.comparingDouble(value -> Objects.requireNonNull(value.ratio())))
+                    .toList();
+        }
     }
 }

@@ -5,6 +5,8 @@ import io.rollcall.benchmarks.machine.Spent;
 import io.rollcall.benchmarks.machine.Workers;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -17,26 +19,29 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * Generates load with plain and load-balanced calls. Each caller alternates between a block of plain calls and a block
- * of load-balanced calls. Half of the callers start with plain calls, and half start with load-balanced calls.
- * Background load therefore affects both kinds of call equally. By default, callers do not wait between calls.
+ * Generates load with a plain client, a load-balanced client, and a second plain client as a control. Each caller makes
+ * a block of calls with each client in turn, so background load affects all clients equally. By default, callers do not
+ * wait between calls.
  */
 final class CallLoad {
-    private static final int BLOCK_SIZE = 50;
+    private static final int MAX_BLOCK_SIZE = 50;
+    private static final CompilationMXBean COMPILER = ManagementFactory.getCompilationMXBean();
     private static final RequestBody POST_BODY = RequestBody.create("an order", MediaType.get("text/plain"));
 
     private final Workload fixed;
     private final Workload balanced;
+    private final Workload control;
     private final Duration delay;
     private final TimeSource time = TimeSource.system();
 
-    CallLoad(Workload fixed, Workload balanced) {
-        this(fixed, balanced, Duration.ZERO);
+    CallLoad(Workload fixed, Workload balanced, Workload control) {
+        this(fixed, balanced, control, Duration.ZERO);
     }
 
-    private CallLoad(Workload fixed, Workload balanced, Duration delay) {
+    private CallLoad(Workload fixed, Workload balanced, Workload control, Duration delay) {
         this.fixed = fixed;
         this.balanced = balanced;
+        this.control = control;
         this.delay = delay;
     }
 
@@ -69,44 +74,59 @@ final class CallLoad {
 
     /** Returns a copy that sends POST requests, and waits for {@code delay} before each request. */
     CallLoad withPosts(Duration delay) {
-        return new CallLoad(fixed.withPosts(), balanced.withPosts(), delay);
+        return new CallLoad(fixed.withPosts(), balanced.withPosts(), control.withPosts(), delay);
     }
 
     /**
-     * The measurements for plain or load-balanced calls. Latency is recorded per call. The calling thread's CPU time
-     * and allocation are recorded per block of calls.
+     * The measurements for one client. Latency is recorded per call, and the calling thread's CPU time and allocation
+     * per block. The results are medians, because a few blocks take far more CPU time on a shared machine, whatever the
+     * client.
      */
-    record Cost(Samples latencies, Samples cpu, Samples bytes) {
+    record Cost(Samples latencies, Samples cpuNanos, Samples bytes) {
         Cost() {
             this(new Samples(), new Samples(), new Samples());
         }
-    }
 
-    /** The costs of plain calls and of load-balanced calls. */
-    record Comparison(Cost fixed, Cost balanced) {}
+        double cpuMicrosPerCall() {
+            return cpuNanos.micros(0.5);
+        }
+
+        double bytesPerCall() {
+            return bytes.percentile(0.5);
+        }
+    }
 
     /**
-     * Makes {@code calls} plain calls and {@code calls} load-balanced calls, spread over {@code callers} concurrent
-     * threads.
+     * The costs of the three clients in one round.
+     *
+     * @param compilationPercent the time of the JIT compiler, relative to the duration of the round
      */
-    Comparison run(int callers, int calls) throws InterruptedException, ExecutionException {
-        Comparison comparison = new Comparison(new Cost(), new Cost());
+    record Round(Cost fixed, Cost balanced, Cost control, double compilationPercent) {}
+
+    /** Makes about {@code calls} calls with each client, spread over {@code callers} concurrent threads. */
+    Round run(int callers, int calls) throws InterruptedException, ExecutionException {
+        List<Workload> workloads = List.of(fixed, balanced, control);
+        List<Cost> costs = List.of(new Cost(), new Cost(), new Cost());
+        int callsPerCaller = Math.max(1, calls / callers);
+        int blockSize = Math.min(MAX_BLOCK_SIZE, callsPerCaller);
+        int blocks = callsPerCaller / blockSize * workloads.size();
+        long startNanos = time.nanoTime();
+        long initialCompilationMillis = COMPILER.getTotalCompilationTime();
         Workers.run(callers, caller -> {
-            for (int block = 0; block < 2 * calls / callers / BLOCK_SIZE; block++) {
-                if ((caller + block) % 2 == 0) {
-                    measureBlock(fixed, comparison.fixed);
-                } else {
-                    measureBlock(balanced, comparison.balanced);
-                }
+            for (int block = 0; block < blocks; block++) {
+                int client = (caller + block) % workloads.size();
+                measureBlock(workloads.get(client), blockSize, costs.get(client));
             }
         });
-        return comparison;
+        double elapsedMillis = (time.nanoTime() - startNanos) / 1e6;
+        long compilationMillis = COMPILER.getTotalCompilationTime() - initialCompilationMillis;
+        return new Round(costs.get(0), costs.get(1), costs.get(2), 100 * compilationMillis / elapsedMillis);
     }
 
-    private void measureBlock(Workload workload, Cost cost) throws IOException {
-        long[] nanos = new long[BLOCK_SIZE];
+    private void measureBlock(Workload workload, int calls, Cost cost) throws IOException {
+        long[] nanos = new long[calls];
         Spent initialUsage = Spent.now();
-        for (int i = 0; i < BLOCK_SIZE; i++) {
+        for (int i = 0; i < calls; i++) {
             if (!delay.isZero()) {
                 LockSupport.parkNanos(delay.toNanos());
             }
@@ -116,7 +136,7 @@ final class CallLoad {
         }
         Spent usage = Spent.now().since(initialUsage);
         LongStream.of(nanos).forEach(cost.latencies::add);
-        cost.cpu.add(usage.cpuNanos() / BLOCK_SIZE);
-        cost.bytes.add(usage.bytes() / BLOCK_SIZE);
+        cost.cpuNanos.add(usage.cpuNanos() / calls);
+        cost.bytes.add(usage.bytes() / calls);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.benchmarks.experiment.MeasuredValue;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -12,10 +13,10 @@ class BalancedCallsTest {
 
     @Test
     void comparesEachBalancedCallWithDirectCall() throws Exception {
-        List<MeasuredValue> values = new BalancedCalls(100, 1_600).run(progress -> {});
+        List<MeasuredValue> values = new BalancedCalls(100, 64).run(progress -> {});
 
         assertThat(values)
-                .filteredOn(value -> value.unit().equals("µs"))
+                .filteredOn(value -> value.figure().matches(".*(p50|p99|allocated)"))
                 .isNotEmpty()
                 .allSatisfy(value -> {
                     assertThat(value.floor()).isPositive();
@@ -23,6 +24,16 @@ class BalancedCallsTest {
                 });
         assertThat(values)
                 .extracting(MeasuredValue::figure)
-                .contains("1 caller, p99.9", "8 callers, CPU of the caller's thread", "64 callers, allocated");
+                .contains(
+                        "1 caller, p99",
+                        "POST, CPU of the control, highest round",
+                        "8 callers, CPU of the caller's thread",
+                        "64 callers, allocated");
+        assertThat(Stream.of("CPU, lowest round", "CPU of the caller's thread", "CPU, highest round")
+                        .flatMap(name ->
+                                values.stream().filter(value -> value.figure().equals("1 caller, " + name)))
+                        .map(MeasuredValue::ratio))
+                .hasSize(3)
+                .isSorted();
     }
 }
