@@ -5,7 +5,7 @@
  * the module path. They also have no stable module names, so this descriptor does not require them.
  */
 module io.rollcall.mock {
-    requires static org.jspecify;
+    requires transitive org.jspecify;
     requires tools.jackson.core;
     requires tools.jackson.databind;
     requires java.logging;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.rollcall.Balancers;
 import io.rollcall.Fleet;
+import io.rollcall.loadbalancer.policy.InternalPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.policy.SlowStart;
 import io.rollcall.loadbalancer.strategy.Strategies;
@@ -87,7 +88,7 @@ class SlowStartTest {
                 .isThrownBy(() -> SlowStart.adaptive().toBuilder().aggression(2).build());
 
         SlowStart.Builder builder = SlowStart.over(Duration.ofSeconds(30)).toBuilder();
-        assertThat(builder.minShare(0.5).build().factor(0)).isEqualTo(0.5);
+        assertThat(InternalPolicy.factor(builder.minShare(0.5).build(), 0)).isEqualTo(0.5);
     }
 
     @Test
@@ -97,9 +98,11 @@ class SlowStartTest {
                 .aggression(2)
                 .build();
 
-        assertThat(slowStart.factor(Duration.ofSeconds(25).toNanos())).isEqualTo(0.5);
-        assertThat(slowStart.factor(Duration.ofSeconds(100).toNanos())).isEqualTo(1);
-        assertThat(slowStart.factor(0)).isEqualTo(0.1);
+        assertThat(InternalPolicy.factor(slowStart, Duration.ofSeconds(25).toNanos()))
+                .isEqualTo(0.5);
+        assertThat(InternalPolicy.factor(slowStart, Duration.ofSeconds(100).toNanos()))
+                .isEqualTo(1);
+        assertThat(InternalPolicy.factor(slowStart, 0)).isEqualTo(0.1);
     }
 
     private LoadBalancer balancer(Strategy strategy) {

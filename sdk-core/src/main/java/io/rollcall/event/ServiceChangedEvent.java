@@ -1,6 +1,6 @@
 package io.rollcall.event;
 
-import io.rollcall.model.Experimental;
+import io.rollcall.model.Internal;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
 import java.util.ArrayList;
@@ -34,8 +34,12 @@ public record ServiceChangedEvent(
         changed = List.copyOf(changed);
     }
 
-    /** Returns an event that describes the differences between two snapshots of a service. */
-    @Experimental
+    /**
+     * Returns an event that describes the differences between two snapshots of a service.
+     *
+     * @hidden
+     */
+    @Internal
     public static ServiceChangedEvent between(ServiceSnapshot before, ServiceSnapshot after) {
         Objects.requireNonNull(before, "between: before");
         Objects.requireNonNull(after, "between: after");

@@ -22,6 +22,7 @@ import io.rollcall.server.Priority;
  * @since 0.1
  */
 @Experimental
+@SuppressWarnings("exports") // Micrometer is optional, so the module cannot require it transitively.
 public final class LoadShedderMetrics implements MeterBinder {
     private final LoadShedder shedder;
 

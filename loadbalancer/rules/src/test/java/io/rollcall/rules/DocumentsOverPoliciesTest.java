@@ -3,6 +3,7 @@ package io.rollcall.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.loadbalancer.policy.InternalPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.ServiceInstance;
@@ -91,7 +92,7 @@ class DocumentsOverPoliciesTest {
                 .zone("a")
                 .build();
 
-        assertThat(parseOverBase("services: {users: {" + settings + "}}").allows(instance))
+        assertThat(InternalPolicy.allows(parseOverBase("services: {users: {" + settings + "}}"), instance))
                 .isEqualTo(isAllowed);
     }
 

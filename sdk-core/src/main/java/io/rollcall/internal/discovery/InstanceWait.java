@@ -2,6 +2,7 @@ package io.rollcall.internal.discovery;
 
 import io.rollcall.event.Subscription;
 import io.rollcall.loadbalancer.internal.text.DurationFormat;
+import io.rollcall.loadbalancer.policy.InternalPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.registry.RegistryException;
@@ -42,7 +43,7 @@ public final class InstanceWait {
      */
     private static long countUp(ServiceSnapshot snapshot) {
         return snapshot.instances().stream()
-                .filter(ServicePolicy.defaults()::isEligible)
+                .filter(instance -> InternalPolicy.isEligible(ServicePolicy.defaults(), instance))
                 .count();
     }
 

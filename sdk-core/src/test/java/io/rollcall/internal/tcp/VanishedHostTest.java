@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpHandler;
 import io.rollcall.internal.okhttp.CallRuntime;
 import io.rollcall.internal.okhttp.TestedService;
+import io.rollcall.loadbalancer.InternalLoadBalancer;
 import io.rollcall.loadbalancer.policy.RetryPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.model.ServiceInstance;
@@ -96,7 +97,7 @@ class VanishedHostTest {
         CompletableFuture<String> call = send(GET);
         advanceSeconds(1, call);
         time.advance(Duration.ofMillis(500));
-        while (users.balancer.retryBudget().acquire(true)) {
+        while (InternalLoadBalancer.retryBudget(users.balancer).acquire(true)) {
             // Use up the budget.
         }
 

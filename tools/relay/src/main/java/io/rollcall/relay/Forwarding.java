@@ -1,5 +1,6 @@
 package io.rollcall.relay;
 
+import io.rollcall.InternalRollcall;
 import io.rollcall.Rollcall;
 import io.rollcall.internal.lease.ManagedRegistration;
 import io.rollcall.loadbalancer.internal.concurrent.DaemonThreads;
@@ -43,7 +44,7 @@ final class Forwarding implements AutoCloseable {
 
     /** Returns whether the target registry lists {@code instance} as DOWN, and not just for an expired lease. */
     boolean isMarkedDown(ServiceInstance instance) {
-        return registry.service(instance.service()).isMarkedDown(instance.id());
+        return InternalRollcall.isMarkedDown(registry.service(instance.service()), instance.id());
     }
 
     /**

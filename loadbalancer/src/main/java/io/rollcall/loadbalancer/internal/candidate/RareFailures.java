@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.internal.candidate;
 
+import io.rollcall.loadbalancer.policy.InternalPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.util.List;
 import java.util.Locale;
@@ -111,7 +112,7 @@ public final class RareFailures {
     private static boolean isEnabled(ServicePolicy policy, boolean hashesKeys) {
         return policy.outlierDetection().isEnabled()
                 && !hashesKeys
-                && policy.requiredComparisons().isEmpty()
+                && InternalPolicy.requiredComparisons(policy).isEmpty()
                 && policy.routes().isEmpty();
     }
 

@@ -1,7 +1,7 @@
 package io.rollcall.loadbalancer.internal.plan;
 
 import io.rollcall.loadbalancer.internal.candidate.PoolKey;
-import io.rollcall.loadbalancer.route.Subset;
+import io.rollcall.loadbalancer.route.InternalRouting.Comparison;
 import io.rollcall.model.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ public final class RouteTable {
     }
 
     /** Returns the required condition that chooses among this table's partitions, or null if the table has routes. */
-    public Subset.@Nullable Comparison comparison() {
+    public @Nullable Comparison comparison() {
         return requestedValue == null ? null : requestedValue.comparison();
     }
 

@@ -1,8 +1,11 @@
 package io.rollcall.spring.internal.config;
 
+import io.rollcall.InternalRollcall;
 import io.rollcall.RollcallBuilder;
+import io.rollcall.loadbalancer.policy.InternalPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicies;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
+import io.rollcall.loadbalancer.route.InternalRouting;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.rules.RuleDocument;
 import io.rollcall.spring.RollcallBuilderCustomizer;
@@ -45,14 +48,15 @@ final class PolicyLayers {
     /** Applies one customizer's part of layers 2 and 5. */
     void applyCustomizer(RollcallBuilderCustomizer customizer) {
         customizer.customize(builder);
-        if (builder.hasReplacedDefaultPolicy()) {
+        if (InternalRollcall.hasReplacedDefaultPolicy(builder)) {
             restoreRestrictions();
         }
     }
 
     private void applyServiceLayers(String service, ServicePolicy.Builder policy) {
-        Base base = new Base(policy.build(), builder.hasReplacedDefaultPolicy());
-        policy.copyFrom(
+        Base base = new Base(policy.build(), InternalRollcall.hasReplacedDefaultPolicy(builder));
+        InternalPolicy.copyFrom(
+                policy,
                 policiesByBase.computeIfAbsent(base, this::parseServiceLayers).forService(service));
     }
 
@@ -68,7 +72,7 @@ final class PolicyLayers {
     private void restoreRestrictions() {
         List<Subset> configuredSubsets = config.policies().defaultPolicy().required();
         List<Subset> customizedSubsets = builder.policies().defaultPolicy().required();
-        List<Subset> mergedSubsets = Subset.mergeByKey(configuredSubsets, customizedSubsets);
+        List<Subset> mergedSubsets = InternalRouting.mergeByKey(configuredSubsets, customizedSubsets);
         if (!mergedSubsets.equals(customizedSubsets)) {
             builder.defaultPolicy(policy -> policy.requireOnly(mergedSubsets));
         }

@@ -1,5 +1,6 @@
 package io.rollcall.spring.internal.dev;
 
+import io.rollcall.InternalRollcall;
 import io.rollcall.RollcallBuilder;
 import io.rollcall.spring.InvalidSettingException;
 import java.net.URI;
@@ -28,7 +29,7 @@ public interface DevRegistry {
     static void apply(@Nullable Boolean enabled, @Nullable DevRegistry registry, RollcallBuilder builder) {
         if (Boolean.TRUE.equals(enabled)) {
             builder.registry(requireUsable(registry, builder).start().toString());
-        } else if (enabled == null && registry != null && !builder.hasRegistry()) {
+        } else if (enabled == null && registry != null && !InternalRollcall.hasRegistry(builder)) {
             builder.registry(registry.start().toString());
         }
     }
@@ -40,7 +41,7 @@ public interface DevRegistry {
                     "true (expected: false unless " + ARTIFACT + " is on the class path)",
                     "Add " + ARTIFACT + " to the dependencies, or remove the property.");
         }
-        if (builder.hasRegistry()) {
+        if (InternalRollcall.hasRegistry(builder)) {
             throw new InvalidSettingException(
                     "rollcall.dev-registry.enabled",
                     "true (expected: false if a RollcallBuilderCustomizer sets a registry)",
