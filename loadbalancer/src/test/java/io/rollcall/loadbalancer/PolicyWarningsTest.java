@@ -99,9 +99,27 @@ class PolicyWarningsTest {
         assertThat(warnings).isEmpty();
     }
 
+    static Stream<ServicePolicy.Builder> lenientRollbacks() {
+        Route split = split(0, "2.x");
+        return Stream.of(policy(split), policy(split.orElse(Subset.all())), policy(split, Route.to(Subset.all())));
+    }
+
     @Test
-    void warnsIfEjectionMovesCallsToDestinationWithWeightZero() {
+    void warnsAboutEachTakeover() {
         LoadBalancer balancer = balancer(policy(split(0, "2.x")), warnings::add);
+
+        for (String versions : List.of("2.0.0", "2.0.0 2.0.0", "2.0.0 1.4.0", "2.0.0")) {
+            balancer.update(fleet("version", versions));
+            balancer.tick();
+        }
+
+        assertThat(warnings).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @MethodSource("lenientRollbacks")
+    void warnsIfEjectionMovesCallsToDestinationWithWeightZero(ServicePolicy.Builder policy) {
+        LoadBalancer balancer = balancer(policy, warnings::add);
         balancer.update(fleet("version", "1.4.0 2.0.0"));
         balancer.tick();
         assertThat(warnings).isEmpty();
