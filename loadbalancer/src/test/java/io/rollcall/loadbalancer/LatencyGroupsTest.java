@@ -59,9 +59,10 @@ class LatencyGroupsTest {
         assertThat(service.sendTraffic(100, 20).shareOf(FIRST_CANARY)).isLessThan(0.02);
     }
 
-    @Test
-    void avoidsSlowerVersionAfterTheSplitIsRemoved() {
-        deployCanaries(2);
+    @ParameterizedTest
+    @CsvSource({"2", "12"})
+    void avoidsSlowerVersionAfterTheSplitIsRemoved(int canaries) {
+        deployCanaries(canaries);
         service.sendTraffic(100, 30);
         service.balancer.setPolicy(ServicePolicy.defaults());
         service.sendTraffic(100, 20);
