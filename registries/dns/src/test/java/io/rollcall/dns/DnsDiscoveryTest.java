@@ -48,6 +48,17 @@ class DnsDiscoveryTest {
     }
 
     @Test
+    void usesPortOfUrlIfSrvRecordHasNone() {
+        KNOT.address("n1", "10.0.0.1");
+        KNOT.srv("orders", "0 0 0 n1", "0 0 9090 n1");
+
+        assertThat(orders("domain=shop.test&port=8080"))
+                .extracting(ServiceInstance::port)
+                .containsExactlyInAnyOrder(8080, 9090);
+        assertThat(orders("domain=shop.test")).extracting(ServiceInstance::port).containsExactly(9090);
+    }
+
+    @Test
     void hostWithBothAddressFamiliesIsOneInstance() {
         KNOT.address("n1", "10.0.0.1");
         KNOT.set("n1", Type.AAAA, List.of("2001:db8::1"));
