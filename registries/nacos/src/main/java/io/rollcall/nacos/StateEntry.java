@@ -3,6 +3,7 @@ package io.rollcall.nacos;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.Metadata;
 import io.rollcall.model.ServiceInstance;
+import java.util.IntSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -25,6 +26,11 @@ import tools.jackson.databind.node.ObjectNode;
 record StateEntry(long number, InstanceStatus status, long generation, long registeredAt, String id, String version) {
     /** Matches only numbers that fit into a long. */
     private static final String NUMBER_REGEX = "([0-8]?[0-9]{1,18})";
+
+    /** The limit of Nacos for the total length of all metadata keys and values. */
+    private static final int MAX_METADATA_LENGTH = 1_024;
+
+    private static final int MIN_SPARE_STATES = 3;
 
     private static final Pattern KEY = Pattern.compile("rollcall\\." + NUMBER_REGEX);
     private static final Pattern VALUE = Pattern.compile(
@@ -78,6 +84,21 @@ record StateEntry(long number, InstanceStatus status, long generation, long regi
         return metadata.properties().stream()
                 .anyMatch(entry ->
                         isKey(entry.getKey()) && !entry.getValue().asString("").startsWith(InstanceStatus.UP + " "));
+    }
+
+    /** Returns whether the metadata holds old states, and has room for only a few more. */
+    static boolean areOldStatesNearLimit(JsonNode metadata) {
+        IntSummaryStatistics stateLengths = metadata.propertyStream()
+                .filter(entry -> isKey(entry.getKey()))
+                .mapToInt(StateEntry::lengthOf)
+                .summaryStatistics();
+        int freeLength = MAX_METADATA_LENGTH
+                - metadata.propertyStream().mapToInt(StateEntry::lengthOf).sum();
+        return stateLengths.getCount() > 1 && freeLength < MIN_SPARE_STATES * stateLengths.getMax();
+    }
+
+    private static int lengthOf(Map.Entry<String, JsonNode> entry) {
+        return entry.getKey().length() + entry.getValue().asString("").length();
     }
 
     static boolean isKey(String key) {

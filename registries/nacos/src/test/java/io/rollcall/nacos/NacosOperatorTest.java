@@ -127,6 +127,27 @@ class NacosOperatorTest {
         assertThat(successor.problem()).isNull();
     }
 
+    @Test
+    void deletingSavedStateKeysKeepsCurrentState() {
+        Registration orders = register(1, InstanceStatus.UP);
+        edit(consoleEntry(), true);
+        orders.update(instance -> instance.version("2.0.0"));
+        await().atMost(AWAIT_TIMEOUT).until(() -> listStateKeys().size() > 1);
+
+        ObjectNode entry = consoleEntry();
+        entry.withObject("metadata").remove(listStateKeys());
+        edit(entry, true);
+
+        await().atMost(AWAIT_TIMEOUT).until(() -> listStateKeys().size() == 1);
+        awaitInstance(instance -> instance.id().equals("o-1") && "2.0.0".equals(instance.version()));
+    }
+
+    private List<String> listStateKeys() {
+        return consoleEntry().path("metadata").propertyNames().stream()
+                .filter(StateEntry::isKey)
+                .toList();
+    }
+
     private Registration register(long generation, InstanceStatus status) {
         Rollcall rollcall = Rollcall.builder()
                 .registry(server.uri("ttl=3s&namespace=" + namespace).toString())

@@ -1,0 +1,76 @@
+package io.rollcall.nacos;
+
+import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.BackendContext;
+import io.rollcall.registry.internal.json.Json;
+import io.rollcall.registry.security.Credentials;
+import io.rollcall.time.TimeSource;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
+
+@Isolated("reads standard error")
+class NacosWarningsTest {
+    private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofMinutes(1));
+
+    private final FakeServer server = FakeServer.start();
+    private final PrintStream originalStream = System.err;
+    private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+
+    @BeforeEach
+    void captureLog() {
+        System.setErr(new PrintStream(log, true, UTF_8));
+    }
+
+    @AfterEach
+    void close() {
+        System.setErr(originalStream);
+        server.close();
+    }
+
+    @Test
+    void warnsOnceIfRejectedLoginIsNotNeeded() {
+        server.stub(".*/login", aResponse().withStatus(500));
+        server.stubList("");
+        try (NacosRegistry backend = server.connect(CONTEXT.withCredentials(Credentials.basic("ann", "s3cret")))) {
+            backend.fetch("orders", null);
+            backend.fetch("orders", null);
+        }
+
+        assertThat(log.toString(UTF_8))
+                .containsOnlyOnce("continues without a token")
+                .doesNotContain("s3cret");
+    }
+
+    /** Each state takes about 55 characters. The local instance has port 80. */
+    @ParameterizedTest
+    @CsvSource({"80, 10, 0, 0", "80, 17, 0, 1", "80, 2, 850, 1", "80, 1, 950, 0", "81, 17, 0, 0"})
+    void warnsOnceBeforeSavedStatesFillMetadata(int port, int stateCount, int otherLength, int warnings) {
+        ObjectNode entry = Json.newObject().put("ip", "10.0.0.1").put("port", port);
+        ObjectNode metadata = entry.putObject("metadata").put("note", "x".repeat(otherLength));
+        for (int number = 1; number <= stateCount; number++) {
+            metadata.put("rollcall." + number, "UP 0 1767225600000 orders-10.0.0.1-" + port + " 1.4.0");
+        }
+        server.stubList(new String(Json.write(entry), UTF_8));
+        ServiceInstance instance =
+                ServiceInstance.named("orders").host("10.0.0.1").port(80).build();
+        try (NacosRegistry backend = server.connect(CONTEXT)) {
+            backend.isRegistered(instance);
+            backend.isRegistered(instance);
+        }
+
+        assertThat(log.toString(UTF_8).lines().filter(line -> line.contains("delete all rollcall.N keys")))
+                .hasSize(warnings);
+    }
+}
