@@ -40,15 +40,18 @@ public final class IncompatibleLibraryException extends RollcallException {
         if (!incompatibilities.isEmpty()) {
             throw new IncompatibleLibraryException(
                     incompatibilities.stream().map(Incompatibility::problem).collect(Collectors.joining("\n")),
-                    "add the following at the top of dependencyManagement in your pom. Run mvn dependency:tree to see"
-                            + " where the other version comes from.\n"
+                    "add the following at the top of dependencyManagement in your pom, and remove the versions"
+                            + " that you have set for these libraries. Run mvn dependency:tree to see where the other"
+                            + " version comes from.\n"
                             + incompatibilities.stream()
                                     .map(Incompatibility::pomLines)
                                     .collect(Collectors.joining())
                             + "With Gradle, add to the dependencies:\n"
                             + incompatibilities.stream()
                                     .map(Incompatibility::gradleLines)
-                                    .collect(Collectors.joining()),
+                                    .collect(Collectors.joining())
+                            + "The plugin io.spring.dependency-management overrides these lines. With that plugin, import"
+                            + " each BOM with mavenBom, after all other BOMs.",
                     incompatibilities.get(0).cause());
         }
     }

@@ -10,9 +10,7 @@ class LibraryTest {
     @ParameterizedTest
     @EnumSource
     void suggestedVersionsMatchBuild(Library library) {
-        assertThat(library.fixCoordinates)
-                .extracting(coordinates -> coordinates.split(":", -1)[2])
-                .containsOnly(library.findJars().get(0).version());
+        assertThat(library.bom).endsWith("-bom:" + library.findJars().get(0).version());
     }
 
     @ParameterizedTest
