@@ -18,7 +18,7 @@ public interface InstrumentationListener extends RollcallListener, LoadBalancerL
 
     /**
      * Called after the application has added a registration. The state of the registration may already have changed. If
-     * fail-fast is enabled, the first attempt has already completed.
+     * fail-fast is enabled, the first registration has already completed.
      *
      * @param event the new registration
      */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param heartbeat the renewal interval, or null to use the interval from the lease. It is capped at half the TTL.
  * @param drainDelay how long a closing instance stays registered as DRAINING, so that callers can stop using it
  * @param closeTimeout how long deregistration is retried after the drain delay
- * @param failFast whether registering throws an exception if the first attempt fails
+ * @param failFast whether registering throws an exception if the first registration fails
  */
 public record RegistrationConfig(
         @Nullable Duration heartbeat, Duration drainDelay, Duration closeTimeout, boolean failFast) {

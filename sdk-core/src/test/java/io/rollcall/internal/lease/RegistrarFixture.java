@@ -14,6 +14,7 @@ import io.rollcall.random.Randomness;
 import io.rollcall.testing.ScriptedRegistry;
 import io.rollcall.testing.VirtualScheduler;
 import io.rollcall.time.TimeSource;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -58,6 +59,24 @@ class RegistrarFixture {
 
     LeaseLoop register(ServiceInstance instance) {
         return registrar.register(registrar.fillDefaults(instance), () -> health);
+    }
+
+    /** Advances time after the next request, because fail-fast blocks the test's thread until the retries have run. */
+    void advanceAfterNextRequest(Duration duration) {
+        ioExecutor = task -> {
+            ioExecutor = Runnable::run;
+            task.run();
+            time.advance(duration);
+        };
+    }
+
+    /** Makes the next request take {@code duration}. */
+    void delayNextRequest(Duration duration) {
+        ioExecutor = task -> {
+            ioExecutor = Runnable::run;
+            time.leap(duration);
+            task.run();
+        };
     }
 
     static ServiceInstance orders() {

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RegistrationLoopTest extends RegistrarFixture {
 
@@ -195,10 +197,25 @@ class RegistrationLoopTest extends RegistrarFixture {
         assertThat(failFast.registrar.registrations()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"UNAVAILABLE, 1", "UNAVAILABLE, 9", "TIMEOUT, 5"})
+    void failFastRetriesTransientFailures(Kind kind, int outageSeconds) {
+        RegistrarFixture failFast = fixtureWith(new RegistrationConfig(null, ofSeconds(1), ofSeconds(5), true));
+        failFast.registry.beforeRequest(request -> {
+            if (request.time().toSeconds() < outageSeconds) {
+                throw new RegistryException(kind, "outage");
+            }
+        });
+        failFast.advanceAfterNextRequest(LeaseLoop.FAIL_FAST_TIMEOUT);
+
+        assertThat(failFast.register(orders()).isUp()).isTrue();
+    }
+
     @Test
     void failFastEndsAfterOneRemovalAndRetriesInTheBackground() {
         RegistrarFixture failFast = fixtureWith(new RegistrationConfig(null, ofSeconds(1), ofSeconds(5), true));
         failFast.registry.failWith(Kind.TIMEOUT);
+        failFast.delayNextRequest(LeaseLoop.FAIL_FAST_TIMEOUT);
 
         assertThatThrownBy(() -> failFast.register(orders())).isInstanceOf(RegistryException.class);
         failFast.time.advance(ofSeconds(5));

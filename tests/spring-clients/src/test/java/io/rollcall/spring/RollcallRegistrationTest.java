@@ -256,6 +256,7 @@ class RollcallRegistrationTest {
 
     @Test
     @Tag("F34")
+    @Tag("extended")
     void failsFastIfConfigured() {
         registry.stop();
 

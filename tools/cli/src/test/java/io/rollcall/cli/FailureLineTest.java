@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ class FailureLineTest {
     }
 
     @Test
+    @Tag("extended")
     void reportsUnreachableRegistryOnRegister() {
         assertThat(terminal.run("register", "a", "--port", "8080", "--host", "10.0.0.1", "--registry", UNREACHABLE_URL))
                 .isEqualTo(1);

@@ -11,9 +11,9 @@ final class RegistryFailureAnalyzer extends AbstractFailureAnalyzer<RegistryExce
     protected FailureAnalysis analyze(Throwable rootFailure, RegistryException cause) {
         return new FailureAnalysis(
                 "A registry request failed, and this application requires the registry to start. " + cause.getMessage(),
-                "Check that the registry at rollcall.registry is running and reachable. To start while the registry is down"
-                        + " and register later, remove rollcall.fail-fast. If the registry is needed to find a config server,"
-                        + " also remove spring.cloud.config.fail-fast.",
+                "Check the registry's address and credentials, and that the registry is running. To start anyway and"
+                        + " register later, set rollcall.fail-fast=false. If the registry is needed to find a config"
+                        + " server, also remove spring.cloud.config.fail-fast.",
                 cause);
     }
 }
