@@ -10,6 +10,7 @@ import io.rollcall.mock.request.Operation;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.VirtualScheduler;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests on virtual time when {@link CatalogWatch} publishes, because a gateway rebuilds all routes for each event. */
 class HeartbeatEventRateTest {
@@ -104,6 +107,25 @@ class HeartbeatEventRateTest {
         time.advance(Duration.ofSeconds(10));
 
         assertThat(eventMillis).containsExactly(10_000L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"eureka, true, 1", "eureka, false, 2", "http, true, 2"})
+    void listsServicesFromMemoryOnlyWhileEurekaIsPolled(String scheme, boolean polling, int serviceCount) {
+        try (Rollcall caller = LongTimeouts.builder(URI.create(scheme + "://127.0.0.1:" + registry.port()))
+                .build()) {
+            CloudCatalog callerCatalog = new CloudCatalog(caller, true);
+            CatalogWatch callerWatch = new CatalogWatch(callerCatalog, event -> {}, () -> false, TIMEOUT, () -> time);
+            if (polling) {
+                callerWatch.start();
+            }
+            assertThat(callerCatalog.names()).containsExactly("users");
+            registry.register(RegistrationRequest.of("orders", "127.0.0.1", 1).build());
+
+            assertThat(callerCatalog.names()).hasSize(serviceCount);
+            time.advance(TIMEOUT);
+            assertThat(callerCatalog.names()).hasSize(2);
+        }
     }
 
     @Test
