@@ -176,6 +176,7 @@ class OldSettingsTest {
     private static ConfigurableApplicationContext start(String... settings) {
         return new SpringApplicationBuilder(TestApplication.class)
                 .properties("spring.application.name=orders", "server.port=0", "server.address=127.0.0.1")
+                .properties("rollcall.drain-delay=0s")
                 .run(Arrays.stream(settings).map(setting -> "--" + setting).toArray(String[]::new));
     }
 }

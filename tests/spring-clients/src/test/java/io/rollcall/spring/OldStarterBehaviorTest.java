@@ -169,6 +169,30 @@ class OldStarterBehaviorTest {
                 .hasSize(warnings);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            eureka.instance.home-page-url=http://shop/orders | 1
+            eureka.instance.home-page-url-path=/orders | 1
+            eureka.instance.home-page-url-path=/ | 0
+            eureka.instance.initial-status=STARTING eureka.instance.home-page-url-path=/orders | 1
+            eureka.instance.initial-status=UP | 0
+            eureka.instance.a-s-g-name=orders | 1
+            eureka.instance.data-center-info.name=Amazon | 1
+            eureka.client.on-demand-update-status-change=false | 1
+            eureka.client.should-unregister-on-shutdown=false | 1
+            eureka.client.should-unregister-on-shutdown=true | 0
+            spring.cloud.consul.discovery.deregister=false | 1
+            spring.cloud.consul.discovery.deregister=false spring.cloud.consul.discovery.register=false | 0
+            spring.cloud.nacos.discovery.naming-load-cache-at-start=true spring.cloud.nacos.discovery.register-enabled=false | 1
+            spring.cloud.nacos.discovery.naming-load-cache-at-start=true rollcall.discovery.snapshot-directory=target/snapshots | 0
+            """)
+    void logsOneWarningForAllLostSettings(String settings, int warnings, CapturedOutput output) {
+        smallApplication(settings.split(" ")).run().close();
+
+        assertThat(output.getOut().lines().filter(line -> line.contains("Rollcall ignores old settings")))
+                .hasSize(warnings);
+    }
+
     @Test
     void showsNacosMetadataWithoutRegisteringIt(CapturedOutput output) {
         String nacos = "spring.cloud.nacos.discovery.";

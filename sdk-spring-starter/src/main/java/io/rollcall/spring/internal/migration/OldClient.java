@@ -16,13 +16,15 @@ public abstract class OldClient {
     /** Defines how Rollcall handles a property of the old client. */
     enum Treatment {
         APPLIED,
-        /**
-         * The property is ignored, because it does not affect the registered address, instance selection or security.
-         */
+        /** The property is ignored, which does not affect traffic, startup, deployments or security. */
         HARMLESS,
         /**
+         * The property is ignored, and the documentation says what changes. A {@link LostSetting} also logs a warning.
+         */
+        IGNORED,
+        /**
          * Rollcall does not support the property. Startup fails if the property's value changed the old client's
-         * behavior. Eureka's status mapping only causes a warning.
+         * behavior.
          */
         UNSUPPORTED,
         UNKNOWN
@@ -52,6 +54,9 @@ public abstract class OldClient {
     final List<String> keys(Treatment treatment) {
         return keys.getOrDefault(treatment, List.of());
     }
+
+    /** Returns the key that disables discovery, but not Consul Config or Nacos Config. */
+    abstract String enabledKey();
 
     abstract boolean isEnabled(OldSettings settings);
 
@@ -109,7 +114,7 @@ public abstract class OldClient {
     /** Returns how {@code key} is treated. The key may have any spelling that Spring Boot accepts. */
     final Treatment treatment(String key) {
         String normalizedKey = OldSettings.normalize(key);
-        return Stream.of(Treatment.APPLIED, Treatment.HARMLESS, Treatment.UNSUPPORTED)
+        return Stream.of(Treatment.values())
                 .filter(treatment -> Stream.concat(keys(treatment).stream(), InetUtilsSettings.keys(treatment).stream())
                         .anyMatch(pattern -> pattern.endsWith(".*")
                                 ? normalizedKey.startsWith(OldSettings.normalize(pattern))

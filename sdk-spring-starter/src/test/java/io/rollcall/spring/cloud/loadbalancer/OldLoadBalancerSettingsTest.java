@@ -60,6 +60,17 @@ class OldLoadBalancerSettingsTest {
     }
 
     @Test
+    void adviceForSubsetNamesAllRequiredProperties() {
+        String size = "rollcall.defaults.instances-per-caller.size";
+        String caller = "rollcall.defaults.instances-per-caller.caller";
+
+        app.withPropertyValues(PREFIX + "configurations=subset")
+                .run(context -> assertThat(context).getFailure().hasMessageContainingAll(size, caller));
+        app.withPropertyValues(size + "=2", caller + "=orders-1")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
     void reportsSettingsWithoutEffect() {
         app.withPropertyValues(
                         PREFIX + "configurations=health-check",

@@ -4,12 +4,13 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.RollcallBuilderCustomizer;
 import io.rollcall.spring.RollcallConnectionDetails;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.spring.internal.migration.OldSettings;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Auto-configuration for the beans that {@link AutoConfigureMockRegistry} adds to a test context.
@@ -38,12 +39,12 @@ public final class MockRegistryAutoConfiguration {
 
     /**
      * Sets the drain delay to zero, because the application receives no calls after its tests. An explicit
-     * {@code rollcall.drain-delay} takes precedence.
+     * {@code rollcall.drain-delay} takes precedence, but the old Nacos starter's wait does not.
      */
     @Bean
-    RollcallBuilderCustomizer mockRegistryDrainDelay(Environment environment) {
+    RollcallBuilderCustomizer mockRegistryDrainDelay(ConfigurableEnvironment environment) {
         return builder -> {
-            if (!environment.containsProperty("rollcall.drain-delay")) {
+            if (!OldSettings.of(environment).isSet("rollcall.drain-delay")) {
                 builder.drainDelay(Duration.ZERO);
             }
         };

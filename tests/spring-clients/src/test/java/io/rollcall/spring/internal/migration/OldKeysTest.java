@@ -56,9 +56,9 @@ class OldKeysTest {
     @ParameterizedTest
     @MethodSource("clients")
     void documentsEveryKeyThatIsNotHarmless(OldClient client) throws IOException {
-        String page = Files.readString(Path.of("../../docs/guides/migrating.md"));
+        String page = Files.readString(Path.of("../../docs/reference/old-settings.md"));
 
-        assertThat(Stream.of(Treatment.APPLIED, Treatment.UNSUPPORTED)
+        assertThat(Stream.of(Treatment.APPLIED, Treatment.IGNORED, Treatment.UNSUPPORTED)
                         .flatMap(treatment -> client.keys(treatment).stream()))
                 .map(key -> key.replace(".*", "").replaceFirst(".*\\.", ""))
                 .allSatisfy(lastPart -> assertThat(page).containsPattern("[`.]" + lastPart + "[`.=]"));

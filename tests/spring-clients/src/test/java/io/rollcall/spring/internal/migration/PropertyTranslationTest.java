@@ -3,6 +3,7 @@ package io.rollcall.spring.internal.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.spring.InvalidSettingException;
@@ -39,6 +40,8 @@ class PropertyTranslationTest {
             spring.cloud.consul.scheme=https | consuls://localhost:8500
             spring.cloud.nacos.discovery.group=pay | nacos://localhost:8848?group=pay
             spring.cloud.nacos.server-addr=a:1,b:2 | nacos://a:1,nacos://b:2
+            spring.cloud.nacos.server-addr=a:1;b:2,c:3; | nacos://a:1,nacos://b:2,nacos://c:3
+            spring.cloud.nacos.server-addr=http://a,http://b:8848,c:1// | nacos://a:80,nacos://b:8848,nacos://c:1//
             spring.cloud.nacos.discovery.ephemeral=false spring.cloud.nacos.discovery.namespace=n | nacos://localhost:8848?ephemeral=false&namespace=n
             spring.cloud.consul.host=https://agent spring.cloud.consul.path=/api/ | consuls://agent:8500/api
             spring.cloud.consul.discovery.default-query-tag=test,blue | consul://localhost:8500?query-tag=test&query-tag=blue
@@ -184,6 +187,16 @@ class PropertyTranslationTest {
             spring.cloud.nacos.discovery.port=-1 | instance.port |
             spring.cloud.nacos.discovery.weight=0.5 | instance.weight | 50
             spring.cloud.nacos.discovery.network-interface=eth1 | network-interface | eth1
+            spring.cloud.nacos.discovery.fail-fast=true | fail-fast | true
+            spring.cloud.nacos.discovery.group=a | fail-fast |
+            spring.cloud.consul.discovery.fail-fast=true | fail-fast | true
+            spring.cloud.consul.discovery.tags=a | fail-fast |
+            spring.cloud.nacos.discovery.group=a | drain-delay | 10000ms
+            spring.cloud.nacos.discovery.graceful-shutdown-wait-time=3000 | drain-delay | 3000ms
+            spring.cloud.nacos.discovery.graceful-shutdown-wait-time=-1 | drain-delay | 0ms
+            spring.cloud.nacos.discovery.graceful-shutdown-wait-time=60000 | drain-delay | 20000ms
+            spring.cloud.nacos.discovery.group=a spring.lifecycle.timeout-per-shutdown-phase=6s | drain-delay | 4000ms
+            spring.cloud.nacos.discovery.group=a rollcall.dev-registry.enabled=true | drain-delay |
             """)
     void appliesASetting(String settings, String property, String value) {
         assertThat(translateToMap(settings.split(" ")).get("rollcall." + property))
@@ -221,6 +234,7 @@ class PropertyTranslationTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             eureka.client.use-dns-for-fetching-service-urls=true | rollcall.registry=eureka://a
+            eureka.client.registry-refresh-single-vip-address=users | eureka.client.enabled=false
             eureka.client.proxy-host=proxy | rollcall.registry=eureka://a
             eureka.client.tls.enabled=true | rollcall.tls.bundle=eureka
             eureka.client.fetch-remote-regions-registry=eu | rollcall.also-discover-from[0]=eureka://a
@@ -257,6 +271,23 @@ class PropertyTranslationTest {
                         () -> translate((settings + " " + remedy).split(" +")).check(List.of()));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            spring.cloud.nacos.discovery.endpoint=a | list the servers in spring.cloud.nacos.server-addr
+            spring.cloud.nacos.discovery.endpoint=a spring.cloud.nacos.discovery.server-addr=b | in spring.cloud.nacos.discovery.server-addr
+            eureka.client.use-dns-for-fetching-service-urls=true | in eureka.client.service-url.defaultZone
+            spring.cloud.consul.discovery.server-list-query-tags.users=blue,stage=qa | require[tag.blue]=true and rollcall.services.users.require[stage].is=qa
+            spring.cloud.consul.discovery.tags=a eureka.instance.hostname=b | spring.cloud.consul.discovery.enabled=false
+            eureka.client.proxy-host=a | rollcall.migration.ignore=ignored.key,eureka.client.proxy-host
+            """)
+    void adviceKeepsOtherSettingsWorking(String settings, String advice) {
+        InvalidSettingException error = catchThrowableOfType(
+                InvalidSettingException.class,
+                () -> translate(settings.split(" ")).check(List.of("ignored.key")));
+
+        assertThat(error.getMessage() + error.nextStep()).contains(advice).doesNotContain("rollcall.registry");
+    }
+
     @Test
     void treatsDefaultNacosClusterAsNotSet() {
         PropertyTranslation translation = translate(
@@ -285,7 +316,7 @@ class PropertyTranslationTest {
                 "eureka.server.enable-self-preservation=false");
 
         assertThat(translation.keys(Treatment.APPLIED)).containsExactly("spring.cloud.consul.discovery.aclToken");
-        assertThat(translation.keys(Treatment.HARMLESS))
+        assertThat(translation.keys(Treatment.IGNORED))
                 .containsExactly("spring.cloud.consul.discovery.health_check_path");
         assertThat(translation.keys(Treatment.UNKNOWN)).containsExactly("spring.cloud.consul.discovery.hostnme");
     }
