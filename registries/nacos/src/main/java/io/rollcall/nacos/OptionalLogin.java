@@ -40,7 +40,7 @@ final class OptionalLogin {
     }
 
     /**
-     * Logs in if necessary. A rejected login is repeated only after the server has denied a request.
+     * Logs in if necessary. A rejected login is repeated only after a failed request.
      *
      * @throws RegistryException if the server is unavailable, or rejects a login that it is known to need
      */
@@ -76,6 +76,13 @@ final class OptionalLogin {
             LOG.warn(
                     "Nacos accepts requests without a login, so Rollcall continues without a token. {}",
                     loginError.getMessage());
+        }
+    }
+
+    /** Lets the next request log in again, because a 404 or 500 during an outage looks like a rejected login. */
+    void onOutage() {
+        if (!anonymousAccessSeen.get()) {
+            skipsLogin = false;
         }
     }
 
