@@ -212,6 +212,20 @@ class RegistrationLoopTest extends RegistrarFixture {
     }
 
     @Test
+    void failFastStopsWaitingIfTheRegistrarCloses() {
+        RegistrarFixture failFast = fixtureWith(new RegistrationConfig(null, ofSeconds(1), ofSeconds(5), true));
+        failFast.registry.failWith(Kind.UNAVAILABLE);
+        failFast.ioExecutor = task -> {
+            failFast.ioExecutor = Runnable::run;
+            task.run();
+            failFast.registrar.closeAsync();
+        };
+
+        assertThatThrownBy(() -> failFast.register(orders()))
+                .hasMessageContaining("closed before its first registration");
+    }
+
+    @Test
     void failFastEndsAfterOneRemovalAndRetriesInTheBackground() {
         RegistrarFixture failFast = fixtureWith(new RegistrationConfig(null, ofSeconds(1), ofSeconds(5), true));
         failFast.registry.failWith(Kind.TIMEOUT);
