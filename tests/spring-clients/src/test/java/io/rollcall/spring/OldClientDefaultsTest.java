@@ -3,12 +3,15 @@ package io.rollcall.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.InternalRollcall;
 import io.rollcall.Rollcall;
+import io.rollcall.RollcallBuilder;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +55,20 @@ class OldClientDefaultsTest {
                     assertThat(context.getBean(RollcallRegistration.class).service())
                             .isEqualTo("order_service");
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({", PT10S", "PT0S, PT0S", "PT20S, PT20S"})
+    void appliesShutdownWaitOfNacosUnlessCodeSetsDrainDelay(Duration customDelay, Duration expectedDelay) {
+        AtomicReference<RollcallBuilder> customizedBuilder = new AtomicReference<>();
+        appWithBackends("nacos")
+                .withPropertyValues(NO_DEV_REGISTRY)
+                .withBean(
+                        RollcallBuilderCustomizer.class,
+                        () -> builder ->
+                                customizedBuilder.set(customDelay == null ? builder : builder.drainDelay(customDelay)))
+                .run(context -> assertThat(InternalRollcall.configuredDrainDelay(customizedBuilder.get()))
+                        .isEqualTo(expectedDelay));
     }
 
     @Test
