@@ -144,9 +144,9 @@ public final class NacosProcess implements RegistryServer {
         return server;
     }
 
-    /** Starts a server with the user {@code nacos} and the given password. */
-    public static NacosProcess withUsers(Version version, String password) {
-        NacosProcess server = new NacosProcess(version, true);
+    /** Starts a server with the user {@code nacos}, the given password and additional JVM options. */
+    public static NacosProcess withUsers(Version version, String password, String... options) {
+        NacosProcess server = new NacosProcess(version, true, options);
         server.launch();
         server.post("/v3/auth/user/admin?password=" + password);
         return server;
@@ -210,7 +210,8 @@ public final class NacosProcess implements RegistryServer {
     /** Nacos accepts port 0, but Rollcall does not. */
     @Override
     public void addIllegalEntry(String service) {
-        post("/v1/ns/instance?ip=10.0.0.9&port=0&serviceName=" + service);
+        String path = version == Version.V2_3 ? "/v1/ns/instance" : "/v3/client/ns/instance";
+        post(path + "?ip=10.0.0.9&port=0&serviceName=" + service);
     }
 
     @Override
