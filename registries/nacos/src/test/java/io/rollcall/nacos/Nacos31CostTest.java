@@ -70,7 +70,7 @@ class Nacos31CostTest extends RegistryCostContract {
 
     @Override
     protected int maxIdleKilobytes() {
-        return 260;
+        return 12;
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.rollcall.registry.test.RecordingListener;
 import io.rollcall.testing.LongTimeouts;
 import io.rollcall.testing.OverloadProxy;
 import io.rollcall.testing.process.NacosProcess;
+import io.rollcall.testing.process.RealTime;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -23,6 +24,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,6 +142,29 @@ class NacosPushTest {
                 .containsExactly(InstanceStatus.DOWN);
 
         assertAllListsMatch(fetchedView);
+    }
+
+    @Test
+    void serverRepeatsPushThatIsNotAcknowledged() {
+        AtomicInteger pushes = new AtomicInteger();
+        RecordingListener slowListener = new RecordingListener() {
+            @Override
+            public void onChange(ServiceView view) {
+                if (view.instances().size() == 2 && pushes.incrementAndGet() == 1) {
+                    RealTime.sleep(Duration.ofSeconds(7)); // Nacos waits 5 s for the acknowledgment.
+                }
+            }
+        };
+        registerInstance(1, InstanceStatus.UP);
+        try (RegistryBackend subscriber =
+                new NacosRegistryProvider().create(server.uri("poll=60m&namespace=" + namespace), CONTEXT)) {
+            subscriber.watch(Set.of("orders"), slowListener);
+            slowListener.awaitConfirmed("orders", 1);
+
+            registerInstance(2, InstanceStatus.UP);
+
+            await().atMost(AWAIT_TIMEOUT).until(() -> pushes.get() >= 2);
+        }
     }
 
     @ParameterizedTest

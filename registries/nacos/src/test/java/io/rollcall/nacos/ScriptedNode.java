@@ -30,6 +30,7 @@ import okio.Socket;
 final class ScriptedNode implements AutoCloseable {
     final List<String> subscriptions = new CopyOnWriteArrayList<>();
     final AtomicInteger streams = new AtomicInteger();
+    final AtomicInteger pings = new AtomicInteger();
     final AtomicInteger httpRequests = new AtomicInteger();
     /** Maps the number of an HTTP request, from 1, to its status. May block. */
     volatile IntUnaryOperator httpStatus = number -> 200;
@@ -37,6 +38,7 @@ final class ScriptedNode implements AutoCloseable {
     volatile UnaryOperator<String> subscriptionResponse = service -> formatList(service, 2);
 
     volatile String serviceListResponse = "{\"serviceNames\": [\"users\", \"orders\"]}";
+    volatile String pingResponse = "{}";
     volatile int httpInstanceCount = 2;
 
     private final MockWebServer http = new MockWebServer();
@@ -93,7 +95,10 @@ final class ScriptedNode implements AutoCloseable {
                     writeMessage(sink, "SubscribeServiceResponse", subscriptionResponse.apply(service));
                 }
                 case "ServiceListRequest" -> writeMessage(sink, "ServiceListResponse", serviceListResponse);
-                default -> writeMessage(sink, "HealthCheckResponse", "{}");
+                default -> {
+                    pings.incrementAndGet();
+                    writeMessage(sink, "HealthCheckResponse", pingResponse);
+                }
             }
             source.readAll(Okio.blackhole());
         } catch (IOException e) {
@@ -122,7 +127,11 @@ final class ScriptedNode implements AutoCloseable {
     }
 
     void pushList(String service, int instanceCount) throws IOException {
-        writeMessage(awaitStream(), "NotifySubscriberRequest", formatList(service, instanceCount));
+        push(formatList(service, instanceCount));
+    }
+
+    void push(String list) throws IOException {
+        writeMessage(awaitStream(), "NotifySubscriberRequest", list);
     }
 
     URI uri(String query) {
