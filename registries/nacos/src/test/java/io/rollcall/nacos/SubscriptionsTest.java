@@ -88,13 +88,18 @@ class SubscriptionsTest {
     }
 
     @Test
-    void confirmsShrunkenListOnlyAfterFetchAgrees() throws IOException {
+    void confirmsShrunkenListOnlyAfterFiveFetchesAgree() throws IOException {
         push(formatList("orders", 1));
         backend.fetch("orders", null);
         push(formatList("orders", 1));
         assertNoConfirmation();
 
         node.httpInstanceCount = 1;
+        for (int i = 0; i < 4; i++) {
+            backend.fetch("orders", null);
+        }
+        assertNoConfirmation();
+
         backend.fetch("orders", null);
         awaitConfirmation();
     }
