@@ -13,12 +13,13 @@ import io.rollcall.registry.test.RecordingListener;
 import io.rollcall.testing.VirtualScheduler;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,11 +41,11 @@ class SubscriptionsTest {
 
     private final ExecutorService pool = Executors.newCachedThreadPool();
     private final CompletableFuture<String> lateResponse = new CompletableFuture<>();
-    private final AtomicInteger confirmations = new AtomicInteger();
+    private final Set<String> confirmedServices = ConcurrentHashMap.newKeySet();
     private final RecordingListener listener = new RecordingListener() {
         @Override
         public void onConfirmation(String service) {
-            confirmations.incrementAndGet();
+            confirmedServices.add(service);
         }
     };
 
@@ -58,8 +59,9 @@ class SubscriptionsTest {
                 .withDiscoveryTtl(TTL)
                 .withThreads(new SharedThreads(timer, pool));
         backend = new NacosRegistryProvider().create(node.uri("poll=60m"), context);
-        backend.watch(Set.of("orders"), listener);
+        backend.watch(Set.of("orders", "users"), listener);
         awaitConfirmation();
+        runTimerUntil(() -> confirmedServices.contains("users"));
     }
 
     @AfterEach
@@ -105,6 +107,22 @@ class SubscriptionsTest {
     }
 
     @Test
+    void confirmsNoListWhileFetchOfOtherServiceFindsMoreInstances() throws IOException {
+        push(formatList("users", 1));
+        awaitConfirmation(); // A deployment of one service must not cause fetches of all services.
+
+        backend.fetch("users", null);
+        assertNoConfirmation();
+
+        node.httpInstanceCount = 1; // Behind a load balancer, some fetches reach the node that is cut off.
+        backend.fetch("users", null);
+        assertNoConfirmation();
+
+        push(formatList("users", 2));
+        awaitConfirmation();
+    }
+
+    @Test
     void neverConfirmsEmptyList() throws IOException {
         push(formatList("orders", 0));
         node.httpInstanceCount = 0;
@@ -122,15 +140,15 @@ class SubscriptionsTest {
 
     @Test
     void renewsSubscriptionAfterAbout15Ttls() {
-        node.subscriptionResponse = service -> formatList(service, 2 + node.subscriptions.size());
+        node.subscriptionResponse = service -> formatList(service, 2 + countSubscriptions(service));
         for (int subscriptions = 1; subscriptions <= 2; subscriptions++) {
             clock.advance(TTL.multipliedBy(13));
             awaitConfirmation();
-            assertThat(node.subscriptions).hasSize(subscriptions);
+            assertThat(countSubscriptions("orders")).isEqualTo(subscriptions);
 
             clock.advance(TTL.multipliedBy(4));
             awaitConfirmation();
-            assertThat(node.subscriptions).hasSize(subscriptions + 1);
+            assertThat(countSubscriptions("orders")).isEqualTo(subscriptions + 1);
         }
         listener.awaitView(view -> view.instances().size() == 5);
     }
@@ -139,7 +157,7 @@ class SubscriptionsTest {
     void leavesListToFetchesWhileRenewalIsRejected() {
         node.subscriptionResponse = service -> "{\"errorCode\": 403}";
         clock.advance(TTL.multipliedBy(17));
-        runTimerUntil(() -> node.subscriptions.size() >= 3);
+        runTimerUntil(() -> countSubscriptions("orders") >= 3);
         assertNoConfirmation();
 
         node.subscriptionResponse = service -> HEALTHY_LIST;
@@ -151,14 +169,18 @@ class SubscriptionsTest {
     void lateResponseDoesNotHideReachedThreshold() throws IOException {
         node.subscriptionResponse = service -> lateResponse.join();
         clock.advance(TTL.multipliedBy(17));
-        runTimerUntil(() -> node.subscriptions.size() == 2);
+        runTimerUntil(() -> node.subscriptions.size() == 4);
         push(PROTECTED_LIST);
         int viewCount = listener.views().size();
 
         lateResponse.complete(HEALTHY_LIST);
 
-        runTimerUntil(() -> listener.views().size() > viewCount);
+        runTimerUntil(() -> listener.views().size() == viewCount + 2);
         assertNoConfirmation();
+    }
+
+    private int countSubscriptions(String service) {
+        return Collections.frequency(node.subscriptions, service);
     }
 
     private void push(String list) throws IOException {
@@ -169,15 +191,15 @@ class SubscriptionsTest {
 
     private void awaitConfirmation() {
         awaitCompletePing();
-        confirmations.set(0);
-        runTimerUntil(() -> confirmations.get() > 0);
+        confirmedServices.clear();
+        runTimerUntil(() -> confirmedServices.contains("orders"));
     }
 
     private void assertNoConfirmation() {
         awaitCompletePing();
-        confirmations.set(0);
+        confirmedServices.clear();
         awaitCompletePing();
-        assertThat(confirmations).hasValue(0);
+        assertThat(confirmedServices).doesNotContain("orders");
     }
 
     /** Waits for two pings, because the second shows that the client has handled the response to the first. */
