@@ -19,6 +19,7 @@ import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,8 @@ class PoolStateTest {
     private final List<ServiceInstance> instances = new ArrayList<>(
             List.of(instance("a1").build(), instance("a2").zone("far").build()));
 
+    private boolean failsToCompile;
+
     private final Strategy strategy = new Strategy() {
         @Override
         public String name() {
@@ -37,6 +40,9 @@ class PoolStateTest {
 
         @Override
         public Picker compile(Candidates candidates) {
+            if (failsToCompile) {
+                throw new IllegalStateException("The table is not loaded.");
+            }
             candidates.keep(Object.class, () -> {
                 Object state = new Object();
                 states.add(new WeakReference<>(state));
@@ -74,6 +80,35 @@ class PoolStateTest {
         balancer.update(instances);
         instances.add(instance("a4").build());
         balancer.update(instances);
+
+        assertThat(states).as("new states").isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("policies")
+    void keepsStateWhileStrategyFailsToCompile(ServicePolicy.Builder policy) {
+        LoadBalancer balancer = Balancers.of(policy.strategy(strategy), instances);
+        states.clear();
+
+        failsToCompile = true;
+        balancer.update(Fleet.without(instances, "a1"));
+        balancer.update(Fleet.without(instances, "a2"));
+        failsToCompile = false;
+        balancer.update(instances);
+
+        assertThat(states).as("new states").isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("policies")
+    void keepsStateIfPoolInLocalZoneGrowsAndShrinks(ServicePolicy.Builder policy) {
+        List<ServiceInstance> fleet =
+                IntStream.range(0, 20).mapToObj(i -> instance("a" + i).build()).toList();
+        LoadBalancer balancer = Balancers.of(policy.strategy(strategy), fleet.subList(0, 2));
+        states.clear();
+
+        balancer.update(fleet);
+        balancer.update(fleet.subList(0, 2));
 
         assertThat(states).as("new states").isEmpty();
     }

@@ -51,6 +51,11 @@ public final class CarriedState {
         return state;
     }
 
+    /** Keeps all entries of the previous compilation, even if this compilation does not ask for them. */
+    void keepAll() {
+        previousStates.forEach(states::putIfAbsent);
+    }
+
     /** Returns the state for the next plan. Entries that the next plan does not use are dropped. */
     public CarriedState successor() {
         return new CarriedState(new HashMap<>(), states, partition);
