@@ -1,6 +1,7 @@
 package io.rollcall.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Named.named;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Any visitor can name an unknown tenant, so the error must be short and cheap. */
 class UnknownTenantTest {
     private static final Subset SHARD = Subset.metadata("shard").sameAs("x-tenant");
+    private static final Subset CANARY = Subset.version("2.x");
     private static final RequestContext REQUEST =
             RequestContext.of("x-tenant", "visitor".repeat(1_000)).and("x-env", "prod");
 
@@ -34,9 +36,16 @@ class UnknownTenantTest {
                 named(
                         "second condition",
                         require(Subset.metadata("env").sameAs("x-env")).require(SHARD)),
+                named("strict route", routeStrictly(Route.to(SHARD))),
+                named("strict split", routeStrictly(Route.split().add(90, SHARD).add(10, SHARD.and(CANARY)))),
                 named(
-                        "strict route",
-                        ServicePolicy.builder().route(Route.to(SHARD).strict())));
+                        "fallback within the shard",
+                        routeStrictly(Route.to(SHARD.and(CANARY)).orElse(SHARD))),
+                named("strict route and lanes", routeStrictly(Route.to(SHARD)).laneHeader("x-lane")));
+    }
+
+    private static ServicePolicy.Builder routeStrictly(Route route) {
+        return ServicePolicy.builder().route(route.strict());
     }
 
     private static ServicePolicy.Builder require(Subset subset) {
@@ -64,6 +73,34 @@ class UnknownTenantTest {
                 .contains("check the request's x-tenant", "200 → 0")
                 .doesNotContain("visitor", "left out")
                 .hasSizeLessThan(500);
+    }
+
+    static List<Named<ServicePolicy.Builder>> policiesWithEmptyDefault() {
+        Route emptyRoute = Route.to(Subset.env("test")).strict();
+        return List.of(
+                named("fallback", routeStrictly(Route.to(SHARD).orElse(Subset.env("test")))),
+                named(
+                        "next route",
+                        ServicePolicy.builder().route(Route.to(SHARD)).route(emptyRoute)),
+                named("lanes", ServicePolicy.builder().laneHeader("x-tenant").route(emptyRoute)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("policiesWithEmptyDefault")
+    void namesEmptyDefaultWithoutVisitorsValue(ServicePolicy.Builder policy) {
+        assertThat(catchMessage(Balancers.of(policy, createShards(200))))
+                .contains("env test")
+                .doesNotContain("visitor", "check the request's")
+                .hasSizeLessThan(1_000);
+    }
+
+    @Test
+    void doesNotDenyThatExcludedShardExists() {
+        LoadBalancer balancer =
+                Balancers.of(require(SHARD).require(Subset.metadata("shard").in("s0")), createShards(2));
+
+        assertThatThrownBy(() -> balancer.choose(RequestContext.of("x-tenant", "s1")))
+                .hasMessageContaining("no allowed instance has the request's x-tenant");
     }
 
     @Test
