@@ -36,6 +36,7 @@ public final class NacosCluster implements AutoCloseable {
         ADDRESSES.forEach(this::addNode);
         nodes.forEach(NacosProcess::startProcess);
         nodes.forEach(NacosCluster::awaitNode);
+        nodes.forEach(NacosProcess::awaitFirstSnapshot);
     }
 
     private void addNode(String address) {

@@ -166,6 +166,15 @@ public final class NacosProcess implements RegistryServer {
         process.awaitReady(() -> get(version.readinessPath).isSuccessful());
     }
 
+    /**
+     * Waits until this cluster node has loaded the instances of its peers. Nacos 2.3 accepts registrations earlier, and
+     * can then overwrite them with a peer's older copy.
+     */
+    void awaitFirstSnapshot() {
+        Path log = process.folder().resolve("nacos/logs/protocol-distro.log");
+        process.awaitReady(() -> Files.readString(log).contains("load snapshot data success"));
+    }
+
     private void openTunnels() {
         int hostPort = port;
         try {

@@ -9,6 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Forwards connections from one address to other addresses in turn. Any address may be a Unix domain socket, which
@@ -16,9 +18,11 @@ import java.util.List;
  */
 public final class Tunnel implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
+    private static final int CLOSE_TIMEOUT_SECONDS = 30;
 
     private final ServerSocketChannel listener;
     private final List<? extends SocketAddress> targets;
+    private final CompletableFuture<Void> acceptLoopEnd = new CompletableFuture<>();
     private int connectionCount;
 
     private Tunnel(ServerSocketChannel listener, List<? extends SocketAddress> targets) {
@@ -62,6 +66,7 @@ public final class Tunnel implements AutoCloseable {
                 // The tunnel was closed, or nothing listens at the target address.
             }
         }
+        acceptLoopEnd.complete(null);
     }
 
     private void connect(SocketChannel client) throws IOException {
@@ -95,6 +100,8 @@ public final class Tunnel implements AutoCloseable {
     public void close() {
         try {
             listener.close();
+            // The port stays bound until the thread has returned from accept().
+            acceptLoopEnd.orTimeout(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
