@@ -14,6 +14,7 @@ import io.rollcall.registry.test.RecordingListener;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -146,6 +147,46 @@ class NacosWatchTest {
         assertThat(listener.awaitEnd()).hasMessageContaining("503");
         assertThat(node.subscriptions).isEmpty();
         assertThat(listener.keepAlives()).isZero();
+    }
+
+    @Test
+    void opensStreamToFailingNodeOnlyAfterHttpResponse() {
+        node.httpStatus = number -> 503;
+        assertThatThrownBy(() -> backend.fetch("orders", null)).isInstanceOf(RegistryException.class);
+        node.httpStatus = number -> release.join() ? 200 : 503;
+
+        backend.watch(Set.of("orders"), listener);
+
+        await().during(Duration.ofSeconds(1))
+                .atMost(AWAIT_TIMEOUT)
+                .failFast(() -> node.streams.get() > 0)
+                .until(() -> node.httpRequests.get() == 2);
+        release.complete(true);
+        await().atMost(AWAIT_TIMEOUT).until(() -> node.subscriptions.contains("orders"));
+    }
+
+    @Test
+    void subscribesIfFetchesAreRateLimitedWhileStreamOpens() {
+        node.beforeStreamOpens = release::join;
+        node.httpStatus = number -> number == 2 || number == 3 ? 503 : 200;
+        backend.watch(Set.of("a", "b", "c", "d"), listener);
+        await().atMost(AWAIT_TIMEOUT).until(() -> node.httpRequests.get() > 3 || listener.ends() > 0);
+
+        release.complete(true);
+
+        assertThat(listener.ends()).isZero();
+        await().atMost(AWAIT_TIMEOUT).until(() -> Set.copyOf(node.subscriptions).size() == 4);
+    }
+
+    @Test
+    void endsAtNextPollIfNodeFailsWhileStreamOpens() {
+        node.beforeStreamOpens = release::join;
+        node.httpStatus = number -> number == 1 ? 200 : 503;
+
+        backend.watch(Set.of("a", "b", "c", "d"), listener);
+
+        assertThat(listener.awaitEnd()).hasMessageContaining("503");
+        assertThat(node.httpRequests).hasValueLessThanOrEqualTo(4);
     }
 
     @Test

@@ -37,6 +37,9 @@ final class ScriptedNode implements AutoCloseable {
     /** Maps a service to the response to its subscription. May block. */
     volatile UnaryOperator<String> subscriptionResponse = service -> formatList(service, 2);
 
+    /** Runs before the node accepts a stream. May block. */
+    volatile Runnable beforeStreamOpens = () -> {};
+
     volatile String serviceListResponse = "{\"serviceNames\": [\"users\", \"orders\"]}";
     volatile String pingResponse = "{}";
     volatile int httpInstanceCount = 2;
@@ -85,6 +88,7 @@ final class ScriptedNode implements AutoCloseable {
             switch (request.type()) {
                 case "ConnectionSetupRequest" -> {
                     streams.incrementAndGet();
+                    beforeStreamOpens.run();
                     writeMessage(sink, "SetupAckRequest", "{}");
                     firstStream.complete(sink);
                 }
