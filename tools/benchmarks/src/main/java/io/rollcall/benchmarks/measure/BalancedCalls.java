@@ -100,7 +100,11 @@ final class BalancedCalls implements Experiment {
 
     private record Scenario(String label, CallLoad load, int callers, int calls, boolean isPost) {
         Round runRound() throws InterruptedException, ExecutionException {
-            return load.run(callers, calls);
+            Round round = load.run(callers, calls);
+            if (callers > 1 && round.compilationPercent() > MAX_COMPILATION_PERCENT) {
+                load.run(1, calls); // Many callers starve the JIT compiler, so let it catch up before the next round.
+            }
+            return round;
         }
     }
 
