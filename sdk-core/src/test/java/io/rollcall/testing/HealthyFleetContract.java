@@ -92,7 +92,8 @@ public abstract class HealthyFleetContract {
         }
         await().pollInterval(Duration.ofSeconds(1))
                 .atMost(changeTimeout())
-                .until(() -> LARGE_SERVICES.stream().allMatch(service -> countEntries(service) == HOSTS.size()));
+                .untilAsserted(
+                        () -> assertThat(LARGE_SERVICES).map(this::countEntries).containsOnly(HOSTS.size()));
     }
 
     @BeforeEach
