@@ -4,7 +4,7 @@
 #
 # Expected: hooks that do no work allocate next to nothing after JIT compilation.
 # Seen on JDK 17: about 560 B per call for an interceptor with four settings, and 1,110 B with two tags, two empty listeners and an
-# empty network interceptor in addition.
+# empty network interceptor in addition. One of three runs gave about 100 B less for both.
 set -euo pipefail
 
 dir=$(mktemp -d)
