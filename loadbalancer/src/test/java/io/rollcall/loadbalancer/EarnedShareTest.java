@@ -1,6 +1,7 @@
 package io.rollcall.loadbalancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.rollcall.Balancers;
 import io.rollcall.Fleet;
@@ -13,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EarnedShareTest {
     private static final long NORMAL_MILLIS = 10;
@@ -64,6 +67,18 @@ class EarnedShareTest {
         balancer.update(fleet.subList(9, 20));
 
         assertThat(Balancers.shares(balancer, 10_000).get("i9")).isLessThan(1_300);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "5, 0", "7, 0.118", "10, 0.25", "20, 0.5"})
+    void warmsUpSlowSuccessorsIfFleetGrowsByMoreThanHalf(int newCount, double expectedShare) {
+        List<ServiceInstance> oldInstances = Fleet.of(10);
+        makeCalls(20, instance -> NORMAL_MILLIS);
+        balancer.update(Fleet.of(10 + newCount));
+
+        double share = makeCalls(60, instance -> (oldInstances.contains(instance) ? 1 : 5) * NORMAL_MILLIS);
+
+        assertThat(share * newCount).isCloseTo(expectedShare, within(0.02));
     }
 
     /** A caller that only chooses instances reports no latencies that slow start could use. */
