@@ -69,6 +69,13 @@ public interface InstrumentationListener extends RollcallListener, LoadBalancerL
     default void onBulkheadCreated(BulkheadCreatedEvent event) {}
 
     /**
+     * Called for each retry or hedge that Rollcall does not send, in order to protect the service.
+     *
+     * @param event the service and the limit that applied
+     */
+    default void onRetrySuspended(RetrySuspendedEvent event) {}
+
+    /**
      * Called when Rollcall evicts an unused service that has no instances, and stops watching it.
      *
      * @param event the name of the service

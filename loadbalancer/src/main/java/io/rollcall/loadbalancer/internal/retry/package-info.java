@@ -1,4 +1,4 @@
-/** The backoff, the budget and the latencies that clients need for retries and hedges. */
+/** The backoff, the budget, the throttle and the latencies that clients need for retries and hedges. */
 @NullMarked
 package io.rollcall.loadbalancer.internal.retry;
 

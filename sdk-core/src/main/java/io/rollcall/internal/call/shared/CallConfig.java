@@ -3,6 +3,7 @@ package io.rollcall.internal.call.shared;
 import io.rollcall.call.CallObserver;
 import io.rollcall.call.Deadline;
 import io.rollcall.event.CallAttemptEvent;
+import io.rollcall.event.RetrySuspendedEvent;
 import io.rollcall.http.PortInUrl;
 import io.rollcall.internal.address.AllowedNetworks;
 import io.rollcall.internal.tcp.TcpTable;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param networks the networks that instance addresses must belong to
  * @param tls the TLS settings of the built-in clients for calls to services
  * @param attemptListener receives an event for each attempt, or null if there is no listener
+ * @param suspensionListener receives an event for each retry or hedge that a limit prevents
  * @param observer observes each call, or null if there is no observer
  * @param deadlineHeaders the request headers that pass the remaining time to the instance
  * @param circuitBreaker creates the circuit breakers of instances, or null if circuit breakers are disabled
@@ -33,6 +35,7 @@ public record CallConfig(
         AllowedNetworks networks,
         ServiceTls tls,
         @Nullable Consumer<CallAttemptEvent> attemptListener,
+        Consumer<RetrySuspendedEvent> suspensionListener,
         @Nullable CallObserver observer,
         List<String> deadlineHeaders,
         @Nullable CircuitBreakers circuitBreaker,
@@ -52,6 +55,7 @@ public record CallConfig(
                 AllowedNetworks.DEFAULT,
                 ServiceTls.NONE,
                 null,
+                event -> {},
                 null,
                 List.of(Deadline.HEADER),
                 null,
@@ -82,6 +86,10 @@ public record CallConfig(
         return copyWith(builder -> builder.attemptListener = attemptListener);
     }
 
+    public CallConfig withSuspensionListener(Consumer<RetrySuspendedEvent> suspensionListener) {
+        return copyWith(builder -> builder.suspensionListener = suspensionListener);
+    }
+
     public CallConfig withObserver(@Nullable CallObserver observer) {
         return copyWith(builder -> builder.observer = observer);
     }
@@ -107,6 +115,7 @@ public record CallConfig(
         private AllowedNetworks networks = networks();
         private ServiceTls tls = tls();
         private @Nullable Consumer<CallAttemptEvent> attemptListener = attemptListener();
+        private Consumer<RetrySuspendedEvent> suspensionListener = suspensionListener();
         private @Nullable CallObserver observer = observer();
         private List<String> deadlineHeaders = deadlineHeaders();
         private @Nullable CircuitBreakers circuitBreaker = circuitBreaker();
@@ -120,6 +129,7 @@ public record CallConfig(
                     networks,
                     tls,
                     attemptListener,
+                    suspensionListener,
                     observer,
                     deadlineHeaders,
                     circuitBreaker,

@@ -8,6 +8,7 @@ import io.rollcall.call.CallObserver;
 import io.rollcall.call.CallRequest;
 import io.rollcall.event.CallAttemptEvent;
 import io.rollcall.event.CallAttemptEvent.Kind;
+import io.rollcall.event.RetrySuspendedEvent;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.call.RetryDecision;
 import io.rollcall.internal.call.shared.CallConfig;
@@ -39,6 +40,7 @@ abstract class DelegatedCallFixture {
 
     final VirtualScheduler time = new VirtualScheduler();
     final List<CallAttemptEvent> attempts = new ArrayList<>();
+    final List<RetrySuspendedEvent> suspensions = new ArrayList<>();
     final List<CallObserver> observers = new ArrayList<>();
     final LoadBalancer balancer =
             LoadBalancer.builder("users").clock(time).randomness(() -> 0).build();
@@ -87,6 +89,7 @@ abstract class DelegatedCallFixture {
         SdkRuntime runtime = new SdkRuntime(time, Randomness.seeded(7), time, Runnable::run, Runnable::run);
         CallConfig config = CallConfig.defaults(Thread::new)
                 .withAttemptListener(attempts::add)
+                .withSuspensionListener(suspensions::add)
                 .withObserver(CallObservers.of(observers))
                 .withCircuitBreaker(breaker == null ? null : new CircuitBreakers(breaker, Map.of(), null));
         return CallEnvironment.of(runtime, Runnable::run, config);
