@@ -34,7 +34,7 @@ public final class SimulateCommand extends MeasuringCommand {
 
     @Option(
             names = "--random",
-            description = "Compare the default policy with round robin in 2,200 random scenarios. Takes minutes.")
+            description = "Compare the default policy with round robin in 2,800 random scenarios. Takes minutes.")
     private boolean random;
 
     @Option(names = "--replay", paramLabel = "NUMBER", description = "Print and run one of the random scenarios.")
@@ -134,7 +134,7 @@ public final class SimulateCommand extends MeasuringCommand {
             throw usageError("--gossip and --random cannot be combined.");
         }
         if (random) {
-            return List.of(RandomScenarios.all(err()));
+            return RandomScenarios.all(err());
         }
         return gossip ? GossipingFleet.all() : balancingScenarios;
     }

@@ -18,5 +18,8 @@ public interface Transport {
         }
 
         void refuseConnection();
+
+        /** Fails the attempt with the HTTP client's read timeout, unless the attempt already has a result. */
+        void timeOut();
     }
 }

@@ -2,7 +2,10 @@ package io.rollcall.benchmarks.simulator.random;
 
 import java.util.Locale;
 
-/** The balancers that are compared. All get the same calls and follow the same retry rules. */
+/**
+ * The balancers that are compared. All get the same calls. The plain balancers are what a team has without Rollcall, so
+ * they have no retries, health scores or slow start.
+ */
 enum Contender {
     /** Rollcall's {@code LoadBalancer} with the default policy. */
     DEFAULT,

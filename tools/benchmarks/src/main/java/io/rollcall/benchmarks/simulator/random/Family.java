@@ -15,7 +15,9 @@ enum Family {
     /** The timeout is 2 to 10 times the p99 of a call that meets no queue and no fault. */
     SHORT_TIMEOUTS(360, 0.3),
     /** The application cancels late calls, abandons long polls, or hedges. */
-    CANCELLATIONS(200, 1);
+    CANCELLATIONS(200, 1),
+    /** A small service in one {@link Situation}. */
+    EVERYDAY(600, 0.5);
 
     private static final int NUMBERS_PER_FAMILY = 1000;
     static final int MAX_NUMBER = values().length * NUMBERS_PER_FAMILY - 1;
@@ -35,6 +37,10 @@ enum Family {
     /** Returns the numbers of the scenarios that a full run simulates. */
     IntStream numbers() {
         return IntStream.range(ordinal() * NUMBERS_PER_FAMILY, ordinal() * NUMBERS_PER_FAMILY + count);
+    }
+
+    Tolerance tolerance() {
+        return this == EVERYDAY ? Tolerance.EVERYDAY : Tolerance.FAULTS;
     }
 
     String label() {

@@ -4,7 +4,6 @@ import io.rollcall.benchmarks.simulator.engine.Simulation;
 import io.rollcall.benchmarks.simulator.engine.Transport;
 import io.rollcall.benchmarks.simulator.random.InjectedFault.Kind;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Hardware;
-import io.rollcall.benchmarks.simulator.random.RandomScenario.Rollout;
 import io.rollcall.model.ServiceInstance;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -20,9 +19,10 @@ final class FleetServer {
     private final RandomScenario scenario;
     private final Simulation simulation;
     private final SplittableRandom random;
-    private final double gcPhase;
+    private final Processor processor;
+    private final double startSeconds;
     private final Queue<Runnable> queue = new ArrayDeque<>();
-    private int busyWorkers;
+    private boolean wasCalled;
     private int servedRequests;
 
     FleetServer(int number, RandomScenario scenario, Simulation simulation, SplittableRandom random) {
@@ -30,19 +30,44 @@ final class FleetServer {
         this.scenario = scenario;
         this.simulation = simulation;
         this.random = random;
-        this.gcPhase = random.nextDouble() * scenario.hardware().gcInterval();
+        this.processor = new Processor(simulation, scenario.size().cores());
+        this.startSeconds = now();
         this.instance = ServiceInstance.named(SERVICE)
                 .id("i" + number)
                 .host("127.0.0.1")
                 .port(FIRST_PORT + number)
                 .build();
+        scheduleStalls();
+        if (scenario.hardware().gcInterval() > 0) {
+            simulation.schedule(
+                    Trial.nanos(random.nextDouble() * scenario.hardware().gcInterval()), this::collectGarbage);
+        }
+    }
+
+    private void scheduleStalls() {
+        for (InjectedFault fault : scenario.faults()) {
+            if (fault.kind() == Kind.STALL
+                    && fault.affects(number, scenario.size().instances(), fault.from())) {
+                simulation.schedule(
+                        Trial.nanos(fault.from() - now()),
+                        () -> processor.limitSpeed(fault.amount(), fault.until() - fault.from()));
+            }
+        }
+    }
+
+    private void collectGarbage() {
+        Hardware hardware = scenario.hardware();
+        processor.limitSpeed(0, hardware.gcPause());
+        if (now() < scenario.size().seconds()) {
+            simulation.schedule(Trial.nanos(hardware.gcInterval()), this::collectGarbage);
+        }
     }
 
     /** Handles a request, and later passes the status to {@code reply} unless the request hangs. */
     void handle(Call call, Transport.Reply reply) {
         double delay =
                 (number + call.caller()) % 3 == 0 ? 0 : scenario.hardware().farDelay();
-        int status = random.nextDouble() < scenario.requests().errorShare() ? 500 : call.status();
+        int status = call.status();
         int immediateStatus = isFull() ? 503 : 200;
         for (InjectedFault fault : scenario.faults()) {
             if (!isAffectedBy(fault) || (!fault.kind().isSlow() && random.nextDouble() >= fault.amount())) {
@@ -56,7 +81,7 @@ final class FleetServer {
                     simulation.schedule(Trial.nanos(0.001), reply::refuseConnection);
                     return;
                 }
-                case SLOW -> {} // See slowdown().
+                case SLOW, STALL -> {} // See slowdown() and scheduleStalls().
                 case SHARED_SLOW -> delay += fault.amount();
                 case LATE_500 -> status = 500;
                 default -> immediateStatus = fault.kind().immediateStatus;
@@ -72,21 +97,21 @@ final class FleetServer {
     }
 
     private void enqueue(double serviceTime, double delay, int status, Transport.Reply reply) {
-        queue.add(() -> {
-            double duration = withGcPauses(serviceTime * slowdown());
-            respond(duration + delay, status, reply);
-            simulation.schedule(Trial.nanos(duration), () -> {
-                servedRequests++;
-                busyWorkers--;
-                startNext();
-            });
-        });
+        double firstCallPause = scenario.rollout().warmUp().firstCallPause();
+        if (isNew() && !wasCalled && firstCallPause > 0) {
+            processor.limitSpeed(0, firstCallPause);
+        }
+        wasCalled = true;
+        queue.add(() -> processor.startJob(serviceTime * slowdown(), () -> {
+            servedRequests++;
+            respond(delay, status, reply);
+            startNext();
+        }));
         startNext();
     }
 
     private void startNext() {
-        if (busyWorkers < scenario.size().workers() && !queue.isEmpty()) {
-            busyWorkers++;
+        if (processor.runningJobs() < scenario.size().workers() && !queue.isEmpty()) {
             queue.remove().run();
         }
     }
@@ -99,12 +124,15 @@ final class FleetServer {
         return scenario.faults().stream().noneMatch(fault -> fault.kind() == Kind.DOWN && isAffectedBy(fault));
     }
 
-    /** Returns the oracle's estimate of a request's latency. A failure costs one second plus 20 service times. */
+    /**
+     * Returns the oracle's estimate of a request's latency. A pause costs one second, and a failure costs one second
+     * plus 20 service times.
+     */
     double expectedCost() {
         double mean = scenario.size().mean();
-        int workers = scenario.size().workers();
-        double requestsAhead = Math.max(0, busyWorkers + queue.size() + 1 - workers);
-        double cost = withGcPauses(mean * slowdown() * (1 + requestsAhead / workers));
+        int cores = scenario.size().cores();
+        double requestsAhead = Math.max(0, processor.runningJobs() + queue.size() + 1 - cores);
+        double cost = mean * slowdown() * (1 + requestsAhead / cores) + (processor.isPaused() ? 1 : 0);
         for (InjectedFault fault : scenario.faults()) {
             if (isAffectedBy(fault) && !fault.kind().isSlow()) {
                 cost += fault.amount() * (1 + 20 * mean);
@@ -119,15 +147,13 @@ final class FleetServer {
     }
 
     private boolean isAffectedBy(InjectedFault fault) {
-        return fault.affects(number, scenario.size().instances(), simulation.nanoTime() / 1e9);
+        return fault.affects(number, scenario.size().instances(), now());
     }
 
     private double slowdown() {
-        int initialInstances = scenario.size().instances();
-        double slowdown = scenario.hardware().slowdown(number % initialInstances);
-        if (number >= initialInstances) {
-            Rollout rollout = scenario.rollout();
-            slowdown *= 1 + (rollout.coldSlowdown() - 1) * Math.exp(-servedRequests / rollout.coldCalls());
+        double slowdown = scenario.hardware().slowdown(number % scenario.size().instances());
+        if (isNew()) {
+            slowdown *= scenario.rollout().warmUp().slowdownAfter(servedRequests, now() - startSeconds);
         }
         for (InjectedFault fault : scenario.faults()) {
             if (fault.kind() == Kind.SLOW && isAffectedBy(fault)) {
@@ -137,15 +163,11 @@ final class FleetServer {
         return slowdown;
     }
 
-    /** Returns how long work takes that starts now. Each interval of the garbage collector starts with its pause. */
-    private double withGcPauses(double work) {
-        Hardware hardware = scenario.hardware();
-        if (hardware.gcInterval() == 0) {
-            return work;
-        }
-        double intervalOffset = (simulation.nanoTime() / 1e9 + gcPhase) % hardware.gcInterval();
-        double runningTime = Math.max(0, intervalOffset - hardware.gcPause()) + work;
-        double pauses = 1 + Math.floor(runningTime / (hardware.gcInterval() - hardware.gcPause()));
-        return runningTime + pauses * hardware.gcPause() - intervalOffset;
+    private boolean isNew() {
+        return number >= scenario.size().instances();
+    }
+
+    private double now() {
+        return simulation.nanoTime() / 1e9;
     }
 }

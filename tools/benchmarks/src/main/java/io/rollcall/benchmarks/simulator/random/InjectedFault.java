@@ -22,7 +22,9 @@ record InjectedFault(Kind kind, int first, int count, double amount, double from
         /** The service time is multiplied by the amount. */
         SLOW(200),
         /** Each response is delayed by the amount. */
-        SHARED_SLOW(200);
+        SHARED_SLOW(200),
+        /** The speed of all requests, including running ones, is multiplied by the amount. Never flaps. */
+        STALL(200);
 
         /** The status of the immediate response, or 200 if this fault causes no immediate response. */
         final int immediateStatus;
@@ -36,7 +38,7 @@ record InjectedFault(Kind kind, int first, int count, double amount, double from
         }
 
         boolean isSlow() {
-            return this == SLOW || this == SHARED_SLOW;
+            return this == SLOW || this == SHARED_SLOW || this == STALL;
         }
     }
 

@@ -4,14 +4,11 @@ import io.rollcall.loadbalancer.strategy.Candidate;
 import io.rollcall.loadbalancer.strategy.Candidates;
 import io.rollcall.loadbalancer.strategy.Picker;
 import io.rollcall.loadbalancer.strategy.Strategy;
-import io.rollcall.model.RequestContext;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Textbook round robin or least-request for one caller. The built-in strategies are no substitute, because they avoid
@@ -40,21 +37,9 @@ final class PlainStrategy implements Strategy {
         List<Candidate> orderedCandidates = candidates.list().stream()
                 .sorted(Comparator.comparingLong(this::rankOf))
                 .toList();
-        return new Picker() {
-            @Override
-            public Candidate pick(RequestContext request) {
-                return contender == Contender.PLAIN_ROUND_ROBIN
-                        ? orderedCandidates.get(nextIndex++ % orderedCandidates.size())
-                        : drawCandidate(orderedCandidates);
-            }
-
-            @Override
-            public @Nullable Candidate pickOther(RequestContext request, Predicate<Candidate> tried) {
-                List<Candidate> untried =
-                        orderedCandidates.stream().filter(tried.negate()).toList();
-                return untried.isEmpty() ? null : drawCandidate(untried);
-            }
-        };
+        return request -> contender == Contender.PLAIN_ROUND_ROBIN
+                ? orderedCandidates.get(nextIndex++ % orderedCandidates.size())
+                : drawCandidate(orderedCandidates);
     }
 
     private long rankOf(Candidate candidate) {
@@ -65,7 +50,7 @@ final class PlainStrategy implements Strategy {
         int size = candidates.size();
         int index = random.nextInt(size);
         Candidate first = candidates.get(index);
-        if (contender == Contender.PLAIN_ROUND_ROBIN || size == 1) {
+        if (size == 1) {
             return first;
         }
         Candidate second = candidates.get((index + 1 + random.nextInt(size - 1)) % size);

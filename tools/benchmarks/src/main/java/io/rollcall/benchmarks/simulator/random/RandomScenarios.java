@@ -6,34 +6,47 @@ import io.rollcall.benchmarks.simulator.scenario.Report;
 import io.rollcall.benchmarks.simulator.scenario.Scenario;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** Runs 2,200 random scenarios, and counts how often the default policy wins and loses against plain round robin. */
+/** Runs random scenarios, and counts how often the default policy wins and loses against plain round robin. */
 public final class RandomScenarios {
     /** The highest number of a scenario. */
     public static final int MAX_NUMBER = Family.MAX_NUMBER;
 
     private RandomScenarios() {}
 
-    /** Returns the whole run as one scenario of the simulator. The run reports each loss to {@code progress}. */
-    public static Scenario all(PrintWriter progress) {
-        return new Scenario(
-                "X19",
-                "random scenarios: the default policy compared with plain round robin",
-                List.of(Contender.DEFAULT.label()),
-                true,
-                (strategy, seed) -> simulate(seed, progress));
+    /** Returns the two runs as scenarios of the simulator. A run reports each loss to {@code progress}. */
+    public static List<Scenario> all(PrintWriter progress) {
+        List<String> strategies = List.of(Contender.DEFAULT.label());
+        return List.of(
+                new Scenario(
+                        "X19",
+                        "random faults: the default policy compared with plain round robin",
+                        strategies,
+                        true,
+                        (strategy, seed) -> simulateFaults(seed, progress)),
+                new Scenario(
+                        "X20",
+                        "everyday situations: the default policy compared with plain round robin",
+                        strategies,
+                        true,
+                        (strategy, seed) -> simulateEveryday(seed, Family.EVERYDAY.numbers(), progress)));
     }
 
-    private static Report simulate(long seed, PrintWriter progress) {
+    private static Report simulateFaults(long seed, PrintWriter progress) {
         List<Figure> figures = new ArrayList<>();
         List<Verdict> allVerdicts = new ArrayList<>();
-        for (Family family : Family.values()) {
+        for (Family family : EnumSet.complementOf(EnumSet.of(Family.EVERYDAY))) {
             List<Verdict> verdicts = family.numbers()
                     .parallel()
-                    .mapToObj(number -> evaluateScenario(seed, number, progress))
+                    .mapToObj(number -> evaluateScenario(seed, number, progress).verdict())
                     .toList();
             figures.addAll(counts(family.label(), verdicts));
             allVerdicts.addAll(verdicts);
@@ -43,14 +56,58 @@ public final class RandomScenarios {
         return Report.of(figures);
     }
 
-    private static Verdict evaluateScenario(long seed, int number, PrintWriter progress) {
-        Verdict verdict = Verdict.of(ScenarioGenerator.draw(seed, number), seed);
+    static Report simulateEveryday(long seed, IntStream numbers, PrintWriter progress) {
+        Map<Integer, Comparison> comparisons = numbers.parallel()
+                .boxed()
+                .collect(Collectors.toMap(number -> number, number -> evaluateScenario(seed, number, progress)));
+        Map<Situation, List<Verdict>> verdictsBySituation = new EnumMap<>(Situation.class);
+        List<Comparison> incidents = new ArrayList<>();
+        comparisons.forEach((number, comparison) -> {
+            Situation situation = Situation.of(number);
+            verdictsBySituation
+                    .computeIfAbsent(situation, key -> new ArrayList<>())
+                    .add(comparison.verdict());
+            if (situation.isIncident()
+                    && ScenarioGenerator.draw(seed, number).limit().seconds() > 0) {
+                incidents.add(comparison);
+            }
+        });
+        List<Verdict> allVerdicts =
+                comparisons.values().stream().map(Comparison::verdict).toList();
+        List<Figure> figures = new ArrayList<>();
+        verdictsBySituation.forEach((situation, verdicts) -> figures.addAll(counts(situation.label(), verdicts)));
+        figures.addAll(counts("all", allVerdicts));
+        figures.add(target("losses, %", count(allVerdicts, Verdict::isLoss), allVerdicts.size(), 0.01));
+        figures.addAll(summarizeIncidents(incidents));
+        return Report.of(figures);
+    }
+
+    /** The ratio of failed calls has no gate, because a few busy services dominate it. */
+    private static List<Figure> summarizeIncidents(List<Comparison> incidents) {
+        double failures = 0;
+        double baselineFailures = 0;
+        int collapses = 0;
+        for (Comparison incident : incidents) {
+            failures += incident.rollcall().failures();
+            baselineFailures += incident.roundRobin().failures();
+            collapses += incident.isCollapse() ? 1 : 0;
+        }
+        return List.of(
+                Figure.of("incidents with a timeout", incidents.size()),
+                Figure.of("incidents: failed calls, vs. round robin", failures / baselineFailures),
+                target("incidents: collapses, %", collapses, incidents.size(), 0.01));
+    }
+
+    private static Comparison evaluateScenario(long seed, int number, PrintWriter progress) {
+        Comparison comparison = Comparison.of(
+                ScenarioGenerator.draw(seed, number), Family.of(number).tolerance(), seed);
+        Verdict verdict = comparison.verdict();
         if (verdict.isLoss()) {
             String reason = verdict == Verdict.SLOWER ? "slower" : "more failed calls";
             progress.println("Lost (" + reason + "): ./rollcall simulate --seed " + seed + " --replay " + number);
             progress.flush();
         }
-        return verdict;
+        return comparison;
     }
 
     private static List<Figure> counts(String name, List<Verdict> verdicts) {
@@ -87,12 +144,15 @@ public final class RandomScenarios {
      */
     public static void replay(long seed, int number, PrintWriter out) {
         RandomScenario scenario = ScenarioGenerator.draw(seed, number);
+        if (Family.of(number) == Family.EVERYDAY) {
+            out.println(Situation.of(number).label());
+        }
         out.println(scenario);
         out.printf(Locale.ROOT, "load %.0f%%%n", 100 * scenario.size().load(scenario.hardware()));
-        for (int i = 0; i < Verdict.TRIALS; i++) {
+        for (int i = 0; i < Comparison.TRIALS; i++) {
             out.println("trial " + (i + 1));
             for (Contender contender : Contender.values()) {
-                Measurement result = Trial.simulate(scenario, contender, Verdict.trialSeed(seed, i));
+                Measurement result = Trial.simulate(scenario, contender, Comparison.trialSeed(seed, i));
                 out.printf(Locale.ROOT, "  %-20s %s%n", contender.label(), result);
             }
         }

@@ -4,9 +4,11 @@ import io.rollcall.benchmarks.simulator.engine.Caller;
 import io.rollcall.benchmarks.simulator.engine.Oracle;
 import io.rollcall.benchmarks.simulator.engine.Simulation;
 import io.rollcall.benchmarks.simulator.engine.Transport;
-import io.rollcall.benchmarks.simulator.random.RandomScenario.Rollout;
+import io.rollcall.benchmarks.simulator.random.RandomScenario.BatchJob;
+import io.rollcall.benchmarks.simulator.random.RandomScenario.FleetChange;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Size;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.TimeLimit;
+import io.rollcall.benchmarks.simulator.random.RandomScenario.Timer;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Work;
 import io.rollcall.call.CallRequest;
 import io.rollcall.loadbalancer.LoadBalancer;
@@ -35,9 +37,12 @@ import java.util.stream.DoubleStream;
  */
 final class Trial {
     /** The first part of a scenario is not measured. No fault starts during that part. */
-    private static final double WARM_UP_SHARE = 0.2;
+    static final double WARM_UP_SHARE = 0.2;
     /** A call that is still waiting this long after the end of the scenario counts as failed. */
     private static final double GRACE_SECONDS = 200;
+
+    private static final CallRequest GET = CallRequest.http("GET", "/orders/7");
+    private static final CallRequest POST = CallRequest.http("POST", "/orders/7");
 
     private final RandomScenario scenario;
     private final Size size;
@@ -45,12 +50,12 @@ final class Trial {
     private final Simulation simulation;
     private final SplittableRandom arrivalRandom;
     private final SplittableRandom fleetRandom;
-    private final CallRequest request;
     private final List<FleetServer> servers = new ArrayList<>();
     private final List<FleetServer> registeredServers = new ArrayList<>();
     private final List<Caller> callers = new ArrayList<>();
     private final Map<Caller, List<Selection>> streams = new HashMap<>();
     private final DoubleStream.Builder latencies = DoubleStream.builder();
+    private final DoubleStream.Builder failureLatencies = DoubleStream.builder();
     private int calls;
     private int successes;
 
@@ -61,7 +66,6 @@ final class Trial {
         this.simulation = new Simulation(seed);
         this.arrivalRandom = simulation.random();
         this.fleetRandom = simulation.random();
-        this.request = CallRequest.http(scenario.requests().idempotent() ? "GET" : "POST", "/orders/7");
     }
 
     static Measurement simulate(RandomScenario scenario, Contender contender, long seed) {
@@ -77,10 +81,13 @@ final class Trial {
         for (int i = 0; i < size.callers(); i++) {
             startCaller();
         }
-        scheduleRollout();
+        for (FleetChange change : scenario.rollout().changes()) {
+            schedule(change.time(), () -> changeFleet(change));
+        }
+        scheduleBatches(scenario.requests().batchJob());
         onArrival();
         simulation.run();
-        return Measurement.of(calls, successes, latencies.build().sorted().toArray());
+        return Measurement.of(calls, calls - successes, latencies.build(), failureLatencies.build());
     }
 
     private void startServers(int count) {
@@ -114,10 +121,11 @@ final class Trial {
                     : new PlainStrategy(contender, random);
             policy.strategy(strategy)
                     .outlierDetection(OutlierDetection.disabled())
-                    .slowStart(SlowStart.disabled());
+                    .slowStart(SlowStart.disabled())
+                    .retry(retry -> retry.attempts(1));
         }
         TimeLimit limit = scenario.limit();
-        if (limit.seconds() > 0 && !limit.cancels()) {
+        if (limit.isEnforcedBy(Timer.ATTEMPT_TIMEOUT)) {
             policy.attemptTimeout(Duration.ofNanos(nanos(limit.seconds())));
         }
         if (limit.hedgeDelay() > 0) {
@@ -133,41 +141,27 @@ final class Trial {
     private void tick(Caller caller) {
         caller.balancer().tick();
         // With many idle callers, four ticks per second would take most of the simulation's CPU time.
-        // The other contenders need ticks only for retry suppression.
+        // The other contenders need ticks only for the suppression of hedges.
         boolean isExpensive = size.rate() < 0.5 && size.seconds() * size.callers() * (size.instances() + 10) > 60_000;
         if (now() < size.seconds() + 10) {
             schedule(isExpensive || contender != Contender.DEFAULT ? 1 : 0.25, () -> tick(caller));
         }
     }
 
-    /** A deployment replaces 25% of the instances at a time, as Kubernetes does. */
-    private void scheduleRollout() {
-        Rollout rollout = scenario.rollout();
-        int batch = Math.max(1, size.instances() / 4);
-        for (int i = 0; rollout.deployInterval() > 0 && i * batch < size.instances(); i++) {
-            List<FleetServer> oldServers =
-                    List.copyOf(servers.subList(i * batch, Math.min(size.instances(), (i + 1) * batch)));
-            schedule(
-                    size.seconds() / 4 + i * rollout.deployInterval(),
-                    () -> replaceServers(oldServers, oldServers.size()));
-        }
-        if (rollout.growth() > 0) {
-            schedule(
-                    scaleUpTime(),
-                    () -> replaceServers(List.of(), (int) Math.ceil(size.instances() * rollout.growth())));
+    private void scheduleBatches(BatchJob job) {
+        double firstStart = WARM_UP_SHARE * size.seconds() + job.interval();
+        for (double start = firstStart; job.calls() > 0 && start < size.seconds(); start += job.interval()) {
+            for (int i = 0; i < job.calls(); i++) {
+                schedule(start + job.seconds() * i / job.calls(), () -> startCall(0));
+            }
         }
     }
 
-    private double scaleUpTime() {
-        return 0.3 * size.seconds();
-    }
-
-    /** Changes the fleet. Each caller learns of the change within a second. */
-    private void replaceServers(List<FleetServer> oldServers, int newServerCount) {
-        startServers(newServerCount);
-        registeredServers.removeAll(oldServers);
+    private void changeFleet(FleetChange change) {
+        startServers(change.addedCount());
+        registeredServers.subList(0, change.removedCount()).clear();
         for (Caller caller : callers) {
-            schedule(fleetRandom.nextDouble(), () -> updateInstances(caller));
+            schedule(fleetRandom.nextDouble() * scenario.rollout().discoveryLag(), () -> updateInstances(caller));
         }
     }
 
@@ -186,7 +180,7 @@ final class Trial {
     }
 
     private void openStream(Caller caller) {
-        Selection stream = caller.balancer().select(request.context());
+        Selection stream = caller.balancer().select(GET.context());
         streamsOf(caller).add(stream);
         schedule(size.mean(), () -> stream.responded(Outcome.SUCCESS));
     }
@@ -204,11 +198,8 @@ final class Trial {
         for (int i = 0; i < burst; i++) {
             startCall(caller);
         }
-        // After autoscaling, the load per instance returns to its earlier level within a minute.
-        double growth = scenario.rollout().growth() * Math.max(0, Math.min(1, (now() - scaleUpTime()) / 60));
-        schedule(
-                arrivalRandom.nextExponential() * burst / (size.rate() * size.callers() * (1 + growth)),
-                this::onArrival);
+        double rate = size.rate() * size.callers() * scenario.rollout().ramp().factorAt(now());
+        schedule(arrivalRandom.nextExponential() * burst / rate, this::onArrival);
     }
 
     private void startCall(int caller) {
@@ -218,20 +209,33 @@ final class Trial {
         boolean isAbandoned = call.pollTime() > 0 && arrivalRandom.nextDouble() < limit.abandonedShare();
         boolean isMeasured = !isAbandoned && start >= WARM_UP_SHARE * size.seconds();
         calls += isMeasured ? 1 : 0;
-        Transport transport = (instance, reply) -> serverOf(instance).handle(call, reply);
+        CallRequest request = arrivalRandom.nextDouble() < scenario.requests().idempotentShare() ? GET : POST;
+        Transport transport = (instance, reply) -> sendAttempt(call, instance, reply);
         Future<?> future = callers.get(caller).call(request, transport, status -> {
-            if (isMeasured && status.equals(OptionalInt.of(call.status())) && now() < size.seconds() + GRACE_SECONDS) {
-                successes++;
-                if (call.pollTime() == 0) {
-                    latencies.add(now() - start);
-                }
+            if (isMeasured) {
+                recordResult(call, status, now() - start);
             }
         });
         if (isAbandoned) {
             schedule(call.pollTime() * arrivalRandom.nextDouble(), () -> future.cancel(true));
         }
-        if (limit.cancels()) {
+        if (limit.isEnforcedBy(Timer.CANCELLATION)) {
             schedule(limit.seconds(), () -> future.cancel(true));
+        }
+    }
+
+    private void sendAttempt(Call call, ServiceInstance instance, Transport.Reply reply) {
+        serverOf(instance).handle(call, reply);
+        if (scenario.limit().isEnforcedBy(Timer.READ_TIMEOUT)) {
+            schedule(scenario.limit().seconds(), reply::timeOut);
+        }
+    }
+
+    private void recordResult(Call call, OptionalInt status, double latency) {
+        boolean succeeded = status.equals(OptionalInt.of(call.status())) && now() < size.seconds() + GRACE_SECONDS;
+        successes += succeeded ? 1 : 0;
+        if (call.pollTime() == 0) {
+            (succeeded ? latencies : failureLatencies).add(latency);
         }
     }
 
@@ -239,6 +243,9 @@ final class Trial {
         Work work = scenario.work();
         // A missing resource gets 410, which distinguishes the correct response from a faulty instance's 404.
         int status = arrivalRandom.nextDouble() < scenario.requests().notFoundShare() ? 410 : 200;
+        if (arrivalRandom.nextDouble() < scenario.requests().errorShare()) {
+            status = 500;
+        }
         double serviceTime = work.draw(size.mean(), arrivalRandom);
         boolean isPoll = arrivalRandom.nextDouble() < work.pollShare();
         double pollTime = isPoll ? work.pollTime() * Math.min(1, 2 * arrivalRandom.nextDouble()) : 0;

@@ -9,28 +9,19 @@ enum Verdict {
     /** A loss by failed calls in every trial. */
     MORE_FAILURES;
 
-    /** A win or a loss counts only if this many trials with different seeds agree. */
-    static final int TRIALS = 3;
-
-    static Verdict of(RandomScenario scenario, long seed) {
-        boolean wins = true;
-        boolean loses = true;
-        boolean failsMore = true;
-        for (int i = 0; i < TRIALS && (wins || loses); i++) {
-            Measurement rollcall = Trial.simulate(scenario, Contender.DEFAULT, trialSeed(seed, i));
-            Measurement roundRobin = Trial.simulate(scenario, Contender.PLAIN_ROUND_ROBIN, trialSeed(seed, i));
-            wins &= roundRobin.losesTo(rollcall);
-            loses &= rollcall.losesTo(roundRobin);
-            failsMore &= rollcall.failsMoreThan(roundRobin);
+    static Verdict of(Measurement rollcall, Measurement roundRobin, Tolerance tolerance) {
+        if (tolerance.isWorse(rollcall, roundRobin)) {
+            return tolerance.failsMore(rollcall, roundRobin) ? MORE_FAILURES : SLOWER;
         }
-        if (loses) {
-            return failsMore ? MORE_FAILURES : SLOWER;
-        }
-        return wins ? WIN : TIE;
+        return tolerance.isWorse(roundRobin, rollcall) ? WIN : TIE;
     }
 
-    static long trialSeed(long seed, int trial) {
-        return seed * TRIALS + trial;
+    /** Returns the verdict on which two trials agree. */
+    Verdict combineWith(Verdict other) {
+        if (this == other) {
+            return this;
+        }
+        return isLoss() && other.isLoss() ? SLOWER : TIE;
     }
 
     boolean isLoss() {

@@ -3,12 +3,15 @@ package io.rollcall.benchmarks.simulator.random;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.rollcall.benchmarks.simulator.engine.Simulation;
 import io.rollcall.benchmarks.simulator.random.InjectedFault.Kind;
+import io.rollcall.benchmarks.simulator.random.RandomScenario.BatchJob;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Hardware;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Requests;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Rollout;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Size;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.TimeLimit;
+import io.rollcall.benchmarks.simulator.random.RandomScenario.Timer;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Work;
 import io.rollcall.benchmarks.simulator.scenario.Figure;
 import java.util.ArrayList;
@@ -42,35 +45,64 @@ class RandomScenariosTest {
 
     @ParameterizedTest
     @CsvSource({
-        "STATUS_429, true, 0",
-        "STATUS_429, false, 0.33",
-        "STATUS_503, true, 0",
-        "STATUS_503, false, 0.33",
-        "HANGING, true, 0",
-        "HANGING, false, 0.33",
-        "STATUS_500, true, 0.33",
-        "DOWN, false, 0"
+        "STATUS_429, true, true",
+        "STATUS_429, false, false",
+        "STATUS_503, true, true",
+        "STATUS_503, false, false",
+        "HANGING, true, true",
+        "HANGING, false, false",
+        "STATUS_500, true, false",
+        "DOWN, false, true"
     })
-    void retriesAsTheSdkDoes(Kind fault, boolean idempotent, double failureShare) {
-        Measurement result = Trial.simulate(oneOfThree(fault, idempotent), Contender.PLAIN_ROUND_ROBIN, 1);
+    void retriesOnlyWithRollcall(Kind fault, boolean idempotent, boolean isRetried) {
+        for (Timer timer : List.of(Timer.ATTEMPT_TIMEOUT, Timer.READ_TIMEOUT)) {
+            Comparison comparison = Comparison.of(oneOfThree(fault, idempotent, timer), Tolerance.FAULTS, 1);
 
-        assertThat(result.failureShare()).isCloseTo(failureShare, within(0.01));
+            assertThat(comparison.roundRobin().failureShare()).isCloseTo(0.33, within(0.01));
+            assertThat(comparison.rollcall().failures() == 0).isEqualTo(isRetried);
+        }
     }
 
     @Test
     void countsAvoidedFailuresAsWin() {
-        assertThat(Verdict.of(oneOfThree(Kind.STATUS_500, false), 1)).isEqualTo(Verdict.WIN);
-        assertThat(Verdict.of(oneOfThree(Kind.DOWN, false), 1)).isEqualTo(Verdict.TIE);
+        assertThat(Comparison.of(oneOfThree(Kind.STATUS_500, false), Tolerance.FAULTS, 1)
+                        .verdict())
+                .isEqualTo(Verdict.WIN);
+        assertThat(Comparison.of(oneOfThree(Kind.SHARED_500, false), Tolerance.FAULTS, 1)
+                        .verdict())
+                .isEqualTo(Verdict.TIE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "FAULTS, 10000, 1000, 200, 200, SLOWER",
+        "FAULTS, 10000, 500, 200, 200, WIN",
+        "FAULTS, 10000, 1500, 50, 50, MORE_FAILURES",
+        "FAULTS, 100, 15, 100, 100, TIE",
+        "EVERYDAY, 10000, 1260, 100, 170, TIE",
+        "EVERYDAY, 10000, 1261, 100, 100, MORE_FAILURES",
+        "EVERYDAY, 10000, 1000, 100, 171, SLOWER"
+    })
+    void countsHigherLatencyAsLossUnlessFewerCallsFail(
+            Tolerance tolerance, int calls, int failures, double p99Millis, double p99WaitMillis, Verdict verdict) {
+        Measurement baseline = new Measurement(10_000, 1000, 20, 100, 100);
+        Measurement result = new Measurement(calls, failures, 20, p99Millis, p99WaitMillis);
+
+        assertThat(Verdict.of(result, baseline, tolerance)).isEqualTo(verdict);
     }
 
     @Test
-    void countsHigherLatencyAsLossUnlessFewerCallsFail() {
-        Measurement baseline = new Measurement(10_000, 0.1, 20, 100);
+    void sharesCoreAmongJobsAfterPause() {
+        Simulation simulation = new Simulation(1);
+        Processor processor = new Processor(simulation, 1);
+        List<Long> endMillis = new ArrayList<>();
 
-        assertThat(new Measurement(10_000, 0.1, 20, 200).losesTo(baseline)).isTrue();
-        assertThat(new Measurement(10_000, 0.05, 20, 200).losesTo(baseline)).isFalse();
-        assertThat(new Measurement(10_000, 0.15, 10, 50).losesTo(baseline)).isTrue();
-        assertThat(new Measurement(100, 0.15, 10, 50).losesTo(baseline)).isFalse();
+        processor.startJob(1, () -> endMillis.add(simulation.currentTimeMillis()));
+        processor.startJob(3, () -> endMillis.add(simulation.currentTimeMillis()));
+        processor.limitSpeed(0, 10);
+        simulation.run();
+
+        assertThat(endMillis).containsExactly(12_000L, 14_000L);
     }
 
     @ParameterizedTest
@@ -85,13 +117,17 @@ class RandomScenariosTest {
     }
 
     private static RandomScenario oneOfThree(Kind fault, boolean idempotent) {
+        return oneOfThree(fault, idempotent, Timer.ATTEMPT_TIMEOUT);
+    }
+
+    private static RandomScenario oneOfThree(Kind fault, boolean idempotent, Timer timer) {
         return new RandomScenario(
-                new Size(3, 8, 1, 10, 0.02, 100),
-                new Hardware(0, 1, 0, 0, 0),
+                new Size(3, 8, 8, 1, 10, 0.02, 100),
+                Hardware.UNIFORM,
                 new Work(0.5, 0, 1, 0, 0, 0),
-                new Requests(idempotent, 0, 0, 0, 1, 0),
-                new Rollout(0, 0, 1, 1),
-                new TimeLimit(1, false, 0, 0),
-                List.of(new InjectedFault(fault, 0, 1, 1, 0, Double.POSITIVE_INFINITY, 0)));
+                new Requests(idempotent ? 1 : 0, 0, 0, 0, 1, 0, BatchJob.NONE),
+                Rollout.NONE,
+                new TimeLimit(1, timer, 0, 0),
+                List.of(new InjectedFault(fault, 0, 1, 1, 20, Double.POSITIVE_INFINITY, 0)));
     }
 }
