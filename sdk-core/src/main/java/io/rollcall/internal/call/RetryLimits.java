@@ -8,6 +8,7 @@ import io.rollcall.loadbalancer.Selection;
 import io.rollcall.loadbalancer.internal.retry.RetryBudget;
 import io.rollcall.loadbalancer.internal.retry.TimeoutThrottle;
 import io.rollcall.model.Outcome;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Concurrency:</em> thread-safe.
  */
 public final class RetryLimits {
-    /** A 502, 503 or 504 response that takes this long probably reports a timeout of a proxy or of a dependency. */
+    /** An error response that takes this long may report a timeout of a proxy or of a dependency. */
     private static final long SLOW_ERROR_NANOS = Duration.ofMillis(500).toNanos();
 
     private final LoadBalancer balancer;
@@ -56,9 +57,17 @@ public final class RetryLimits {
     }
 
     synchronized void recordFailure(Selection selection, Outcome outcome, long latencyNanos) {
-        if (outcome == Outcome.TIMEOUT || (outcome == Outcome.GATEWAY_ERROR && latencyNanos >= SLOW_ERROR_NANOS)) {
+        if (outcome == Outcome.TIMEOUT) {
             throttle().recordTimeout(selection.instance().id(), timeouts++);
+        } else if (latencyNanos >= SLOW_ERROR_NANOS && mayReportTimeout(outcome)) {
+            throttle().recordSlowError(selection.instance().id(), timeouts++);
         }
+    }
+
+    private boolean mayReportTimeout(Outcome outcome) {
+        return outcome == Outcome.GATEWAY_ERROR
+                || (outcome == Outcome.SERVER_ERROR
+                        && balancer.policy().retry().statuses().contains(HttpURLConnection.HTTP_INTERNAL_ERROR));
     }
 
     /** Asks for permission to send an attempt. Returns the limit that forbids the attempt, or null if there is none. */

@@ -52,7 +52,7 @@ import org.springframework.grpc.server.GlobalServerInterceptor;
             "spring.grpc.client.channel.greeter.service-config.method[0].retry.max-backoff=10ms",
             "spring.grpc.client.channel.greeter.service-config.method[0].retry.backoff-multiplier=1",
             "spring.grpc.client.channel.greeter.service-config.method[0].retry.retryable-status-codes=UNAVAILABLE",
-            "spring.grpc.client.channel.greeter.service-config.retrythrottling.max-tokens=10",
+            "spring.grpc.client.channel.greeter.service-config.retrythrottling.max-tokens=100",
             "spring.grpc.client.channel.greeter.service-config.retrythrottling.token-ratio=0.1",
             "rollcall.instance.host=127.0.0.1"
         })

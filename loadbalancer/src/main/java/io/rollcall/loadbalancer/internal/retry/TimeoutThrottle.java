@@ -31,6 +31,7 @@ public final class TimeoutThrottle {
 
     private final TimeSource time;
     private volatile int balance = MAX_BALANCE;
+    private volatile boolean hasSuccessSinceSlowError;
 
     @GuardedBy("this")
     private @Nullable String lastInstanceId;
@@ -64,11 +65,26 @@ public final class TimeoutThrottle {
     }
 
     /**
+     * Records a slow error response, which may report a timeout of a proxy or of a dependency. The error counts as a
+     * timeout unless an attempt has succeeded since the previous slow error. A service that is always slow therefore
+     * keeps its retries for scattered errors.
+     */
+    public synchronized void recordSlowError(String instanceId, int previousTimeouts) {
+        if (!hasSuccessSinceSlowError) {
+            recordTimeout(instanceId, previousTimeouts);
+        }
+        hasSuccessSinceSlowError = false;
+    }
+
+    /**
      * Records a successful attempt.
      *
      * @param previousTimeouts how many earlier attempts of the same call have timed out
      */
     public void recordSuccess(int previousTimeouts) {
+        if (!hasSuccessSinceSlowError) { // Writing only after a change avoids contention.
+            hasSuccessSinceSlowError = true;
+        }
         if (balance < MAX_BALANCE) {
             int extraTokens = Math.max(0, previousTimeouts - 1);
             changeBalance(1 + (previousTimeouts + extraTokens) * TOKEN);

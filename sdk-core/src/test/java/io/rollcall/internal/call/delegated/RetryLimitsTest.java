@@ -14,6 +14,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,7 @@ class RetryLimitsTest extends DelegatedCallFixture {
     enum Timeout {
         READ,
         ATTEMPT,
+        SLOW_500,
         SLOW_502,
         SLOW_503,
         SLOW_504
@@ -40,6 +42,7 @@ class RetryLimitsTest extends DelegatedCallFixture {
     @BeforeEach
     void callAllInstancesInTurn() {
         setPolicy(policy -> policy.attemptTimeout(Duration.ofSeconds(3))
+                .retry(retry -> retry.onStatus(500, 502, 503, 504))
                 .strategy(Strategies.roundRobin())
                 .outlierDetection(OutlierDetection.disabled()));
     }
@@ -69,6 +72,16 @@ class RetryLimitsTest extends DelegatedCallFixture {
         for (int i = 0; i < CALLS; i++) {
             assertThat(callAndFailTwice(timeOut(timeout))).isCompletedWithValue(200);
         }
+    }
+
+    @Test
+    void keepsRetryingScatteredErrorsOfSlowService() {
+        Random random = new Random(1);
+        for (int i = 0; i < 10; i++) {
+            makeCalls(attempt -> respond(random.nextInt(5) == 0 ? 503 : 200, 1000).send(attempt));
+        }
+
+        assertThat(suspensions).hasSizeLessThan(5);
     }
 
     @Test
@@ -170,6 +183,7 @@ class RetryLimitsTest extends DelegatedCallFixture {
                         .thenCompose(ignored ->
                                 CompletableFuture.failedFuture(new SocketTimeoutException("Read timed out")));
             case ATTEMPT -> attempt -> new CompletableFuture<>();
+            case SLOW_500 -> respond(500, 500);
             case SLOW_502 -> respond(502, 500);
             case SLOW_503 -> respond(503, 1000);
             case SLOW_504 -> respond(504, 2000);
