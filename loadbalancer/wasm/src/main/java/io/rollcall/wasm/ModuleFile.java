@@ -1,5 +1,6 @@
 package io.rollcall.wasm;
 
+import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.wasm.ModuleName.Source;
 import java.io.IOException;
 import java.io.InputStream;
@@ -98,8 +99,12 @@ final class ModuleFile {
     void tick(long nowNanos) {
         long lastReadNanos = readNanos.get();
         if (Math.abs(nowNanos - lastReadNanos) >= INTERVAL_NANOS && readNanos.compareAndSet(lastReadNanos, nowNanos)) {
-            executor.execute(this::reloadIfChanged);
+            executor.execute(() -> Tasks.runSafely(this::reloadIfChanged, this::logReloadError));
         }
+    }
+
+    private void logReloadError(Throwable error) {
+        LOG.log(Level.WARNING, "Failed to reload strategy wasm:" + path + ".", error);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.rollcall.wasm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.strategy.Strategies;
@@ -9,7 +10,12 @@ import io.rollcall.model.RequestContext;
 import io.rollcall.wasm.ModuleName.Source;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +62,26 @@ class ModuleFileTest {
         file.tick(3 * SECOND);
 
         assertThat(balancer.choose().id()).isEqualTo("u-1");
+    }
+
+    @Test
+    void reloadThreadDropsChecksWhileBusyAndExitsWhenIdle() {
+        Executor executor = WasmStrategies.newReloadExecutor(Duration.ofMillis(1));
+        List<Thread> threads = new CopyOnWriteArrayList<>();
+        CompletableFuture<Boolean> fileRead = new CompletableFuture<>();
+        Runnable check = () -> {
+            threads.add(Thread.currentThread());
+            fileRead.join();
+        };
+
+        executor.execute(check);
+        executor.execute(check);
+        fileRead.complete(true);
+
+        await().until(() -> !threads.isEmpty() && threads.stream().noneMatch(Thread::isAlive));
+        assertThat(threads).map(Thread::getName).containsExactly("rollcall-wasm-1");
+        executor.execute(check);
+        await().until(() -> threads.size() == 2);
     }
 
     @Test
