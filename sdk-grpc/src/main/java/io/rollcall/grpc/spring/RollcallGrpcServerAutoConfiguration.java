@@ -41,7 +41,7 @@ final class RollcallGrpcServerAutoConfiguration {
      * Makes the registration start after the gRPC server, because the registration needs the server's port. By default,
      * Spring Boot starts the gRPC server last.
      */
-    private static final class RegistrationAfterServer extends AbstractDependsOnBeanFactoryPostProcessor {
+    static class RegistrationAfterServer extends AbstractDependsOnBeanFactoryPostProcessor {
         RegistrationAfterServer() {
             super(RollcallRegistration.class, GrpcServerLifecycle.class);
         }

@@ -14,7 +14,10 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.rollcall.registry.RegistryBackendProvider;
 import io.rollcall.testing.rules.ArchitectureRules;
 
-/** Checks the backends, the relay and the WebAssembly module, because only this module depends on all of them. */
+/**
+ * Checks the backends, the relay, the rule files and the WebAssembly module, because only this module depends on all of
+ * them.
+ */
 @AnalyzeClasses(
         packages = {
             "io.rollcall.consul",
@@ -25,6 +28,7 @@ import io.rollcall.testing.rules.ArchitectureRules;
             "io.rollcall.kubernetes",
             "io.rollcall.nacos",
             "io.rollcall.relay",
+            "io.rollcall.rules",
             "io.rollcall.wasm",
             "io.rollcall.zookeeper"
         },
@@ -38,7 +42,7 @@ class ArchitectureTest {
             .that()
             .arePublic()
             .and()
-            .resideOutsideOfPackages("io.rollcall.relay", "io.rollcall.wasm..")
+            .resideOutsideOfPackages("io.rollcall.relay", "io.rollcall.rules..", "io.rollcall.wasm..")
             .and()
             .haveNameNotMatching(".*\\.FleetMembers.*") // The gossip command uses this class.
             .should()

@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.ArchTest;
@@ -16,12 +17,18 @@ import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import java.time.Clock;
-import java.time.Instant;
 import java.util.Set;
 
 /** Architecture rules for every module that is built on the SDK. Include them with {@code ArchTests.in}. */
 public final class ArchitectureRules {
+    private static final Set<String> SYSTEM_CLOCK_METHODS = Set.of(
+            "java.lang.System.nanoTime()",
+            "java.lang.System.currentTimeMillis()",
+            "java.lang.Thread.sleep(long)",
+            "java.time.Clock.systemUTC()",
+            "java.time.Instant.now()",
+            "java.util.concurrent.TimeUnit.sleep(long)");
+
     @ArchTest
     public static final ArchRule timeIsInjected = noClasses()
             .that(not(resideInAPackage("io.rollcall.mock..")))
@@ -30,17 +37,10 @@ public final class ArchitectureRules {
             .and()
             .doNotHaveFullyQualifiedName("io.rollcall.testing.process.RealTime")
             .should()
-            .callMethod(System.class, "nanoTime")
-            .orShould()
-            .callMethod(System.class, "currentTimeMillis")
-            .orShould()
-            .callMethod(Instant.class, "now")
-            .orShould()
-            .callMethod(Clock.class, "systemUTC")
-            .orShould()
-            .callMethod(Thread.class, "sleep", long.class)
-            .orShould()
-            .callMethod(java.util.concurrent.TimeUnit.class, "sleep", long.class)
+            .accessTargetWhere(describe(
+                    "the system clock is used",
+                    (JavaAccess<?> access) ->
+                            SYSTEM_CLOCK_METHODS.contains(access.getTarget().getFullName())))
             .because("time is handed in, so that tests can move it");
 
     @ArchTest
