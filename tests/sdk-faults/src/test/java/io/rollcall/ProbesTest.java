@@ -173,7 +173,8 @@ class ProbesTest {
                 .until(() -> !registry.instances("orders").isEmpty()
                         && registeredInstance().status() == RegisteredStatus.DOWN);
         assertThat(client.registrations()).singleElement().satisfies(registration -> {
-            assertThat(registration.state()).isEqualTo(Registration.State.REGISTERED);
+            // The registry lists the instance before the client has read the response.
+            await().until(() -> registration.state() == Registration.State.REGISTERED);
             assertThat(registration.isUp()).isFalse();
         });
         client.close();

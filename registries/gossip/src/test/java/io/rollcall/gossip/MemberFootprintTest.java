@@ -76,7 +76,8 @@ class MemberFootprintTest {
     /** Returns the heap usage after the garbage of earlier tests has been collected. */
     private static long settledHeap() {
         AtomicLong lastHeap = new AtomicLong(heap());
-        await().until(() -> Math.abs(lastHeap.getAndSet(heap()) - lastHeap.get()) < 10L * MEMBERS);
+        await().pollDelay(Duration.ofMillis(100))
+                .until(() -> Math.abs(lastHeap.getAndSet(heap()) - lastHeap.get()) < 10L * MEMBERS);
         return lastHeap.get();
     }
 

@@ -226,7 +226,7 @@ class RollcallReactiveLoadBalancerTest {
                     .untilAsserted(() -> assertThat(
                                     context.getBean(RecordedLifecycle.class).calls())
                             .containsExactly("start", "request u-1", "FAILED u-1"));
-            assertThat(inFlight(context, "slow")).isZero();
+            await().until(() -> inFlight(context, "slow") == 0);
         });
         fleet.close();
     }
