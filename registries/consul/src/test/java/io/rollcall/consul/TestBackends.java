@@ -40,7 +40,9 @@ final class TestBackends {
 
     /** Returns a backend that adds the number of dropped entries to {@code invalidCount}. */
     static ConsulRegistry countingInvalidEntries(URI uri, AtomicInteger invalidCount) {
-        BackendContext context = CONTEXT.withInvalidEntries((service, count) -> invalidCount.addAndGet(count));
+        BackendContext context = CONTEXT.toBuilder()
+                .onInvalidEntries((service, count) -> invalidCount.addAndGet(count))
+                .build();
         return new ConsulRegistry(ConsulUrl.of(uri), context, WatchConfig.of(50));
     }
 

@@ -21,7 +21,9 @@ class EurekaSlowDownloadTest extends EurekaListsFixture {
     private final RecordingListener listener = new RecordingListener();
 
     private RegistryBackend connect(Duration requestTimeout) {
-        BackendContext context = BackendContext.of(clocks, requestTimeout).withMaxRequestTimeout(Duration.ofMinutes(1));
+        BackendContext context = BackendContext.builder(clocks, requestTimeout)
+                .maxRequestTimeout(Duration.ofMinutes(1))
+                .build();
         return new EurekaRegistryProvider().create(proxy.uri(), context);
     }
 

@@ -67,7 +67,9 @@ class SavedPeersTest {
         };
         LocalMember member = LocalMember.start(
                 GossipUrl.of(URI.create("gossip://127.0.0.1:" + seedPort + "?" + options)),
-                BackendContext.of(stoppedTimer, AWAIT_TIMEOUT).withThreads(new SharedThreads(timer, Runnable::run)));
+                BackendContext.builder(stoppedTimer, AWAIT_TIMEOUT)
+                        .threads(new SharedThreads(timer, Runnable::run))
+                        .build());
         members.add(member);
         assertThat(member.joinResult()).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(true);
         return member;

@@ -213,8 +213,9 @@ class NacosPushTest {
 
     @Test
     void keepsStreamIfResponsesTakeThreeSeconds() throws IOException {
-        BackendContext defaults = BackendContext.of(TimeSource.system(), Duration.ofSeconds(2))
-                .withMaxRequestTimeout(Duration.ofSeconds(8));
+        BackendContext defaults = BackendContext.builder(TimeSource.system(), Duration.ofSeconds(2))
+                .maxRequestTimeout(Duration.ofSeconds(8))
+                .build();
         try (OverloadProxy proxy = new OverloadProxy(List.of(proxyPort, proxyPort + GRPC_OFFSET));
                 RegistryBackend slowCaller = new NacosRegistryProvider().create(uri(proxy.port()), defaults)) {
             proxy.delayResponses(Duration.ofSeconds(3));

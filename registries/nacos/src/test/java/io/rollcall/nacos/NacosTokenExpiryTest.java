@@ -30,9 +30,10 @@ class NacosTokenExpiryTest {
 
     @Test
     void receivesPushAndRenewsSubscriptionAfterTokenHasExpired() {
-        BackendContext context = BackendContext.of(TimeSource.system(), AWAIT_TIMEOUT)
-                .withDiscoveryTtl(Duration.ofSeconds(3))
-                .withCredentials(Credentials.basic("nacos", "secret"));
+        BackendContext context = BackendContext.builder(TimeSource.system(), AWAIT_TIMEOUT)
+                .discoveryTtl(Duration.ofSeconds(3))
+                .credentials(Credentials.basic("nacos", "secret"))
+                .build();
         RecordingListener listener = new RecordingListener();
         try (RegistryBackend backend = new NacosRegistryProvider().create(server.uri("poll=60m"), context)) {
             // Nacos rejects a new user until it has reloaded its cache of users.

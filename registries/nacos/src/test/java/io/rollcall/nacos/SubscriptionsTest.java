@@ -55,9 +55,10 @@ class SubscriptionsTest {
     @BeforeEach
     void subscribe() throws IOException {
         node = new ScriptedNode();
-        BackendContext context = BackendContext.of(clock, AWAIT_TIMEOUT)
-                .withDiscoveryTtl(TTL)
-                .withThreads(new SharedThreads(timer, pool));
+        BackendContext context = BackendContext.builder(clock, AWAIT_TIMEOUT)
+                .discoveryTtl(TTL)
+                .threads(new SharedThreads(timer, pool))
+                .build();
         backend = new NacosRegistryProvider().create(node.uri("poll=60m"), context);
         backend.watch(Set.of("orders", "users"), listener);
         awaitConfirmation();

@@ -98,8 +98,9 @@ class RegistryWarningsTest {
     void warnsOncePerEpisodeOfSlowResponses() {
         ReadTimeout timeout = new ReadTimeout(
                 "node",
-                BackendContext.of(fixture.time, Duration.ofSeconds(8))
-                        .withThreads(new SharedThreads(fixture.time, fixture.time)));
+                BackendContext.builder(fixture.time, Duration.ofSeconds(8))
+                        .threads(new SharedThreads(fixture.time, fixture.time))
+                        .build());
 
         for (int latencyMillis : List.of(3_100, 10, 3_200, 10, 10, 3_300)) {
             timeout.recordResponse(Duration.ofMillis(latencyMillis));

@@ -126,6 +126,7 @@ class NullArgumentsTest {
                 Tls.builder(),
                 ServiceView.builder("users"),
                 BackendContext.of(TimeSource.system(), Duration.ofSeconds(1)),
+                BackendContext.builder(TimeSource.system(), Duration.ofSeconds(1)),
                 RuleWatcher.builder(Path.of("rules.yaml")),
                 CallerIdentity.unknown(),
                 Relay.to(Rollcall.builder()),

@@ -15,9 +15,10 @@ class ReadTimeoutTest implements TimeSource {
     private static final Duration SLOW_LATENCY = Duration.ofSeconds(2);
 
     private long nowSeconds = -30;
-    private final BackendContext context = BackendContext.of(this, SHORT_TIMEOUT)
-            .withMaxRequestTimeout(LONG_TIMEOUT)
-            .withScope(new RegistryScope());
+    private final BackendContext context = BackendContext.builder(this, SHORT_TIMEOUT)
+            .maxRequestTimeout(LONG_TIMEOUT)
+            .scope(new RegistryScope())
+            .build();
     private final ReadTimeout timeout = new ReadTimeout("node-1", context);
 
     @Test

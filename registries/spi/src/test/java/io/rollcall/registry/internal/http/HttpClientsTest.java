@@ -59,8 +59,9 @@ class HttpClientsTest {
     @CsvSource({"true, 15000 ms", "false, 30000 ms"})
     void keepsFixedReadTimeoutThatEqualsRequestTimeout(boolean isFixed, String readTimeout) {
         HttpUrl url = HttpUrl.get("http://registry/");
-        BackendContext context = BackendContext.of(TimeSource.system(), Duration.ofSeconds(15))
-                .withMaxRequestTimeout(Duration.ofSeconds(30));
+        BackendContext context = BackendContext.builder(TimeSource.system(), Duration.ofSeconds(15))
+                .maxRequestTimeout(Duration.ofSeconds(30))
+                .build();
         OkHttpClient baseClient = HttpClients.builder(context, url, new ReadTimeout("registry", context))
                 .build();
         OkHttpClient.Builder builder = isFixed
