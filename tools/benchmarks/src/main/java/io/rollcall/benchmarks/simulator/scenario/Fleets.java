@@ -67,6 +67,9 @@ final class Fleets {
 
     /** Returns a copy of {@code figures} in which the named metric has the given target. */
     static List<Figure> withGate(List<Figure> figures, String metric, Gate gate) {
+        if (figures.stream().noneMatch(figure -> figure.metric().equals(metric))) {
+            throw new IllegalArgumentException("metric: " + metric + " (expected: a metric of " + figures + ")");
+        }
         return figures.stream()
                 .map(figure -> figure.withGate(figure.metric().equals(metric), gate))
                 .toList();

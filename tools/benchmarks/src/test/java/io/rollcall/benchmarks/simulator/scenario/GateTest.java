@@ -1,7 +1,9 @@
 package io.rollcall.benchmarks.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class GateTest {
@@ -29,5 +31,11 @@ class GateTest {
         assertThat(Gate.atMost(110)).hasToString("<= 110.0");
         assertThat(Gate.atLeast(0.999)).hasToString(">= 0.9990");
         assertThat(Gate.within(0.02, 100)).hasToString("98.00 to 102.0");
+    }
+
+    @Test
+    void rejectsGateForUnknownMetric() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Fleets.withGate(List.of(Figure.of("p99 ms", 1)), "p99", Gate.atMost(0)));
     }
 }
