@@ -32,7 +32,7 @@ public final class InetUtilsSettings {
         };
     }
 
-    static void translate(OldSettings settings, PropertyTranslation translation) {
+    static void translate(OldSettings settings, PropertyTranslation translation, MigrationReport report) {
         String key = settings.getBoolean(SITE_LOCAL, false)
                 ? SITE_LOCAL
                 : Stream.of(PREFERRED_NETWORKS, IGNORED_INTERFACES)
@@ -45,8 +45,7 @@ public final class InetUtilsSettings {
         if (ClassUtils.isPresent(INET_UTILS, null)) {
             translation.put(PropertyTranslation.HOST, SpringCloud.selectAddress(settings), key);
         } else {
-            translation.reject(
-                    key, null, "Set rollcall.preferred-networks, or add spring-cloud-commons to the class path.");
+            report.reject(key, null, "Set rollcall.preferred-networks, or add spring-cloud-commons to the class path.");
         }
     }
 

@@ -64,10 +64,10 @@ public abstract class OldClient {
     abstract boolean registers(OldSettings settings);
 
     /** Translates the registry connection and discovery settings. */
-    abstract void translateConnection(OldSettings settings, PropertyTranslation translation);
+    abstract void translateConnection(OldSettings settings, PropertyTranslation translation, MigrationReport report);
 
     /** Translates the settings that describe the registered instance. */
-    abstract void translateInstance(OldSettings settings, PropertyTranslation translation);
+    abstract void translateInstance(OldSettings settings, PropertyTranslation translation, MigrationReport report);
 
     /** Returns the key of an active health check that Rollcall does not take over, or null if there is none. */
     @Nullable

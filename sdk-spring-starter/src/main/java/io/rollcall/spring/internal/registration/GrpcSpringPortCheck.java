@@ -5,7 +5,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Capability;
 import io.rollcall.spring.RollcallProperties;
 import io.rollcall.spring.RollcallRegistration;
-import io.rollcall.spring.internal.migration.PropertyTranslation;
+import io.rollcall.spring.internal.migration.MigrationReport;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +51,7 @@ public class GrpcSpringPortCheck implements ApplicationListener<ApplicationStart
                 context.getBean(RollcallProperties.class).migration().ignore();
         return context.getBean(Rollcall.class).capabilities().contains(Capability.REGISTRATION)
                 && !context.getBean(ApplicationInstance.class).isRegisteredByOldStarter()
-                && !PropertyTranslation.isListed(PORT_PROPERTY, ignoredKeys);
+                && !MigrationReport.isListed(PORT_PROPERTY, ignoredKeys);
     }
 
     private static void logWarning(String property) {

@@ -262,13 +262,14 @@ class PropertyTranslationTest {
         String key = settings.substring(0, settings.indexOf('='));
         PropertyTranslation translation = translate(settings.split(" +"));
 
-        assertThatThrownBy(() -> translation.check(List.of("other.key", "")))
+        assertThatThrownBy(() -> translation.report().check(List.of("other.key", "")))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageStartingWith(key + ": not supported");
-        assertThatNoException().isThrownBy(() -> translation.check(List.of(key)));
+        assertThatNoException().isThrownBy(() -> translation.report().check(List.of(key)));
         assertThatNoException()
-                .isThrownBy(
-                        () -> translate((settings + " " + remedy).split(" +")).check(List.of()));
+                .isThrownBy(() -> translate((settings + " " + remedy).split(" +"))
+                        .report()
+                        .check(List.of()));
     }
 
     @ParameterizedTest
@@ -283,7 +284,7 @@ class PropertyTranslationTest {
     void adviceKeepsOtherSettingsWorking(String settings, String advice) {
         InvalidSettingException error = catchThrowableOfType(
                 InvalidSettingException.class,
-                () -> translate(settings.split(" ")).check(List.of("ignored.key")));
+                () -> translate(settings.split(" ")).report().check(List.of("ignored.key")));
 
         assertThat(error.getMessage() + error.nextStep()).contains(advice).doesNotContain("rollcall.registry");
     }
@@ -294,7 +295,7 @@ class PropertyTranslationTest {
                 "spring.cloud.nacos.discovery.cluster-name=DEFAULT", "spring.cloud.loadbalancer.nacos.enabled=true");
 
         assertThat(translation.properties()).doesNotContainKey("rollcall.instance.zone");
-        assertThatNoException().isThrownBy(() -> translation.check(List.of()));
+        assertThatNoException().isThrownBy(() -> translation.report().check(List.of()));
     }
 
     @Test
@@ -303,7 +304,7 @@ class PropertyTranslationTest {
                 translate("spring.cloud.consul.host=config", "spring.cloud.nacos.discovery.server-addr=a:1");
 
         assertThat(translation.properties()).containsEntry("rollcall.registry", "nacos://a:1");
-        assertThatNoException().isThrownBy(() -> translation.check(List.of()));
+        assertThatNoException().isThrownBy(() -> translation.report().check(List.of()));
     }
 
     @Test
@@ -315,10 +316,12 @@ class PropertyTranslationTest {
                 "spring.cloud.consul.config.format=yaml",
                 "eureka.server.enable-self-preservation=false");
 
-        assertThat(translation.keys(Treatment.APPLIED)).containsExactly("spring.cloud.consul.discovery.aclToken");
-        assertThat(translation.keys(Treatment.IGNORED))
+        assertThat(translation.report().keys(Treatment.APPLIED))
+                .containsExactly("spring.cloud.consul.discovery.aclToken");
+        assertThat(translation.report().keys(Treatment.IGNORED))
                 .containsExactly("spring.cloud.consul.discovery.health_check_path");
-        assertThat(translation.keys(Treatment.UNKNOWN)).containsExactly("spring.cloud.consul.discovery.hostnme");
+        assertThat(translation.report().keys(Treatment.UNKNOWN))
+                .containsExactly("spring.cloud.consul.discovery.hostnme");
     }
 
     private static Map<String, Object> translateToMap(String... settings) {

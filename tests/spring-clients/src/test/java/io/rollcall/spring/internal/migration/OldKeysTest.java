@@ -50,7 +50,7 @@ class OldKeysTest {
                 PropertyTranslation.of(new OldSettings(new Binder(new MapConfigurationPropertySource(defaults))));
 
         assertThat(translation.properties()).containsKey("rollcall.registry");
-        assertThatNoException().isThrownBy(() -> translation.check(List.of()));
+        assertThatNoException().isThrownBy(() -> translation.report().check(List.of()));
     }
 
     @ParameterizedTest
