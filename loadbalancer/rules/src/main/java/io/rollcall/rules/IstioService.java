@@ -19,9 +19,10 @@ import java.util.TreeMap;
 record IstioService(
         String name, Value origin, ServicePolicy.Builder policy, Map<String, Subset> subsets, Set<String> kinds) {
 
-    /** Creates a service with Istio's defaults. */
-    static IstioService of(String name, Value origin) {
+    /** Creates a service with Istio's defaults, and the retry settings of {@code basePolicy}. */
+    static IstioService of(String name, Value origin, ServicePolicy basePolicy) {
         ServicePolicy.Builder policy = ServicePolicy.builder()
+                .retry(basePolicy.retry())
                 .outlierDetection(OutlierDetection.disabled())
                 .drainingAsLastResort(false);
         return new IstioService(name, origin, policy, new TreeMap<>(), new HashSet<>());

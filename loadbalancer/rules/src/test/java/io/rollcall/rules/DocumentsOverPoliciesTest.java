@@ -74,6 +74,22 @@ class DocumentsOverPoliciesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
+            DestinationRule; host: users;                                                                        5
+            VirtualService;  hosts: [users], http: [{ROUTE}];                                                    5
+            VirtualService;  hosts: [users], http: [{retries: {attempts: 0}, ROUTE}];                            1
+            VirtualService;  hosts: [users], http: [{retries: {attempts: 1}, ROUTE}];                            2
+            VirtualService;  hosts: [users], http: [{match: [{uri: {exact: /a}}], retries: {attempts: 2}, ROUTE}, {ROUTE}]; 3
+            """)
+    void istioDocumentInheritsRetrySettingsThatItDoesNotSet(String kind, String spec, int attempts) {
+        ServicePolicy policy = parseOverBase("{apiVersion: networking.istio.io/v1, kind: %s, spec: {%s}}"
+                .formatted(kind, spec.replace("ROUTE", "route: [{destination: {host: users}}]")));
+
+        assertThat(policy.retry())
+                .isEqualTo(BASE.retry().toBuilder().attempts(attempts).build());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
             strategy: random;                                                                          true
             require: {env: test};                                                                      false
             routes: [{to: {zone: b}}];                                                                 true
