@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OwnAddressTest {
@@ -58,6 +59,22 @@ class OwnAddressTest {
         assertThat(NetworkInterfaceInfo.listActive())
                 .extracting(NetworkInterfaceInfo::loopback)
                 .isSorted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Linux, fd00::1 10.0.0.101 10.0.0.100 10.0.0.11, 10.0.0.11",
+        "Linux, 10.0.0.11 127.0.0.1, 10.0.0.11",
+        "Linux, fd00::2 fd00::1, fd00::2",
+        "Mac OS X, 10.0.0.11 10.0.0.100, 10.0.0.11",
+        "Windows 11, 10.0.0.11 10.0.0.100, 10.0.0.11"
+    })
+    void reversesOnlyIpv4HostAddressesOnLinux(String system, String jdkOrder, String firstAddress) {
+        List<InetAddress> addresses = nic("eth0", false, jdkOrder.split(" ")).addresses();
+
+        assertThat(NetworkInterfaceInfo.rankAddresses(addresses, system))
+                .startsWith(address(firstAddress))
+                .hasSameElementsAs(addresses);
     }
 
     @Test
