@@ -9,6 +9,8 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.OwnEventLoops;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.UnknownHostException;
 import org.junit.jupiter.api.AfterEach;
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.autoconfigure.HttpClientAutoConfiguration;
 import org.springframework.boot.http.client.autoconfigure.reactive.ReactiveHttpClientAutoConfiguration;
 import org.springframework.boot.http.client.autoconfigure.service.HttpServiceClientPropertiesAutoConfiguration;
@@ -216,6 +219,35 @@ class ServiceUrlsTest {
                                 .forEachClient((group, client) -> client.baseUrl("lb://user-service")))
                 .run(context ->
                         assertThat(context.getBean(RelativeApi.class).find()).isEqualTo("u-1"));
+    }
+
+    /** The instance acts as the proxy, so the call succeeds only with the application's own HTTP library. */
+    @ParameterizedTest
+    @CsvSource({"http://keycloak, 0", "http://partner.invalid:8080, 0", "http://keycloak, -100"})
+    void groupWithUrlInCodeKeepsItsProxy(String url, int configurerOrder) {
+        ProxySelector proxy = ProxySelector.of(new InetSocketAddress(
+                "127.0.0.1", users.instance(1).instance().build().port()));
+        appWithoutPackage("org.springframework.cloud")
+                .withUserConfiguration(NamedGroup.class)
+                .withBean(
+                        ClientHttpRequestFactoryBuilder.class,
+                        () -> ClientHttpRequestFactoryBuilder.jdk()
+                                .withHttpClientCustomizer(client -> client.proxy(proxy)))
+                .withBean(UrlConfigurer.class, () -> new UrlConfigurer(url, configurerOrder))
+                .run(context ->
+                        assertThat(context.getBean(RelativeApi.class).find()).isEqualTo("u-1"));
+    }
+
+    record UrlConfigurer(String url, int order) implements RestClientHttpServiceGroupConfigurer {
+        @Override
+        public void configureGroups(Groups<RestClient.Builder> groups) {
+            groups.forEachClient((group, client) -> client.baseUrl(url));
+        }
+
+        @Override
+        public int getOrder() {
+            return order;
+        }
     }
 
     @ImportHttpServices(types = {Users.class, ExternalApi.class})
