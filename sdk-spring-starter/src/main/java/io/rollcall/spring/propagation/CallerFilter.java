@@ -1,9 +1,9 @@
 package io.rollcall.spring.propagation;
 
 import io.rollcall.call.Deadline;
+import io.rollcall.spring.internal.propagation.CallerContext;
 import io.rollcall.spring.internal.propagation.PropagatedHeaders;
 import io.rollcall.spring.internal.propagation.RequestEnd;
-import io.rollcall.spring.internal.propagation.ServletCaller;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -49,7 +49,7 @@ final class CallerFilter extends OncePerRequestFilter {
         }
         request.setAttribute(ATTRIBUTE, deadline);
         PropagatedHeaders headers = settings.get().names().of(name -> Collections.list(request.getHeaders(name)));
-        request.setAttribute(ServletCaller.ATTRIBUTE, new ServletCaller(Thread.currentThread(), deadline, headers));
+        request.setAttribute(CallerContext.ATTRIBUTE, new CallerContext(Thread.currentThread(), deadline, headers));
         try (Deadline.Scope deadlineScope = deadline.open();
                 PropagatedHeaders.Scope headersScope = headers.open()) {
             if (storedDeadline == null && deadline != Deadline.none()) {

@@ -50,6 +50,9 @@ class LinkageOfAppsTest {
                             .as(jar.getFileName().toString())
                             // Spring Boot 4.1 added the filter. ConfiguredClient checks whether it is present.
                             .filteredOn(reference -> !reference.contains("InetAddressFilter"))
+                            // Only HTTP service groups use this package, and Spring Boot 3 has no groups.
+                            .filteredOn(reference ->
+                                    !(module.startsWith("boot-3") && reference.contains("web/service/invoker/")))
                             // This method was added in Resilience4j 2.3. MonotonicClock also works without it.
                             .allMatch(reference -> reference.contains("CircuitBreakerConfig$Builder.clock")));
             if (classPath.getResource("org/springframework/http/client/ClientHttpRequest.class") != null) {
