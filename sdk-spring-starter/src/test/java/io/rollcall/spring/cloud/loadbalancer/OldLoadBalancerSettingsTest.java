@@ -7,8 +7,15 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.spring.RollcallBuilderCustomizer;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +24,10 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerZoneConfig;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.mock.env.MockEnvironment;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests applications that still have settings below {@code spring.cloud.loadbalancer}. */
 class OldLoadBalancerSettingsTest {
@@ -80,6 +91,75 @@ class OldLoadBalancerSettingsTest {
                         .containsExactly(PREFIX + "configurations=health-check", PREFIX + "retry.enabled"));
     }
 
+    /** Compares the report with Spring Cloud's configuration metadata, so that a new key fails this test. */
+    @ParameterizedTest
+    @ValueSource(strings = {PREFIX, PREFIX + "clients.users."})
+    void reportsEveryKeyThatIsNotAppliedOrHarmless(String prefix) throws IOException {
+        String appliedKeys =
+                "enabled|clients|configurations|zone|hint|(eager-load|stats|sticky-session|x-forwarded)\\..+";
+        String keysOfCustomSuppliers = "call-get-with-request-on-delegates|hint-header-name|cache\\..+";
+        MockEnvironment environment = new MockEnvironment();
+        Set<String> keys = new TreeSet<>();
+        for (Resource file : new PathMatchingResourcePatternResolver()
+                .getResources("classpath*:META-INF/spring-configuration-metadata.json")) {
+            new ObjectMapper()
+                    .readTree(file.getContentAsByteArray()).path("properties").findValuesAsString("name").stream()
+                            .filter(key -> key.startsWith(PREFIX))
+                            .map(key -> key.substring(PREFIX.length()))
+                            .filter(key -> !key.matches(appliedKeys) && !key.matches(keysOfCustomSuppliers))
+                            .forEach(key -> keys.add(prefix + key));
+        }
+        keys.forEach(key -> environment.setProperty(key, "1"));
+
+        assertThat(new IgnoredSettings(environment, new ZonePreference(environment), new DisabledRetries(environment))
+                        .findIgnoredSettings())
+                .hasSizeGreaterThan(25)
+                .containsExactlyInAnyOrderElementsOf(keys);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''             | services.users.require.env=prod   | 1 | 1 | false
+            ''             | services.users.retry.enabled=true | 3 | 1 | false
+            ''             | services.users.hedging.after=1s   | 3 | 1 | false
+            ''             | defaults.retry.enabled=true       | 3 | 3 | true
+            ''             | defaults.retry.attempts=2         | 2 | 2 | true
+            ''             | defaults.timeout=5s               | 1 | 1 | false
+            clients.USERS. | services.users.require.env=prod   | 1 | 3 | false
+            clients.users. | defaults.retry.attempts=2         | 1 | 2 | false
+            clients.users. | services.users.retry.attempts=3   | 3 | 3 | true
+            clients.users. | loadbalancer.exclude=users        | 3 | 3 | false
+            """)
+    void disablesRetriesUnlessPropertiesConfigureThem(
+            String client, String setting, int usersAttempts, int otherAttempts, boolean isReported) {
+        String key = PREFIX + client + "retry.enabled";
+        app.withPropertyValues(key + "=false", "rollcall." + setting).run(context -> {
+            assertThat(attempts(context, "users", "stock")).containsExactly(usersAttempts, otherAttempts);
+            assertThat(ignoredSettings(context).contains(key)).isEqualTo(isReported);
+        });
+    }
+
+    @Test
+    void disablesRetriesUnlessRulesOrCodeConfigureThem(@TempDir Path folder) throws IOException {
+        Path rules = Files.writeString(folder.resolve("rules.yaml"), """
+                services: {users: {retry: {attempts: 3}}, mail: {timeout: 5s}}
+                ---
+                apiVersion: networking.istio.io/v1
+                kind: VirtualService
+                spec: {hosts: [cards], http: [{route: [{destination: {host: cards}}]}]}
+                """);
+        RollcallBuilderCustomizer code = builder -> builder.defaultPolicy(policy -> policy.require(Subset.env("prod")))
+                .service("stock", policy -> policy.retry(retry -> retry.attempts(3)))
+                .service("billing", ServicePolicy.builder().strategy("random").build());
+        app.withBean(RollcallBuilderCustomizer.class, () -> code)
+                .withPropertyValues(PREFIX + "retry.enabled=false", "rollcall.rules=" + rules.toUri())
+                .run(context -> {
+                    assertThat(attempts(context, "users", "stock")).containsOnly(3);
+                    assertThat(attempts(context, "mail", "cards", "billing")).containsOnly(1);
+                    assertThat(policy(context, "mail").required()).containsExactly(Subset.env("prod"));
+                });
+    }
+
     @Test
     void doesNotReportCacheThatCustomBalancersUse() {
         app.withPropertyValues(PREFIX + "cache.enabled=false")
@@ -139,6 +219,11 @@ class OldLoadBalancerSettingsTest {
                 .run(context -> assertThat(
                                 context.getBean(LoadBalancerZoneConfig.class).getZone())
                         .isEqualTo(zone));
+    }
+
+    private static Stream<Integer> attempts(ApplicationContext context, String... services) {
+        return Stream.of(services)
+                .map(service -> policy(context, service).retry().attempts());
     }
 
     private static ServicePolicy policy(ApplicationContext context, String service) {

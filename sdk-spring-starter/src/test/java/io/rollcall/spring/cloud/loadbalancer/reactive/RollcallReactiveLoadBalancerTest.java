@@ -310,7 +310,8 @@ class RollcallReactiveLoadBalancerTest {
     @ValueSource(booleans = {true, false})
     void isUsedWithAndWithoutSpringsRetries(boolean retry) {
         users.kill(1);
-        app.withPropertyValues("spring.cloud.loadbalancer.retry.enabled=" + retry)
+        app.withPropertyValues(
+                        "spring.cloud.loadbalancer.retry.enabled=" + retry, "rollcall.defaults.retry.enabled=true")
                 .run(context -> {
                     assertThat(context.getBeansOfType(LoadBalancedExchangeFilterFunction.class))
                             .hasSize(retry ? 2 : 1);
