@@ -18,9 +18,9 @@ public final class InetUtilsSettings {
     static final String PREFIX = "spring.cloud.inetutils";
     public static final String INET_UTILS = "org.springframework.cloud.commons.util.InetUtils";
 
-    private static final String IGNORED_INTERFACES = PREFIX + ".ignored-interfaces";
-    private static final String PREFERRED_NETWORKS = PREFIX + ".preferred-networks";
-    private static final String SITE_LOCAL = PREFIX + ".use-only-site-local-interfaces";
+    static final String IGNORED_INTERFACES = PREFIX + ".ignored-interfaces";
+    static final String PREFERRED_NETWORKS = PREFIX + ".preferred-networks";
+    static final String SITE_LOCAL = PREFIX + ".use-only-site-local-interfaces";
 
     private InetUtilsSettings() {}
 

@@ -77,6 +77,11 @@ public final class MigrationReport {
         }
     }
 
+    /** Adds {@code oldKey}, which may have any spelling, to the warning at startup. */
+    void warnAboutKey(String oldKey, String advice) {
+        lostSettings.add(new LostSetting(oldKey, LostSetting.ANY_VALUE, advice));
+    }
+
     /**
      * Checks for unsupported settings and logs which old settings are used.
      *
@@ -125,11 +130,16 @@ public final class MigrationReport {
         }
     }
 
-    private void logLostSettings(List<String> ignoredKeys) {
-        String lines = lostSettings.stream()
+    /** Returns one line for each setting that causes a warning. */
+    String describeLostSettings(List<String> ignoredKeys) {
+        return lostSettings.stream()
                 .filter(setting -> !isListed(setting.key(), ignoredKeys))
                 .map(setting -> "\n" + setting.key() + " has no effect. " + setting.advice())
                 .collect(Collectors.joining());
+    }
+
+    private void logLostSettings(List<String> ignoredKeys) {
+        String lines = describeLostSettings(ignoredKeys);
         if (!lines.isEmpty()) {
             LOG.warn(
                     "Rollcall ignores old settings that affected traffic. Next: follow the advice below, and then"

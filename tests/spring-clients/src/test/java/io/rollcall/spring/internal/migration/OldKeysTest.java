@@ -29,7 +29,7 @@ class OldKeysTest {
     @ParameterizedTest
     @MethodSource("clients")
     void classifiesEveryKey(OldClient client) throws IOException {
-        assertThat(readMetadata(client))
+        assertThat(readMetadata(client.scheme()))
                 .extracting(OldKeysTest::name)
                 .hasSizeGreaterThan(40)
                 .contains("spring.cloud.inetutils.preferred-networks")
@@ -41,7 +41,7 @@ class OldKeysTest {
     @MethodSource("clients")
     void startsIfEveryKeyHasItsDefault(OldClient client) throws IOException {
         Map<String, String> defaults = new HashMap<>();
-        for (JsonNode property : readMetadata(client)) {
+        for (JsonNode property : readMetadata(client.scheme())) {
             if (property.path("defaultValue").isValueNode()) {
                 defaults.put(name(property), property.path("defaultValue").asString());
             }
@@ -64,12 +64,36 @@ class OldKeysTest {
                 .allSatisfy(lastPart -> assertThat(page).containsPattern("[`.]" + lastPart + "[`.=]"));
     }
 
+    static List<UntranslatedClient> untranslatedClients() {
+        return UntranslatedClient.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("untranslatedClients")
+    void classifiesEveryDiscoveryKey(UntranslatedClient client) throws IOException {
+        assertThat(readMetadata(client.scheme()))
+                .extracting(OldKeysTest::name)
+                .filteredOn(key -> key.matches("spring.cloud.(zookeeper|kubernetes.(discovery|loadbalancer)).*"))
+                .hasSizeGreaterThan(20)
+                .allMatch(client::isKnown);
+    }
+
+    @ParameterizedTest
+    @MethodSource("untranslatedClients")
+    void documentsEveryReportedKey(UntranslatedClient client) throws IOException {
+        String page = Files.readString(Path.of("../../docs/guides/migrating.md"));
+
+        assertThat(client.reportedKeys())
+                .map(key -> key.replace("spring.cloud." + client + ".", ""))
+                .allSatisfy(key -> assertThat(page).contains("`" + key));
+    }
+
     /** Returns the properties of the client's jars, and those of {@code spring.cloud.inetutils}. */
-    private static List<JsonNode> readMetadata(OldClient client) throws IOException {
+    private static List<JsonNode> readMetadata(String scheme) throws IOException {
         List<JsonNode> properties = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Path.of("target/old-starters"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                boolean isClientJar = file.toString().contains(client.scheme());
+                boolean isClientJar = file.toString().contains(scheme);
                 for (JsonNode property : new ObjectMapper().readTree(file).path("properties")) {
                     // The properties of Actuator endpoints and of Spring Cloud Commons do not belong to the client.
                     boolean isShared = name(property).matches("(management|spring\\.cloud\\.service-registry)\\..*");

@@ -1,0 +1,128 @@
+package io.rollcall.spring.internal.migration;
+
+import static io.rollcall.spring.internal.migration.LostSetting.ANY_VALUE;
+import static io.rollcall.spring.internal.migration.LostSetting.anyValueExcept;
+import static io.rollcall.spring.internal.migration.LostSetting.replacedByParameter;
+import static io.rollcall.spring.internal.migration.LostSetting.replacedByProperty;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The settings of Spring Cloud Kubernetes' discovery client and load balancer. */
+final class OldKubernetesClient extends UntranslatedClient {
+    private static final String PREFIX = "spring.cloud.kubernetes.";
+    private static final String DISCOVERY = PREFIX + "discovery.";
+    private static final String SERVICE_LABELS = DISCOVERY + "service-labels";
+    private static final String FILTER = DISCOVERY + "filter";
+    private static final String NAMESPACE_ADVICE = "Call a service in another namespace as name.namespace.";
+    private static final String PORT_ADVICE = "Give each Service with several ports the label primary-port-name.";
+    private static final String SERVER_ADVICE =
+            "Rollcall calls the API server that rollcall.registry names. See docs/registries/kubernetes.md.";
+
+    @Override
+    String scheme() {
+        return "kubernetes";
+    }
+
+    @Override
+    List<String> starterPackages() {
+        return List.of(
+                "org/springframework/cloud/kubernetes/client/discovery/",
+                "org/springframework/cloud/kubernetes/fabric8/discovery/",
+                "org/springframework/cloud/kubernetes/discovery/");
+    }
+
+    @Override
+    List<LostSetting> switches() {
+        return List.of(
+                new LostSetting(PREFIX + "enabled", "false", "Set rollcall.enabled=false instead."),
+                new LostSetting(DISCOVERY + "enabled", "false", "Set rollcall.enabled=false instead."),
+                new LostSetting(
+                        PREFIX + "loadbalancer.enabled",
+                        "false",
+                        "To keep Spring's balancer, set rollcall.loadbalancer.enabled=false."));
+    }
+
+    @Override
+    List<LostSetting> lostSettings() {
+        return List.of(
+                replacedByParameter(PREFIX + "client.namespace", ANY_VALUE, "namespace"),
+                new LostSetting(
+                        PREFIX + "client.master-url", anyValueExcept("https://kubernetes.default.svc"), SERVER_ADVICE),
+                new LostSetting(DISCOVERY + "discovery-server-url", ANY_VALUE, SERVER_ADVICE),
+                new LostSetting(DISCOVERY + "all-namespaces", "true", NAMESPACE_ADVICE),
+                new LostSetting(DISCOVERY + "namespaces", ANY_VALUE, NAMESPACE_ADVICE),
+                new LostSetting(DISCOVERY + "primary-port-name", ANY_VALUE, null, "port", PORT_ADVICE),
+                new LostSetting(
+                        DISCOVERY + "known-secure-ports",
+                        ANY_VALUE,
+                        "rollcall.service-tls.secure-services",
+                        "Calls may now use plain text. List the services in rollcall.service-tls.secure-services."),
+                new LostSetting(
+                        DISCOVERY + "include-not-ready-addresses",
+                        "true",
+                        "Set publishNotReadyAddresses in the Service."),
+                new LostSetting(
+                        DISCOVERY + "include-external-name-services",
+                        "true",
+                        "Call such a Service by its full DNS name."),
+                new LostSetting(
+                        DISCOVERY + "metadata",
+                        ANY_VALUE,
+                        "Only Service labels with the prefix rollcall.io/ become metadata."),
+                replacedByProperty(DISCOVERY + "order", anyValueExcept("0"), "rollcall.discovery.order"),
+                new LostSetting(
+                        PREFIX + "loadbalancer.mode",
+                        "service",
+                        "Rollcall calls the pods. To call a Service's address, use a client without load balancing."),
+                new LostSetting(PREFIX + "loadbalancer.port-name", anyValueExcept("http"), null, "port", PORT_ADVICE));
+    }
+
+    @Override
+    List<String> urlKeys() {
+        return List.of(SERVICE_LABELS, FILTER);
+    }
+
+    @Override
+    List<String> harmlessKeys() {
+        return OldClient.parseKeyTable("""
+                spring.cloud.kubernetes.discovery: cache-loading-timeout-seconds filter-instance-methods-enabled
+                    use-endpoint-slices wait-cache-ready
+                spring.cloud.kubernetes.loadbalancer: cluster-domain
+                """);
+    }
+
+    @Override
+    void checkUrl(OldSettings settings, String url, MigrationReport report) {
+        if (hasParameter(url, "selector")) {
+            // A selector can replace the labels exactly, but the expression may have hidden more Services.
+            report.warnAbout(
+                    new LostSetting(FILTER, "(?s).*", "Check that the URL's selector hides the same Services."));
+            return;
+        }
+        String selector = settings.getMap(SERVICE_LABELS).entrySet().stream()
+                .map(label -> label.getKey() + "=" + label.getValue())
+                .sorted()
+                .collect(Collectors.joining(","));
+        if (!selector.isEmpty()) {
+            report.reject(
+                    SERVICE_LABELS,
+                    null,
+                    "A gateway would publish every Service. Use the registry URL " + addSelector(url, selector)
+                            + " instead.");
+        }
+        report.rejectIfSet(
+                FILTER,
+                null,
+                "A gateway would publish every Service. Label the Services that the expression accepts, and use a registry URL such as "
+                        + addSelector(url, "expose=true") + " instead.");
+    }
+
+    /** Returns {@code url} with the selector, and without credentials. */
+    private static String addSelector(String url, String selector) {
+        String query = PropertyTranslation.buildQuery(Map.of("selector", List.of(selector)));
+        return url.replaceFirst("//[^?]*@", "//").replaceFirst("///$", "")
+                + (url.contains("?") ? query.replace('?', '&') : query);
+    }
+}

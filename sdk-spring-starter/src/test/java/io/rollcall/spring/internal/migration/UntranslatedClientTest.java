@@ -1,0 +1,110 @@
+package io.rollcall.spring.internal.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.spring.InvalidSettingException;
+import io.rollcall.spring.RollcallBuilderCustomizer;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.mock.env.MockEnvironment;
+
+/** Tests the old keys of Kubernetes and ZooKeeper. The tables omit the prefix {@code spring.cloud}. */
+class UntranslatedClientTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            kubernetes:///          | kubernetes.discovery.service-labels.expose=true | kubernetes:?selector=expose%3Dtrue
+            kubernetes:///          | kubernetes.discovery.service-labels.public=     | kubernetes:?selector=public%3D
+            kubernetes:?namespace=a | kubernetes.discovery.serviceLabels[a.io/b]=1 kubernetes.discovery.serviceLabels.c=2 | kubernetes:?namespace=a&selector=a.io%2Fb%3D1%2Cc%3D2
+            kubernetess://me:key@a  | kubernetes.discovery.filter=false               | kubernetess://a?selector=expose%3Dtrue
+            """)
+    void rejectsServiceFilterAndShowsUrlWithSelector(String url, String settings, String advisedUrl) {
+        assertThatThrownBy(() -> report(url, settings).check(List.of()))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining(" " + advisedUrl + " ");
+        report(advisedUrl, settings).check(List.of());
+        report(url, settings).check(List.of("spring.cloud.kubernetes.discovery"));
+    }
+
+    @Test
+    void checksAdditionalRegistryThatIsSetInCode() {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(RollcallAutoConfiguration.class))
+                .withBean(RollcallBuilderCustomizer.class, () -> builder -> builder.alsoDiscoverFrom("kubernetes:"))
+                .withPropertyValues(
+                        "rollcall.registry=static:a=127.0.0.1:9",
+                        "spring.cloud.kubernetes.discovery.service-labels.a=b")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("kubernetes:?selector=a%3Db"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            kubernetes:            | kubernetes.discovery.enabled=false          | rollcall.enabled=false
+            kubernetes:            | kubernetes.discovery.namespaces[0]=a        | name.namespace
+            kubernetes:            | kubernetes.discovery.knownSecurePorts=9443  | secure-services
+            kubernetes:            | kubernetes.loadbalancer.mode=SERVICE        | calls the pods
+            kubernetes:?selector=a | kubernetes.discovery.filter=false           | hides the same Services
+            zookeeper://a          | zookeeper.enabled=false                     | rollcall.enabled=false
+            zookeeper://a          | zookeeper.discovery.register=false          | rollcall.registration.enabled=false
+            zookeeper://a          | zookeeper.discovery.root=/services/staging  | parameter "prefix"
+            zookeeper://a          | zookeeper.discovery.metadata.zone=a         | rollcall.instance.metadata
+            zookeeper://a          | zookeeper.connect-string=a/shop             | chroot
+            zookeeper://a          | zookeeper.discovery.preferIpAddress=true    | preferIpAddress has no effect
+            """)
+    void warnsWithAdviceUnlessKeyIsIgnored(String url, String settings, String advice) {
+        MigrationReport report = report(url, settings);
+
+        assertThat(report.describeLostSettings(List.of())).contains(advice);
+        assertThat(report.describeLostSettings(List.of("spring.cloud"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            static:a=127.0.0.1:9    | kubernetes.discovery.filter=false zookeeper.discovery.root=/a
+            kubernetes:             | kubernetes.discovery.enabled=true kubernetes.discovery.filter= kubernetes.config.name=a
+            kubernetes:?selector=a  | kubernetes.discovery.service-labels.a=b kubernetes.discovery.wait-cache-ready=false
+            zookeeper://a           | zookeeper.discovery.root=/services zookeeper.config.root=a
+            zookeeper://a?prefix=/b | zookeeper.discovery.root=/b zookeeper.connect-string=a
+            """)
+    void acceptsHarmlessAndReplacedKeys(String url, String settings) {
+        MigrationReport report = report(url, settings);
+
+        report.check(List.of());
+        assertThat(report.describeLostSettings(List.of())).isEmpty();
+    }
+
+    @Test
+    void acceptsSwitchOfStarterThatIsStillPresent(@TempDir Path classes) throws IOException {
+        Files.createDirectories(classes.resolve("org/springframework/cloud/zookeeper/discovery"));
+        String settings = "zookeeper.discovery.register=false zookeeper.discovery.root=/a";
+        try (URLClassLoader starter = new URLClassLoader(
+                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
+            new ApplicationContextRunner()
+                    .withClassLoader(starter)
+                    .run(context -> assertThat(report("zookeeper://a", settings).describeLostSettings(List.of()))
+                            .contains("discovery.root")
+                            .doesNotContain("discovery.register"));
+        }
+    }
+
+    private static MigrationReport report(String url, String settings) {
+        MockEnvironment environment = new MockEnvironment();
+        for (String setting : settings.split(" ")) {
+            TestPropertyValues.of("spring.cloud." + setting).applyTo(environment);
+        }
+        return UntranslatedClient.createReport(OldSettings.of(environment), List.of(url));
+    }
+}
