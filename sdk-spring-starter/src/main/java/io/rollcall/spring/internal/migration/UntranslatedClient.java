@@ -79,7 +79,7 @@ public abstract class UntranslatedClient {
             switches().forEach(report::warnAbout);
             settings.keysBelow("spring.cloud." + scheme() + ".discovery")
                     .filter(key -> !isKnown(key))
-                    .forEach(key -> report.warnAboutKey(key, "See docs/guides/migrating.md."));
+                    .forEach(key -> report.warnAboutKey(key, "See docs/guides/migrating-kubernetes-zookeeper.md."));
         }
     }
 

@@ -81,7 +81,7 @@ class OldKeysTest {
     @ParameterizedTest
     @MethodSource("untranslatedClients")
     void documentsEveryReportedKey(UntranslatedClient client) throws IOException {
-        String page = Files.readString(Path.of("../../docs/guides/migrating.md"));
+        String page = Files.readString(Path.of("../../docs/guides/migrating-kubernetes-zookeeper.md"));
 
         assertThat(client.reportedKeys())
                 .map(key -> key.replace("spring.cloud." + client + ".", ""))
