@@ -63,6 +63,18 @@ class DeadDestinationTest {
     }
 
     @Test
+    void usesEjectedInstanceIfStrictRouteGivesTheHealthyOnesWeightZero() {
+        LoadBalancer balancer = balancer(Route.to(version("2.x")), BOTH_VERSIONS);
+        balancer.setPolicy(balancer.policy().toBuilder()
+                .route(Route.to(version("3.x")).add(0, version("1.x")).strict())
+                .build());
+
+        balancer.select(RequestContext.empty()).eject("broken");
+
+        assertThat(balancer.choose()).isEqualTo(V2);
+    }
+
+    @Test
     @Tag("F45")
     void movesShareOfDeadSplitDestinationToLiveDestination() {
         ServiceInstance v1 = V1_INSTANCES.get(0);

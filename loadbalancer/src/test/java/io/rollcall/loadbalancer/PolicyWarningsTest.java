@@ -105,6 +105,16 @@ class PolicyWarningsTest {
     }
 
     @Test
+    void reportsNoTakeoverIfEarlierRouteGetsAllCalls() {
+        LoadBalancer balancer = balancer(policy(Route.to(Subset.all()), split(0, "2.x")), warnings::add);
+
+        balancer.update(fleet("version", "2.0.0"));
+        balancer.tick();
+
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
     void warnsAboutEachTakeover() {
         LoadBalancer balancer = balancer(policy(split(0, "2.x")), warnings::add);
 

@@ -5,48 +5,40 @@ import io.rollcall.loadbalancer.route.RequestMatch;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.model.RequestContext;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A route with a pool of candidates for each destination. This record is immutable.
  *
- * @param number the position of the route in {@link PlanInputs#routes}, starting at 1
  * @param target selects the pool for each request
- * @param destinations the pools of the destinations that have a usable instance. The heaviest destination comes first,
- *     so that retries do not flood a small canary.
- * @param fallbacks the pools of the fallbacks that have a usable instance, in order
+ * @param pools the pools of each destination and fallback that has a usable instance. The preferred pool comes first.
  */
-public record CompiledRoute(int number, Route route, RouteTarget target, List<Pool> destinations, List<Pool> fallbacks)
+public record CompiledRoute(FailoverOrder order, RouteTarget target, Map<PoolKey, List<Pool>> pools)
         implements RouteChoice {
     public CompiledRoute {
-        destinations = List.copyOf(destinations);
-        fallbacks = List.copyOf(fallbacks);
+        pools = Map.copyOf(pools);
+    }
+
+    /** Returns the position of the route in {@link PlanInputs#routes}, starting at 1. */
+    public int number() {
+        return order.number();
+    }
+
+    public Route route() {
+        return order.route();
     }
 
     @Override
     public @Nullable CompiledRoute routeFor(RequestContext request) {
-        RequestMatch condition = route.condition();
+        RequestMatch condition = route().condition();
         return condition == null || condition.matches(request) ? this : null;
     }
 
-    /**
-     * Adds the pools that a retry may use. On a strict route, a retry may use only its original destination and the
-     * route's fallbacks. This restriction applies even if the original destination has no instances left.
-     */
-    void addPoolsForRetry(PoolKey destination, List<Pool> pools) {
-        Stream.concat(destinations.stream(), fallbacks.stream())
-                .filter(pool -> pool.key().equals(destination))
-                .forEach(pools::add);
-        if (!route.isStrict() || !ownsPool(destination)) {
-            pools.addAll(destinations);
+    /** Adds the pools of this route that a retry may use after an attempt in {@code origin}. */
+    void addPoolsForRetry(PoolKey origin, List<Pool> retryPools) {
+        for (PoolKey key : order.poolsFor(origin)) {
+            retryPools.addAll(pools.getOrDefault(key, List.of()));
         }
-        pools.addAll(fallbacks);
-    }
-
-    private boolean ownsPool(PoolKey key) {
-        return route.destinations().stream()
-                        .anyMatch(destination -> key.equals(PoolKey.destination(number, destination.subset())))
-                || route.fallbacks().stream().anyMatch(subset -> key.equals(PoolKey.fallback(number, subset)));
     }
 }

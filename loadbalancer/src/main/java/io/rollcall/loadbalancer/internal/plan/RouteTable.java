@@ -92,7 +92,7 @@ public final class RouteTable {
             CompiledRoute route = choice.routeFor(request);
             if (route != null) {
                 route.addPoolsForRetry(destination, pools);
-                if (route.route().isStrict()) {
+                if (!route.order().fallsThrough()) {
                     return pools;
                 }
             }
