@@ -151,6 +151,6 @@ class LoadWeightsTest {
 
     @Test
     void requiresMetricName() {
-        assertThatThrownBy(() -> LoadWeights.by("a b")).hasMessageContaining("named_metrics.queue");
+        assertThatThrownBy(() -> LoadWeights.by("a b")).hasMessageContaining("named_metrics.gpu_utilization");
     }
 }

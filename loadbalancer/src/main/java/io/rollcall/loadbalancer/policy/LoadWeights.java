@@ -36,7 +36,7 @@ public final class LoadWeights {
     private LoadWeights(@Nullable String metric) {
         if (metric != null && !NAME.matcher(metric).matches()) {
             throw new IllegalArgumentException("metric: \"" + metric
-                    + "\" (expected: 1 to 200 of A-Z a-z 0-9 _ . / : -," + " such as named_metrics.queue)");
+                    + "\" (expected: 1 to 200 of A-Z a-z 0-9 _ . / : -," + " such as named_metrics.gpu_utilization)");
         }
         this.metric = metric;
     }
@@ -52,7 +52,8 @@ public final class LoadWeights {
     }
 
     /**
-     * Weights instances by a custom metric, such as {@code named_metrics.kv_cache_usage_perc}.
+     * Weights instances by a custom metric, such as {@code named_metrics.kv_cache_usage_perc}. A value of 0 counts as
+     * no report, so the metric must stay positive under light load. A queue's length does not work.
      *
      * @throws IllegalArgumentException if {@code metric} is not a valid metric name
      */
