@@ -59,6 +59,49 @@ class LatencyGroupsTest {
         assertThat(service.sendTraffic(100, 20).shareOf(FIRST_CANARY)).isLessThan(0.02);
     }
 
+    /** The new version starts in two batches, and gets its first calls when the route is switched. */
+    @ParameterizedTest
+    @CsvSource({"100, 0", "100, 60", "2, 60"})
+    void avoidsInstanceThatIsSlowFromTheStartOfItsVersion(int callsPerSecond, int batchSeconds) {
+        int slowInstance = FIRST_CANARY + 3;
+        service.serviceTime = instance -> instance == slowInstance ? 0.2 : 0.02;
+        service.balancer.setPolicy(policyWith(Route.to(Subset.version("1.x"))));
+        deployCanaries(0);
+        deployCanaries(2);
+        service.sendTraffic(callsPerSecond, batchSeconds);
+        deployCanaries(4);
+        service.sendTraffic(callsPerSecond, 30);
+
+        service.balancer.setPolicy(policyWith(Route.to(Subset.version("2.x"))));
+        service.sendTraffic(callsPerSecond, 60);
+
+        assertThat(service.sendTraffic(callsPerSecond, 120).shareOf(slowInstance))
+                .isLessThan(0.05);
+    }
+
+    @Test
+    void avoidsInstanceThatStaysColdWhileItsVersionWarmsUp() {
+        deployCanaries(0);
+        deployCanaries(4);
+        service.sendTraffic(100, 40);
+
+        service.serviceTime = instance -> instance == FIRST_CANARY ? 0.1 : 0.01;
+        service.sendTraffic(100, 30);
+
+        assertThat(service.sendTraffic(100, 30).shareOf(FIRST_CANARY)).isLessThan(0.02);
+    }
+
+    @Test
+    void avoidsInstanceThatAlwaysFailsIfItsWholeDestinationIsEjected() {
+        service.balancer.setPolicy(policyWith(SPLIT.strict()));
+        deployCanaries(2);
+        service.status = instance ->
+                instance == FIRST_CANARY || (instance > FIRST_CANARY && service.random.nextDouble() < 0.3) ? 500 : 200;
+        service.sendTraffic(200, 30);
+
+        assertThat(service.sendTraffic(200, 60).shareOf(FIRST_CANARY)).isLessThan(0.06);
+    }
+
     @ParameterizedTest
     @CsvSource({"2", "12"})
     void avoidsSlowerVersionAfterTheSplitIsRemoved(int canaries) {

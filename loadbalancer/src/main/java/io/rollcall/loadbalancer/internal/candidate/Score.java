@@ -117,6 +117,11 @@ public final class Score {
         return Integer.bitCount(history << Integer.SIZE - count);
     }
 
+    /** Returns whether each of the last 32 calls was bad. */
+    public boolean hasOnlyBadCalls() {
+        return countRecentBadCalls(HISTORY_CALLS) == HISTORY_CALLS;
+    }
+
     /** Returns whether at least one of the last eight calls was good. */
     public synchronized boolean hasRecentGoodCall() {
         int recentCalls = Math.min(calls, 8);
