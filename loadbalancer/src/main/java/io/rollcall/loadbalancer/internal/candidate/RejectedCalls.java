@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RejectedCalls {
     /**
+     * An instance gets only minimal traffic if it accepts far fewer calls than the other instances. This value is the
+     * threshold for the ratio of the two acceptance rates.
+     */
+    public static final double MIN_ACCEPTANCE_RATIO = 0.1;
+    /**
      * The maximum number of recent calls from which the rejection rate is computed. With few calls, the rate reacts
      * quickly to changes.
      */
@@ -114,6 +119,11 @@ public final class RejectedCalls {
     /** Returns the factor that scales the instance's weight, from 0 to 1. */
     public double share() {
         return share;
+    }
+
+    /** Returns whether the instance rejects nearly all calls, while other instances accept them. */
+    public boolean rejectsNearlyAll() {
+        return share < MIN_ACCEPTANCE_RATIO;
     }
 
     public void setShare(double share) {

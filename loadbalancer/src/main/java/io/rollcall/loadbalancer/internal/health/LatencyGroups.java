@@ -72,26 +72,10 @@ final class LatencyGroups {
         return group.isLone() ? wholeService : group;
     }
 
-    /**
-     * Returns the share that a degraded instance keeps because its competitors are overloaded. Failing over is better
-     * than calling a failing instance, so the whole service must then be overloaded too.
-     */
-    double minShareOf(TrackedCandidate candidate, ServicePolicy policy) {
-        LatencyGroup group = referenceOf(candidate.stats());
-        double groupShare = group.backpressure.minShare();
-        double serviceShare = wholeService.backpressure.minShare();
-        boolean isFailing = candidate.stats().health().errorHalvings() > 0;
-        if (groupShare == serviceShare || !isFailing || !Competitors.canFailOver(candidate.instance(), policy)) {
-            return groupShare;
-        }
-        boolean hasHealthyCompetitor = group.medianNanos() > 0;
-        return hasHealthyCompetitor ? Math.min(groupShare, serviceShare) : serviceShare;
-    }
-
-    /** Regroups the instances if they or the policy have changed. */
-    void update(PlanInputs inputs, long now) {
+    /** Regroups the instances if they or the policy have changed. Returns true if so. */
+    boolean update(PlanInputs inputs, long now) {
         if (inputs.policy() == groupedPolicy && hasSameInstances(inputs.candidates())) {
-            return;
+            return false;
         }
         groupedPolicy = inputs.policy();
         wholeService.setMembers(inputs.candidates());
@@ -102,6 +86,7 @@ final class LatencyGroups {
             subgroups = List.of();
             subgroupsByMember = Map.of();
         }
+        return true;
     }
 
     @SuppressWarnings("ReferenceEquality") // an unchanged instance stays the same object

@@ -2,6 +2,7 @@ package io.rollcall.loadbalancer.internal.plan;
 
 import io.rollcall.loadbalancer.internal.candidate.PoolKey;
 import io.rollcall.loadbalancer.route.Destination;
+import io.rollcall.loadbalancer.route.InternalRouting;
 import io.rollcall.loadbalancer.route.RequestMatch;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.loadbalancer.route.Subset;
@@ -141,6 +142,33 @@ public final class FailoverOrder {
         }
         levels.add(List.of(PoolKey.ANY));
         return levels;
+    }
+
+    /**
+     * Returns the levels that every call of {@code origin} may reach, starting with that pool. The levels end before a
+     * later route that confines only some of these calls.
+     *
+     * @param routes all routes of the policy
+     */
+    List<List<PoolKey>> standbyLevels(PoolKey origin, List<FailoverOrder> routes) {
+        List<List<PoolKey>> levels = new ArrayList<>();
+        levels.add(List.of(origin));
+        levels.addAll(levelsFor(origin));
+        if (fallsThrough()) {
+            List<FailoverOrder> laterRoutes = routes.subList(number, routes.size());
+            List<FailoverOrder> commonRoutes = laterRoutes.stream()
+                    .takeWhile(order -> !order.confinesSome(route.condition()))
+                    .toList();
+            levels.addAll(levelsAcross(commonRoutes, route.condition()));
+            if (commonRoutes.size() < laterRoutes.size()) {
+                levels.remove(List.of(PoolKey.ANY));
+            }
+        }
+        return levels;
+    }
+
+    private boolean confinesSome(@Nullable RequestMatch condition) {
+        return InternalRouting.comparison(route) != null || (route.isStrict() && !isImpliedBy(condition));
     }
 
     private boolean isImpliedBy(@Nullable RequestMatch condition) {
