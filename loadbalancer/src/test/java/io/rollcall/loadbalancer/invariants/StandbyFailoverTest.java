@@ -15,6 +15,7 @@ import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.ServiceInstance;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -64,12 +65,25 @@ class StandbyFailoverTest {
     }
 
     @ParameterizedTest
+    @Tag("extended")
     @MethodSource("incidents")
     void servesCallsIfStandbyHasCapacity(Standby standby, Fault fault, int faultyCount) {
         simulation.fault = fault;
         simulation.faultyCount = faultyCount;
 
         assertThat(simulation.run(standby.policy()).failedPercent()).isLessThanOrEqualTo(5);
+    }
+
+    /** The calls exceed the retry budget, but each primary instance gets only a few of them. */
+    @ParameterizedTest
+    @EnumSource(names = {"STATUS_429", "RETRY_AFTER"})
+    void servesCallsIfManyPrimaryInstancesRejectThem(Fault fault) {
+        simulation.fault = fault;
+        simulation.primaryCount = 8;
+        simulation.faultyCount = 8;
+        simulation.callsPerSecond = 40;
+
+        assertThat(simulation.run(Standby.FALLBACK.policy()).failedPercent()).isLessThanOrEqualTo(5);
     }
 
     @ParameterizedTest
