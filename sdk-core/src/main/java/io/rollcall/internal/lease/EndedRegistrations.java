@@ -4,6 +4,7 @@ import static io.rollcall.internal.lease.LeaseContext.LOG_FAILURE;
 import static io.rollcall.registry.support.RegistryFailures.describeInstance;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.rollcall.loadbalancer.internal.concurrent.ScheduledTask;
 import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Lease;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +33,7 @@ final class EndedRegistrations {
     private final Queue<LeaseLoop> pendingLoops = new ConcurrentLinkedQueue<>();
     /** The timer of the round that is scheduled or running, or null. */
     @GuardedBy("this")
-    private @Nullable Future<?> timer;
+    private @Nullable ScheduledTask timer;
 
     @GuardedBy("this")
     private boolean closed;
@@ -113,7 +113,7 @@ final class EndedRegistrations {
     synchronized void close() {
         closed = true;
         if (timer != null) {
-            timer.cancel(false);
+            timer.cancel();
         }
     }
 }

@@ -3,16 +3,12 @@ package io.rollcall.loadbalancer.internal.concurrent;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /** Keeps background work going after errors, such as a moment without memory or threads. This class is stateless. */
 public final class Tasks {
-    private static final long RETRY_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
-
     private Tasks() {}
 
     /** Runs {@code task}, and passes whatever it throws to {@code log}. Never throws, even if {@code log} does. */
@@ -37,27 +33,10 @@ public final class Tasks {
     /**
      * Runs {@code task} once after {@code delay}, but retries every second while it throws {@link OutOfMemoryError}. A
      * task that passes work to an executor throws that error if the JVM cannot create a thread.
-     *
-     * @return a future for cancelling the task, which is already cancelled if the timer is shut down
      */
-    public static Future<?> scheduleWithRetry(ScheduledExecutorService timer, Duration delay, Runnable task) {
-        CompletableFuture<Boolean> success = new CompletableFuture<>();
-        Runnable attempt = () -> {
-            try {
-                if (!success.isDone()) {
-                    task.run();
-                    success.complete(true);
-                }
-            } catch (OutOfMemoryError e) {
-                // The attempts are periodic, because scheduling a retry now would need memory.
-            }
-        };
-        try {
-            Future<?> runs = timer.scheduleWithFixedDelay(attempt, delay.toNanos(), RETRY_DELAY_NANOS, NANOSECONDS);
-            success.whenComplete((result, cancellation) -> runs.cancel(false));
-        } catch (RejectedExecutionException e) {
-            success.cancel(false);
-        }
-        return success;
+    public static ScheduledTask scheduleWithRetry(ScheduledExecutorService timer, Duration delay, Runnable task) {
+        ScheduledTask scheduledTask = new ScheduledTask();
+        scheduledTask.start(timer, delay, task);
+        return scheduledTask;
     }
 }

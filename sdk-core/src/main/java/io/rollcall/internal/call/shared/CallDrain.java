@@ -1,11 +1,11 @@
 package io.rollcall.internal.call.shared;
 
+import io.rollcall.loadbalancer.internal.concurrent.ScheduledTask;
 import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -74,9 +74,9 @@ public final class CallDrain {
     }
 
     private void scheduleCheck(long deadlineNanos) {
-        Future<?> check = Tasks.scheduleWithRetry(
+        ScheduledTask check = Tasks.scheduleWithRetry(
                 environment.runtime().scheduler(), CHECK_INTERVAL, () -> checkDrained(deadlineNanos));
-        if (check.isCancelled()) {
+        if (check.isRejected()) {
             result.complete(false);
         }
     }
