@@ -1,4 +1,4 @@
 package io.rollcall.spring.internal.call;
 
-/** Marks the load balancer and lifecycle beans that Rollcall adds to the child context of a service. */
+/** Marks the load balancer and the lifecycle that Rollcall provides for a service. */
 public interface BalancedByRollcall {}

@@ -57,6 +57,7 @@ class SpringAppsTest {
             app.awaitRegistered();
 
             assertAllClientsWork(app);
+            assertThat(app.get("/child-contexts")).isEqualTo("[]");
 
             assertGracefulShutdown(app);
         }
@@ -78,6 +79,7 @@ class SpringAppsTest {
             assertAllClientsWork(app);
             assertThat(app.output().contains("Calls to user-service go through Spring Cloud LoadBalancer"))
                     .isEqualTo(!excludedService.isEmpty());
+            assertThat(app.get("/child-contexts").contains("user-service")).isEqualTo(!excludedService.isEmpty());
 
             assertGracefulShutdown(app);
         }
