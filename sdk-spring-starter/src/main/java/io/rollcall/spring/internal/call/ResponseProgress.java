@@ -1,6 +1,8 @@
 package io.rollcall.spring.internal.call;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
@@ -29,8 +31,13 @@ public final class ResponseProgress {
         this.remainingBytes = new AtomicLong(length);
     }
 
-    /** Starts tracking the reported response of {@code attempt}. An empty body ends the attempt immediately. */
-    public static ResponseProgress track(SpringAttempt attempt, HttpMethod method, int status, HttpHeaders headers) {
+    /**
+     * Starts tracking the reported response of {@code attempt}. An empty body ends the attempt immediately.
+     *
+     * @param headers returns the first value of a response header, or null
+     */
+    public static ResponseProgress track(
+            SpringAttempt attempt, HttpMethod method, int status, Function<String, @Nullable String> headers) {
         long length = findBodyLength(method, status, headers);
         ResponseProgress progress = new ResponseProgress(attempt, length);
         if (length == 0) {
@@ -42,16 +49,18 @@ public final class ResponseProgress {
     }
 
     /** Follows RFC 9112, section 6.3. */
-    private static long findBodyLength(HttpMethod method, int status, HttpHeaders headers) {
+    private static long findBodyLength(HttpMethod method, int status, Function<String, @Nullable String> headers) {
         if (method.equals(HttpMethod.HEAD)
                 || status == HttpStatus.NO_CONTENT.value()
                 || status == HttpStatus.NOT_MODIFIED.value()) {
             return 0;
         }
+        String length = headers.apply(HttpHeaders.CONTENT_LENGTH);
+        if (length == null || headers.apply(HttpHeaders.TRANSFER_ENCODING) != null) {
+            return UNKNOWN_LENGTH;
+        }
         try {
-            return headers.getFirst(HttpHeaders.TRANSFER_ENCODING) == null
-                    ? headers.getContentLength()
-                    : UNKNOWN_LENGTH;
+            return Long.parseLong(length);
         } catch (NumberFormatException e) {
             return UNKNOWN_LENGTH;
         }
