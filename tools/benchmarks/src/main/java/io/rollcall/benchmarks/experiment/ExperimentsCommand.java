@@ -31,7 +31,7 @@ public abstract class ExperimentsCommand extends MeasuringCommand {
     public final Integer call() throws Exception {
         Machine machine = Machine.startMonitoring();
         List<MeasuredValue> figures = new ArrayList<>();
-        out().printf(FORMAT, "experiment", "figure", "value", "", "floor", "ratio", "target", "");
+        out().printf(FORMAT, "experiment", "figure", "value", "", "floor", "ratio", "limit", "");
         for (Map.Entry<String, Experiment> experiment : selectExperiments().entrySet()) {
             for (MeasuredValue value : experiment.getValue().run(err()::println)) {
                 figures.add(value.withExperiment(experiment.getKey()));

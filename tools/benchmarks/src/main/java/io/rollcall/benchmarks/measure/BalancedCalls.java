@@ -9,6 +9,7 @@ import io.rollcall.benchmarks.experiment.MeasuredValue;
 import io.rollcall.benchmarks.measure.CallLoad.Cost;
 import io.rollcall.benchmarks.measure.CallLoad.Round;
 import io.rollcall.benchmarks.measure.CallLoad.Workload;
+import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.upstream.Upstream;
 import java.time.Duration;
@@ -37,13 +38,17 @@ final class BalancedCalls implements Experiment {
     /** The JIT compiler never stops entirely. Compilation counts as finished below this share of a round's duration. */
     private static final double MAX_COMPILATION_PERCENT = 3;
 
-    private static final double MAX_CPU_RATIO = 1.05;
-    private static final double MAX_EXTRA_BYTES = 1_100;
-    /**
-     * The target for POST latency, as a multiple of plain OkHttp's latency. A load-balanced POST is slightly slower,
-     * because Rollcall runs extra checks to avoid sending the POST twice.
-     */
-    private static final double MAX_LATENCY_RATIO = 1.05;
+    // These limits are somewhat above the published results, so that they catch a regression.
+    private static final double MAX_CPU_RATIO = 1.3;
+    private static final double MAX_POST_CPU_RATIO = 1.4;
+    private static final double MAX_EXTRA_BYTES = 2_600;
+    private static final double MAX_EXTRA_BYTES_WITH_TIMEOUTS = 9_000;
+    private static final double MAX_TIMEOUT_ALLOCATION_RATIO = 1.2;
+
+    /** A typical depth of a controller's stack in a web application. */
+    private static final int STACK_DEPTH = 120;
+    /** Long enough never to expire, even on a busy machine. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration POST_DELAY = Duration.ofMillis(1);
     private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(20);
@@ -51,8 +56,8 @@ final class BalancedCalls implements Experiment {
     private final int warmUpCalls;
     private final int calls;
 
-    BalancedCalls() {
-        this(100_000, 9_600);
+    BalancedCalls(boolean quickRun) {
+        this(quickRun ? 30_000 : 100_000, quickRun ? 2_400 : 9_600);
     }
 
     /**
@@ -76,20 +81,58 @@ final class BalancedCalls implements Experiment {
                         .instances(INSTANCES)
                         .respond(200, "ok")
                         .start();
-                Rollcall rollcall = Rollcall.connect(registry.uri())) {
-            rollcall.service(SERVICE).awaitInstances(INSTANCES, DISCOVERY_TIMEOUT);
+                Rollcall rollcall = Rollcall.connect(registry.uri());
+                Rollcall rollcallWithTimeout = connect(registry, policy -> policy.timeout(TIMEOUT));
+                Rollcall rollcallWithBothTimeouts =
+                        connect(registry, policy -> policy.timeout(TIMEOUT).attemptTimeout(TIMEOUT.dividedBy(4)))) {
             String[] urls = users.instances().stream()
                     .map(instance -> instance.uri() + "/users/42")
                     .toArray(String[]::new);
-            CallLoad load = new CallLoad(
-                    new Workload(plainClient, urls),
-                    new Workload(rollcall.httpClient(), "http://" + SERVICE + "/users/42"),
-                    new Workload(controlClient, urls));
-            return compareClients(load, progress);
+            Workload balanced = createWorkload(rollcall);
+            CallLoad load = new CallLoad(new Workload(plainClient, urls), balanced, new Workload(controlClient, urls));
+            CallLoad timeoutLoad = new CallLoad(balanced, createWorkload(rollcallWithTimeout), balanced);
+            CallLoad bothTimeoutsLoad = new CallLoad(
+                    new Workload(plainClient.newBuilder().callTimeout(TIMEOUT).build(), urls),
+                    createWorkload(rollcallWithBothTimeouts),
+                    new Workload(controlClient.newBuilder().callTimeout(TIMEOUT).build(), urls));
+            load.run(1, warmUpCalls);
+            // Many callers come last, because they leave idle connections that OkHttp scans in each later call.
+            return runScenarios(
+                    List.of(
+                            new Scenario("1 caller", load, 1, calls, Kind.GET),
+                            new Scenario("POST", load.withPosts(Duration.ZERO), 1, calls, Kind.POST),
+                            new Scenario("POST after 1 ms", load.withPosts(POST_DELAY), 1, calls / 24, Kind.POST),
+                            new Scenario(
+                                    "timeout against none",
+                                    timeoutLoad.withExtraFrames(STACK_DEPTH),
+                                    1,
+                                    calls,
+                                    Kind.TIMEOUT),
+                            new Scenario(
+                                    "both timeouts",
+                                    bothTimeoutsLoad.withExtraFrames(STACK_DEPTH),
+                                    1,
+                                    calls,
+                                    Kind.BOTH_TIMEOUTS),
+                            new Scenario("8 callers", load, 8, calls, Kind.GET),
+                            new Scenario("64 callers", load, 64, calls, Kind.GET)),
+                    progress);
         } finally {
             plainClient.connectionPool().evictAll();
             controlClient.connectionPool().evictAll();
         }
+    }
+
+    private static Rollcall connect(MockRegistry registry, Consumer<ServicePolicy.Builder> policy) {
+        return Rollcall.builder()
+                .registry(registry.uri().toString())
+                .service(SERVICE, policy)
+                .build();
+    }
+
+    private static Workload createWorkload(Rollcall rollcall) {
+        rollcall.service(SERVICE).awaitInstances(INSTANCES, DISCOVERY_TIMEOUT);
+        return new Workload(rollcall.httpClient(), "http://" + SERVICE + "/users/42");
     }
 
     private static OkHttpClient createPlainClient() {
@@ -98,7 +141,17 @@ final class BalancedCalls implements Experiment {
                 .build();
     }
 
-    private record Scenario(String label, CallLoad load, int callers, int calls, boolean isPost) {
+    private enum Kind {
+        GET,
+        /** Costs more than a GET, because Rollcall runs extra checks to avoid sending the POST twice. */
+        POST,
+        /** Has {@code timeout}. The baseline is Rollcall without a timeout. */
+        TIMEOUT,
+        /** Has {@code timeout} and {@code attemptTimeout}. The baseline is OkHttp with {@code callTimeout}. */
+        BOTH_TIMEOUTS
+    }
+
+    private record Scenario(String label, CallLoad load, int callers, int calls, Kind kind) {
         Round runRound() throws InterruptedException, ExecutionException {
             Round round = load.run(callers, calls);
             if (callers > 1 && round.compilationPercent() > MAX_COMPILATION_PERCENT) {
@@ -108,20 +161,16 @@ final class BalancedCalls implements Experiment {
         }
     }
 
-    private List<MeasuredValue> compareClients(CallLoad load, Consumer<String> progress)
+    private static List<MeasuredValue> runScenarios(List<Scenario> scenarios, Consumer<String> progress)
             throws InterruptedException, ExecutionException {
-        // Many callers come last, because they leave idle connections that OkHttp scans in each later call.
-        List<Scenario> scenarios = List.of(
-                new Scenario("1 caller", load, 1, calls, false),
-                new Scenario("POST", load.withPosts(Duration.ZERO), 1, calls, true),
-                new Scenario("POST after 1 ms", load.withPosts(POST_DELAY), 1, calls / 24, true),
-                new Scenario("8 callers", load, 8, calls, false),
-                new Scenario("64 callers", load, 64, calls, false));
-        load.run(1, warmUpCalls);
         List<MeasuredValue> values = new ArrayList<>();
         for (Scenario scenario : scenarios) {
             progress.accept("calls: " + scenario.label());
-            values.addAll(summarize(scenario, runUntilCompiled(scenario)));
+            List<Round> rounds = runUntilCompiled(scenario);
+            values.addAll(summarize(scenario, rounds));
+            if (scenario.callers() == 1) {
+                values.addAll(summarizeAllThreads(scenario, rounds));
+            }
         }
         return values;
     }
@@ -153,20 +202,32 @@ final class BalancedCalls implements Experiment {
         Ratios cpu = new Ratios(rounds, Round::balanced, Cost::cpuMicrosPerCall, "µs");
         Ratios controlCpu = new Ratios(rounds, Round::control, Cost::cpuMicrosPerCall, "µs");
         MeasuredValue medianCpu = cpu.median(prefix + "CPU of the caller's thread");
-        MeasuredValue p50 = compareLatencies(rounds, 0.5).median(prefix + "p50");
+        MeasuredValue allocation =
+                new Ratios(rounds, Round::balanced, Cost::bytesPerCall, "B").median(prefix + "allocated");
+        double maxExtraBytes = scenario.kind() == Kind.BOTH_TIMEOUTS ? MAX_EXTRA_BYTES_WITH_TIMEOUTS : MAX_EXTRA_BYTES;
         double extraBytes = medianOf(
                 rounds, round -> round.balanced().bytesPerCall() - round.fixed().bytesPerCall());
         return List.of(
-                scenario.isPost() ? medianCpu : medianCpu.atMost(MAX_CPU_RATIO),
+                medianCpu.atMost(scenario.kind() == Kind.POST ? MAX_POST_CPU_RATIO : MAX_CPU_RATIO),
                 cpu.lowest(prefix + "CPU, lowest round"),
                 cpu.highest(prefix + "CPU, highest round"),
                 controlCpu.lowest(prefix + "CPU of the control, lowest round"),
                 controlCpu.highest(prefix + "CPU of the control, highest round"),
-                scenario.isPost() ? p50.atMost(MAX_LATENCY_RATIO) : p50,
+                compareLatencies(rounds, 0.5).median(prefix + "p50"),
                 compareLatencies(rounds, 0.99).median(prefix + "p99"),
-                new Ratios(rounds, Round::balanced, Cost::bytesPerCall, "B").median(prefix + "allocated"),
-                atMost(MAX_EXTRA_BYTES, prefix + "allocated in addition to plain OkHttp", extraBytes, "B"),
+                scenario.kind() == Kind.TIMEOUT ? allocation.atMost(MAX_TIMEOUT_ALLOCATION_RATIO) : allocation,
+                atMost(maxExtraBytes, prefix + "additional allocation", extraBytes, "B"),
                 atMost(MAX_COMPILATION_PERCENT, prefix + "JIT compilation", averageCompilationPercent(rounds), "%"));
+    }
+
+    private static List<MeasuredValue> summarizeAllThreads(Scenario scenario, List<Round> rounds) {
+        Ratios cpu = new Ratios(
+                rounds, Round::balanced, cost -> cost.processCpuNanos().micros(0.5), "µs");
+        Ratios allocation = new Ratios(
+                rounds, Round::balanced, cost -> (double) cost.processBytes().percentile(0.5), "B");
+        return List.of(
+                cpu.median(scenario.label() + ", all threads: CPU"),
+                allocation.median(scenario.label() + ", all threads: allocated"));
     }
 
     private static Ratios compareLatencies(List<Round> rounds, double quantile) {

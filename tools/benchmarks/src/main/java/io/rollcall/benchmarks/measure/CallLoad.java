@@ -3,6 +3,7 @@ package io.rollcall.benchmarks.measure;
 import io.rollcall.benchmarks.machine.Samples;
 import io.rollcall.benchmarks.machine.Spent;
 import io.rollcall.benchmarks.machine.Workers;
+import io.rollcall.benchmarks.measure.Consumption.Owner;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
@@ -32,17 +33,19 @@ final class CallLoad {
     private final Workload balanced;
     private final Workload control;
     private final Duration delay;
+    private final int extraFrames;
     private final TimeSource time = TimeSource.system();
 
     CallLoad(Workload fixed, Workload balanced, Workload control) {
-        this(fixed, balanced, control, Duration.ZERO);
+        this(fixed, balanced, control, Duration.ZERO, 0);
     }
 
-    private CallLoad(Workload fixed, Workload balanced, Workload control, Duration delay) {
+    private CallLoad(Workload fixed, Workload balanced, Workload control, Duration delay, int extraFrames) {
         this.fixed = fixed;
         this.balanced = balanced;
         this.control = control;
         this.delay = delay;
+        this.extraFrames = extraFrames;
     }
 
     /** A client, and the requests that a caller sends with that client. */
@@ -74,17 +77,25 @@ final class CallLoad {
 
     /** Returns a copy that sends POST requests, and waits for {@code delay} before each request. */
     CallLoad withPosts(Duration delay) {
-        return new CallLoad(fixed.withPosts(), balanced.withPosts(), control.withPosts(), delay);
+        return new CallLoad(fixed.withPosts(), balanced.withPosts(), control.withPosts(), delay, extraFrames);
+    }
+
+    /** Returns a copy whose calls start {@code frames} deeper in the stack, which makes stack traces more expensive. */
+    CallLoad withExtraFrames(int frames) {
+        return new CallLoad(fixed, balanced, control, delay, frames);
     }
 
     /**
      * The measurements for one client. Latency is recorded per call, and the calling thread's CPU time and allocation
      * per block. The results are medians, because a few blocks take far more CPU time on a shared machine, whatever the
      * client.
+     *
+     * @param processCpuNanos the CPU time of all Java threads except the servers', recorded only for a single caller
+     * @param processBytes the allocation of those threads
      */
-    record Cost(Samples latencies, Samples cpuNanos, Samples bytes) {
+    record Cost(Samples latencies, Samples cpuNanos, Samples bytes, Samples processCpuNanos, Samples processBytes) {
         Cost() {
-            this(new Samples(), new Samples(), new Samples());
+            this(new Samples(), new Samples(), new Samples(), new Samples(), new Samples());
         }
 
         double cpuMicrosPerCall() {
@@ -115,7 +126,11 @@ final class CallLoad {
         Workers.run(callers, caller -> {
             for (int block = 0; block < blocks; block++) {
                 int client = (caller + block) % workloads.size();
-                measureBlock(workloads.get(client), blockSize, costs.get(client));
+                if (callers == 1) {
+                    measureBlockInAllThreads(workloads.get(client), blockSize, costs.get(client));
+                } else {
+                    measureBlock(workloads.get(client), blockSize, costs.get(client), extraFrames);
+                }
             }
         });
         double elapsedMillis = (time.nanoTime() - startNanos) / 1e6;
@@ -123,7 +138,19 @@ final class CallLoad {
         return new Round(costs.get(0), costs.get(1), costs.get(2), 100 * compilationMillis / elapsedMillis);
     }
 
-    private void measureBlock(Workload workload, int calls, Cost cost) throws IOException {
+    /** Needs a single caller. Otherwise, background threads such as timers work for several clients concurrently. */
+    private void measureBlockInAllThreads(Workload workload, int calls, Cost cost) throws IOException {
+        Consumption initialUsage = Consumption.snapshot();
+        Spent callerUsage = measureBlock(workload, calls, cost, extraFrames);
+        Consumption backgroundUsage = Consumption.snapshot().since(initialUsage);
+        cost.processCpuNanos.add((callerUsage.cpuNanos() + backgroundUsage.nanos(Owner.CALLER)) / calls);
+        cost.processBytes.add((callerUsage.bytes() + backgroundUsage.bytes(Owner.CALLER)) / calls);
+    }
+
+    private Spent measureBlock(Workload workload, int calls, Cost cost, int remainingFrames) throws IOException {
+        if (remainingFrames > 0) {
+            return measureBlock(workload, calls, cost, remainingFrames - 1);
+        }
         long[] nanos = new long[calls];
         Spent initialUsage = Spent.now();
         for (int i = 0; i < calls; i++) {
@@ -138,5 +165,6 @@ final class CallLoad {
         LongStream.of(nanos).forEach(cost.latencies::add);
         cost.cpuNanos.add(usage.cpuNanos() / calls);
         cost.bytes.add(usage.bytes() / calls);
+        return usage;
     }
 }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "measure",
         description = {
-            "Measures the cost of the SDK and of the registry; exits with 1 if a target is missed.",
+            "Measures the cost of the SDK and of the registry; exits with 1 if a result misses its limit.",
             "Experiments: clients, calls, propagation, heap, heartbeats, start, start-cloud, restart, failover, grpc."
         },
         subcommands = OverloadCommand.class,
@@ -24,8 +24,8 @@ public final class MeasureCommand extends ExperimentsCommand {
     private static final Map<String, Experiment> EXPERIMENTS = new LinkedHashMap<>();
 
     static {
-        EXPERIMENTS.put("clients", new SpringClients());
-        EXPERIMENTS.put("calls", new BalancedCalls());
+        EXPERIMENTS.put("clients", new SpringClientCosts().andThen(new SpringClients()));
+        EXPERIMENTS.put("calls", new BalancedCalls(false));
         EXPERIMENTS.put("propagation", new Propagation());
         EXPERIMENTS.put("heap", new HeapPerInstance());
         EXPERIMENTS.put("heartbeats", new HeartbeatingFleet());
@@ -39,6 +39,16 @@ public final class MeasureCommand extends ExperimentsCommand {
     /** Creates the command with its defaults. */
     public MeasureCommand() {
         super(EXPERIMENTS);
+    }
+
+    @Option(
+            names = "--quick",
+            description = "Shorten the experiment calls, and run the experiment clients without its load test.")
+    void setQuickRun(boolean quickRun) {
+        if (quickRun) {
+            EXPERIMENTS.put("clients", new SpringClientCosts());
+            EXPERIMENTS.put("calls", new BalancedCalls(true));
+        }
     }
 
     @Option(

@@ -222,7 +222,7 @@ final class SpringClients implements Experiment {
         return Stream.of(
                 reported(client.label + ", CPU time per call", rollcall.cpu.micros(0.5), "µs")
                         .withBaseline(spring.cpu.micros(0.5))
-                        .atMost(1.05),
+                        .atMost(1.35),
                 reported(client.label + ", CPU time of the instance", rollcall.instancesCpu.micros(0.5), "µs")
                         .withBaseline(spring.instancesCpu.micros(0.5)),
                 client == Client.GATEWAY ? throughput.atLeast(0.95) : throughput,

@@ -26,6 +26,8 @@ class BalancedCallsTest {
                 .extracting(MeasuredValue::figure)
                 .contains(
                         "1 caller, p99",
+                        "timeout against none, allocated",
+                        "both timeouts, all threads: CPU",
                         "POST, CPU of the control, highest round",
                         "8 callers, CPU of the caller's thread",
                         "64 callers, allocated");
