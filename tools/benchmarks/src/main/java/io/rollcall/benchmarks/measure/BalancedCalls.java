@@ -42,22 +42,23 @@ final class BalancedCalls implements Experiment {
     private static final double MAX_CPU_RATIO = 1.3;
     private static final double MAX_POST_CPU_RATIO = 1.4;
     private static final double MAX_EXTRA_BYTES = 2_600;
-    private static final double MAX_EXTRA_BYTES_WITH_TIMEOUTS = 9_000;
+    private static final double MAX_EXTRA_BYTES_WITH_TIMEOUTS = 7_000;
     private static final double MAX_TIMEOUT_ALLOCATION_RATIO = 1.2;
 
     /** A typical depth of a controller's stack in a web application. */
     private static final int STACK_DEPTH = 120;
-    /** Long enough never to expire, even on a busy machine. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    /** As in docs/guides/timeouts.md. Above 10 s, Rollcall would also raise OkHttp's socket timeouts. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration POST_DELAY = Duration.ofMillis(1);
     private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(20);
 
     private final int warmUpCalls;
     private final int calls;
+    private final Duration timeout;
 
     BalancedCalls(boolean quickRun) {
-        this(quickRun ? 30_000 : 100_000, quickRun ? 2_400 : 9_600);
+        this(quickRun ? 30_000 : 100_000, quickRun ? 2_400 : 9_600, TIMEOUT);
     }
 
     /**
@@ -65,10 +66,12 @@ final class BalancedCalls implements Experiment {
      *
      * @param warmUpCalls the number of calls that each client makes before the first round
      * @param calls the number of calls that each client makes in a round
+     * @param timeout the timeout of a call in the scenarios with timeouts. An attempt gets 25% of that time.
      */
-    BalancedCalls(int warmUpCalls, int calls) {
+    BalancedCalls(int warmUpCalls, int calls, Duration timeout) {
         this.warmUpCalls = warmUpCalls;
         this.calls = calls;
+        this.timeout = timeout;
     }
 
     @Override
@@ -82,9 +85,9 @@ final class BalancedCalls implements Experiment {
                         .respond(200, "ok")
                         .start();
                 Rollcall rollcall = Rollcall.connect(registry.uri());
-                Rollcall rollcallWithTimeout = connect(registry, policy -> policy.timeout(TIMEOUT));
+                Rollcall rollcallWithTimeout = connect(registry, policy -> policy.timeout(timeout));
                 Rollcall rollcallWithBothTimeouts =
-                        connect(registry, policy -> policy.timeout(TIMEOUT).attemptTimeout(TIMEOUT.dividedBy(4)))) {
+                        connect(registry, policy -> policy.timeout(timeout).attemptTimeout(timeout.dividedBy(4)))) {
             String[] urls = users.instances().stream()
                     .map(instance -> instance.uri() + "/users/42")
                     .toArray(String[]::new);
@@ -92,9 +95,9 @@ final class BalancedCalls implements Experiment {
             CallLoad load = new CallLoad(new Workload(plainClient, urls), balanced, new Workload(controlClient, urls));
             CallLoad timeoutLoad = new CallLoad(balanced, createWorkload(rollcallWithTimeout), balanced);
             CallLoad bothTimeoutsLoad = new CallLoad(
-                    new Workload(plainClient.newBuilder().callTimeout(TIMEOUT).build(), urls),
+                    new Workload(plainClient.newBuilder().callTimeout(timeout).build(), urls),
                     createWorkload(rollcallWithBothTimeouts),
-                    new Workload(controlClient.newBuilder().callTimeout(TIMEOUT).build(), urls));
+                    new Workload(controlClient.newBuilder().callTimeout(timeout).build(), urls));
             load.run(1, warmUpCalls);
             // Many callers come last, because they leave idle connections that OkHttp scans in each later call.
             return runScenarios(

@@ -3,6 +3,7 @@ package io.rollcall.benchmarks.measure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.benchmarks.experiment.MeasuredValue;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -13,7 +14,7 @@ class BalancedCallsTest {
 
     @Test
     void comparesEachBalancedCallWithDirectCall() throws Exception {
-        List<MeasuredValue> values = new BalancedCalls(100, 64).run(progress -> {});
+        List<MeasuredValue> values = new BalancedCalls(100, 64, Duration.ofMinutes(1)).run(progress -> {});
 
         assertThat(values)
                 .filteredOn(value -> value.figure().matches(".*(p50|p99|allocated)"))
