@@ -7,6 +7,7 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.spring.RollcallBuilderCustomizer;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import io.rollcall.spring.autoconfigure.RollcallRefreshAutoConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerZoneConfig;
 import org.springframework.context.ApplicationContext;
@@ -137,6 +140,25 @@ class OldLoadBalancerSettingsTest {
             assertThat(attempts(context, "users", "stock")).containsExactly(usersAttempts, otherAttempts);
             assertThat(ignoredSettings(context).contains(key)).isEqualTo(isReported);
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | spring.cloud.loadbalancer.retry.enabled               | false | 1
+            true  | spring.cloud.loadbalancer.clients.users.retry.enabled | false | 1
+            false | spring.cloud.loadbalancer.retry.enabled               | true  | 3
+            false | rollcall.defaults.retry.enabled                       | true  | 3
+            false | rollcall.services.users.retry.attempts                | 3     | 3
+            """)
+    void refreshDisablesAndEnablesRetries(boolean wasEnabled, String key, String value, int expectedAttempts) {
+        app.withConfiguration(AutoConfigurations.of(RollcallRefreshAutoConfiguration.class))
+                .withPropertyValues(PREFIX + "retry.enabled=" + wasEnabled, "rollcall.services.users.timeout=5s")
+                .run(context -> {
+                    TestPropertyValues.of(key + "=" + value).applyTo(context.getEnvironment());
+                    context.publishEvent(new EnvironmentChangeEvent(Set.of(key)));
+
+                    assertThat(attempts(context, "users")).containsExactly(expectedAttempts);
+                });
     }
 
     @Test
