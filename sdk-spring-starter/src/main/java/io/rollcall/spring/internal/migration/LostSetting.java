@@ -40,6 +40,12 @@ record LostSetting(
                 "Set the parameter \"" + parameter + "\" in the URL of rollcall.registry instead.");
     }
 
+    /** Returns a copy that advises keeping the key for another part of the old starter. */
+    LostSetting stillUsedBy(String feature) {
+        String caveat = " If you use " + feature + ", also keep the key, which still applies there.";
+        return new LostSetting(key, valueRegex, replacement, parameter, advice + caveat);
+    }
+
     /** Returns a {@link #valueRegex} for all values except the old client's default. */
     static String anyValueExcept(String defaultValue) {
         return "(?!" + Pattern.quote(defaultValue) + "$).*";
