@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("A process that another test starts briefly inherits the listening socket, which keeps the port bound.")
 class TunnelTest {
     @Test
     void releasesPortBeforeCloseReturns() {
