@@ -80,7 +80,19 @@ class LatencyGroupsTest {
     }
 
     @Test
-    void avoidsInstanceThatStaysColdWhileItsVersionWarmsUp() {
+    void keepsCallingInstanceThatNeedsMoreCallsToWarmUpThanItsVersion() {
+        int[] calls = new int[FIRST_CANARY + 4];
+        service.serviceTime = instance -> calls[instance]++ < (instance == FIRST_CANARY ? 600 : 200) ? 0.1 : 0.01;
+        deployCanaries(0);
+        deployCanaries(4);
+        service.sendTraffic(100, 120);
+
+        assertThat(service.sendTraffic(100, 30).shareOf(FIRST_CANARY)).isGreaterThan(0.1);
+    }
+
+    @Test
+    void avoidsSlowInstanceThatOnlyReachesTheColdLatencyOfItsVersion() {
+        service.serviceTime = instance -> instance == FIRST_CANARY ? 0.2 : 0.1;
         deployCanaries(0);
         deployCanaries(4);
         service.sendTraffic(100, 40);
