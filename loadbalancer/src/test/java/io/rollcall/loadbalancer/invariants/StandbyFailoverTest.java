@@ -131,6 +131,18 @@ class StandbyFailoverTest {
                 .isLessThan(control.run(routes()).failedPercent());
     }
 
+    /** The standbys can serve 100 of 120 calls per second. If they got all calls, timeouts would eject them too. */
+    @ParameterizedTest
+    @EnumSource(names = {"STATUS_500", "HANGING"})
+    void keepsInsufficientStandbysWorkingIfAllPrimaryInstancesFail(Fault fault) {
+        simulation.fault = fault;
+        simulation.faultyCount = 3;
+        simulation.standbyCount = 2;
+        simulation.callsPerSecond = 120;
+
+        assertThat(simulation.run(Standby.PREFERENCE.policy()).failedPercent()).isLessThan(22);
+    }
+
     static Stream<Arguments> restrictions() {
         Route toPrimary = Route.to(PRIMARY);
         return Stream.of(

@@ -72,6 +72,16 @@ final class LatencyGroups {
         return group.isLone() ? wholeService : group;
     }
 
+    /**
+     * Returns the share that a degraded instance keeps because other instances are overloaded. If its whole group
+     * fails, only the latency of the service shows whether the standbys carry the load.
+     */
+    double minShareOf(CandidateStats stats) {
+        LatencyGroup group = referenceOf(stats);
+        boolean isGroupFailing = group.medianNanos() == 0 && stats.health().errorHalvings() > 0;
+        return Math.max(group.backpressure.minShare(), isGroupFailing ? wholeService.backpressure.minShare() : 0);
+    }
+
     /** Regroups the instances if they or the policy have changed. Returns true if so. */
     boolean update(PlanInputs inputs, long now) {
         if (inputs.policy() == groupedPolicy && hasSameInstances(inputs.candidates())) {

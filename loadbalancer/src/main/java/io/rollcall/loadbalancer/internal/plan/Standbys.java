@@ -22,7 +22,6 @@ final class Standbys {
 
     private final PlanInputs inputs;
     private final List<TrackedCandidate> members;
-    private final List<TrackedCandidate> workingMembers;
     private final List<TrackedCandidate> standbys = new ArrayList<>();
     private final Set<String> usedIds = new HashSet<>();
     private final double missingWeight;
@@ -31,8 +30,7 @@ final class Standbys {
     Standbys(List<TrackedCandidate> members, PlanInputs inputs) {
         this.inputs = inputs;
         this.members = members;
-        this.workingMembers = TrackedCandidate.filter(members, member -> !member.isBroken());
-        this.missingWeight = computeMissingWeight(members, workingMembers);
+        this.missingWeight = computeMissingWeight(members);
         this.uncoveredWeight = missingWeight;
         members.forEach(member -> usedIds.add(member.instance().id()));
     }
@@ -43,7 +41,8 @@ final class Standbys {
                 .anyMatch(c -> c.isBroken() || c.stats().headroom().excessShare() > 0);
     }
 
-    private static double computeMissingWeight(List<TrackedCandidate> members, List<TrackedCandidate> workingMembers) {
+    private static double computeMissingWeight(List<TrackedCandidate> members) {
+        List<TrackedCandidate> workingMembers = TrackedCandidate.filter(members, member -> !member.isBroken());
         // A few failures alone must not move the calls of a canary or an active instance.
         if (workingMembers.isEmpty() && members.stream().anyMatch(TrackedCandidate::isEjectedOrRejecting)) {
             return members.stream().mapToDouble(c -> c.instance().weight()).sum();
@@ -93,28 +92,16 @@ final class Standbys {
 
     /** Returns the members and the standbys. Broken members lose the share that other instances have taken over. */
     List<TrackedCandidate> candidates() {
-        double uncoveredFraction = computeUncoveredFraction();
-        if (uncoveredFraction == 1) {
+        if (standbys.isEmpty()) {
             return members;
         }
+        double uncoveredFraction = needsMore() ? uncoveredWeight / missingWeight : 0;
         List<TrackedCandidate> candidates = new ArrayList<>();
         for (TrackedCandidate member : members) {
             candidates.add(member.isBroken() ? reduceShare(member, uncoveredFraction) : member);
         }
         candidates.addAll(standbys);
         return TrackedCandidate.filter(candidates, candidate -> candidate.share() > 0);
-    }
-
-    private double computeUncoveredFraction() {
-        if (missingWeight > 0) {
-            return needsMore() ? uncoveredWeight / missingWeight : 0;
-        }
-        // The working members miss nobody. The calls have already failed over, and these members are the standbys.
-        return 1
-                - workingMembers.stream()
-                        .mapToDouble(c -> c.stats().headroom().spareShare())
-                        .average()
-                        .orElse(0);
     }
 
     /** An instance that is not ejected keeps the calls that can show its recovery. */
