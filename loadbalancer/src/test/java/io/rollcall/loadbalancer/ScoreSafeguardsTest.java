@@ -21,7 +21,7 @@ class ScoreSafeguardsTest {
     private SimulatedService service = new SimulatedService(3, "round-robin");
 
     @ParameterizedTest
-    @CsvSource({"CLIENT_ERROR, 14, were rejected (4xx)", "SERVER_ERROR, 3, failed"})
+    @CsvSource({"CLIENT_ERROR, 14, were rejected (4xx or overload)", "SERVER_ERROR, 3, failed"})
     void judgesInstanceAgainAfterAllInstancesHaveRecovered(Outcome badOutcome, int calls, String reason) {
         for (int round = 0; round < 100; round++) {
             List.of(0, 1, 2).forEach(instance -> service.call(instance, 1, 0.1, badOutcome));
