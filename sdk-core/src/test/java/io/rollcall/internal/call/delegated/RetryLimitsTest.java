@@ -78,7 +78,8 @@ class RetryLimitsTest extends DelegatedCallFixture {
     void keepsRetryingScatteredErrorsOfSlowService() {
         Random random = new Random(1);
         for (int i = 0; i < 10; i++) {
-            makeCalls(attempt -> respond(random.nextInt(5) == 0 ? 503 : 200, 1000).send(attempt));
+            makeCalls(
+                    attempt -> respond(random.nextInt(5) == 0 ? 503 : 200, 1000).send(attempt));
         }
 
         assertThat(suspensions).hasSizeLessThan(5);

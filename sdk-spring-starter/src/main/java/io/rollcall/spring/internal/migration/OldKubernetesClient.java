@@ -47,7 +47,8 @@ final class OldKubernetesClient extends UntranslatedClient {
     @Override
     List<LostSetting> lostSettings() {
         return List.of(
-                replacedByParameter(PREFIX + "client.namespace", ANY_VALUE, "namespace").stillUsedBy("the ConfigMap and Secret support"),
+                replacedByParameter(PREFIX + "client.namespace", ANY_VALUE, "namespace")
+                        .stillUsedBy("the ConfigMap and Secret support"),
                 new LostSetting(
                         PREFIX + "client.master-url", anyValueExcept("https://kubernetes.default.svc"), SERVER_ADVICE),
                 new LostSetting(DISCOVERY + "discovery-server-url", ANY_VALUE, SERVER_ADVICE),
@@ -115,8 +116,8 @@ final class OldKubernetesClient extends UntranslatedClient {
         report.rejectIfSet(
                 FILTER,
                 null,
-                "A gateway would publish every Service. Give a new label to the Services that the expression accepts," + " and use a registry URL such as "
-                        + addSelector(url, "expose=true") + " instead.");
+                "A gateway would publish every Service. Give a new label to the Services that the expression accepts,"
+                        + " and use a registry URL such as " + addSelector(url, "expose=true") + " instead.");
     }
 
     /** Returns {@code url} with the selector, and without credentials. */

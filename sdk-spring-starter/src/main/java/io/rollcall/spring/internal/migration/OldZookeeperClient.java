@@ -36,7 +36,8 @@ final class OldZookeeperClient extends UntranslatedClient {
     List<LostSetting> lostSettings() {
         return List.of(
                 replacedByParameter(DISCOVERY + "root", anyValueExcept("/services"), "prefix"),
-                replacedByParameter(PREFIX + "session-timeout", ANY_VALUE, "ttl").stillUsedBy("CuratorFramework"),
+                replacedByParameter(PREFIX + "session-timeout", ANY_VALUE, "ttl")
+                        .stillUsedBy("CuratorFramework"),
                 replacedByProperty(DISCOVERY + "instance-host", ANY_VALUE, PropertyTranslation.HOST),
                 replacedByProperty(DISCOVERY + "instance-port", ANY_VALUE, "rollcall.instance.port"),
                 new LostSetting(
