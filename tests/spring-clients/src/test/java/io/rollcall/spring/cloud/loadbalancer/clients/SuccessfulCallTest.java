@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.Rollcall;
 import io.rollcall.call.Deadline;
+import io.rollcall.internal.call.shared.Probe;
 import io.rollcall.loadbalancer.policy.Hedging;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.spring.testing.Fleet;
@@ -95,8 +96,7 @@ class SuccessfulCallTest {
 
     @Test
     void recorderFindsExceptionOfCancelledFuture() throws Exception {
-        assertThat(CreatedExceptions.countDuring(() -> new CompletableFuture<>().cancel(false))
-                        .keySet())
+        assertThat(findExceptions(() -> new CompletableFuture<>().cancel(false)))
                 .singleElement()
                 .asString()
                 .contains("CancellationException at " + getClass().getName());
@@ -111,10 +111,16 @@ class SuccessfulCallTest {
 
     private static void assertCreatesNoException(Callable<List<Integer>> statuses) throws Exception {
         try (Deadline.Scope scope = Deadline.after(TIMEOUT).open()) {
-            assertThat(CreatedExceptions.countDuring(
-                            () -> assertThat(statuses.call()).containsOnly(200)))
+            assertThat(findExceptions(() -> assertThat(statuses.call()).containsOnly(200)))
                     .isEmpty();
         }
+    }
+
+    /** Leaves out refused probes, because the shared applications still probe the dead instances of earlier tests. */
+    private static List<String> findExceptions(Callable<?> call) throws Exception {
+        return CreatedExceptions.countDuring(call).keySet().stream()
+                .filter(exception -> !exception.startsWith("java.net.ConnectException at " + Probe.class.getName()))
+                .toList();
     }
 
     private static CompletableFuture<Integer> enqueue(Call call) {
