@@ -125,10 +125,9 @@ public final class NacosProcess implements RegistryServer {
     public static int freePorts() {
         while (true) {
             int port = ServerProcess.freePort();
-            try (ServerSocketChannel grpcChannel = listen(port + GRPC_OFFSET)) {
+            int grpcPort = port + GRPC_OFFSET;
+            if (grpcPort < ServerProcess.FIRST_EPHEMERAL_PORT && PortReservations.tryReserve(grpcPort)) {
                 return port;
-            } catch (IOException | IllegalArgumentException e) {
-                // Try another port.
             }
         }
     }

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +26,7 @@ public final class ServerProcess implements AutoCloseable {
     private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(5);
 
     /** The default on Linux. Other systems start at a higher port. */
-    private static final int FIRST_EPHEMERAL_PORT = 32_768;
+    static final int FIRST_EPHEMERAL_PORT = 32_768;
 
     private final Supplier<Path> program;
     private final List<String> options = new ArrayList<>();
@@ -57,18 +54,14 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Returns a free loopback port outside the ephemeral range. A server binds the port only seconds later. In that
-     * time, the system could assign an ephemeral port to a mock registry of another module's tests.
+     * Returns a free loopback port that no other test gets while this JVM runs. The port is outside the ephemeral
+     * range, because the system could assign an ephemeral port to a mock registry before the server binds it.
      */
     public static int freePort() {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(10_000, FIRST_EPHEMERAL_PORT);
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (BindException e) {
-                continue; // The port is in use.
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+            if (PortReservations.tryReserve(port)) {
+                return port;
             }
         }
     }
