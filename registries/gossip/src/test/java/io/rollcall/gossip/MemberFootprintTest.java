@@ -11,6 +11,7 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
+import io.rollcall.testing.process.ChildProcess;
 import io.rollcall.testing.process.ServerProcess;
 import io.rollcall.time.TimeSource;
 import java.io.IOException;
@@ -22,13 +23,10 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated("measures memory")
 class MemberFootprintTest {
     private static final int MEMBERS = 10_000;
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
@@ -73,32 +71,38 @@ class MemberFootprintTest {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
-    /** Returns the heap usage after the garbage of earlier tests has been collected. */
-    private static long settledHeap() {
-        AtomicLong lastHeap = new AtomicLong(heap());
-        await().pollDelay(Duration.ofMillis(100))
-                .until(() -> Math.abs(lastHeap.getAndSet(heap()) - lastHeap.get()) < 10L * MEMBERS);
-        return lastHeap.get();
-    }
-
+    /**
+     * Measures in a new JVM, whose heap holds nothing of earlier tests. By default, the serial collector would also
+     * leave some dead objects in place, and report them as used.
+     */
     @Test
     @Tag("extended")
-    void memberKeepsAtMostAKilobyteAboutAnother() throws IOException {
-        int port = ServerProcess.freePort();
-        URI url = URI.create("gossip://127.0.0.1:" + port + "?port=" + port);
-        LocalMember member = LocalMember.start(GossipUrl.of(url), CONTEXT);
-        member.joinResult().join();
-        long initialHeap = settledHeap();
+    void memberKeepsAtMostAKilobyteAboutAnother() {
+        String port = Integer.toString(ServerProcess.freePort());
+        try (ChildProcess process = ChildProcess.start(Measurement.class, List.of("-XX:MarkSweepDeadRatio=0"), port)) {
+            assertThat(process.awaitExit()).as("%s", process.lines()).isZero();
+        }
+    }
 
-        sendState(port);
-        int services = member.call(() -> member.directory().services()).join().size();
+    static final class Measurement {
+        public static void main(String[] args) throws IOException {
+            int port = Integer.parseInt(args[0]);
+            URI url = URI.create("gossip://127.0.0.1:" + port + "?port=" + port);
+            LocalMember member = LocalMember.start(GossipUrl.of(url), CONTEXT);
+            member.joinResult().join();
+            long initialHeap = heap();
 
-        assertThat(services).isEqualTo(100);
-        // The message itself is released shortly afterwards.
-        await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat((heap() - initialHeap) / MEMBERS)
-                        .as("bytes for each other member")
-                        .isBetween(100L, 1_024L));
-        member.leave(new RegistryException(Kind.UNAVAILABLE, "the test is over"));
+            sendState(port);
+            int services =
+                    member.call(() -> member.directory().services()).join().size();
+
+            assertThat(services).isEqualTo(100);
+            // The message itself is released shortly afterwards.
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat((heap() - initialHeap) / MEMBERS)
+                            .as("bytes for each other member")
+                            .isBetween(100L, 1_024L));
+            member.leave(new RegistryException(Kind.UNAVAILABLE, "the test is over"));
+        }
     }
 }
