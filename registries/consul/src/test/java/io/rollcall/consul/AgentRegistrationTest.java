@@ -26,7 +26,7 @@ class AgentRegistrationTest {
             .build();
 
     @RegisterExtension
-    static final FakeAgent AGENT = FakeAgent.start();
+    static final FakeAgent AGENT = new FakeAgent();
 
     private final ConsulRegistry backend = AGENT.connect("");
 

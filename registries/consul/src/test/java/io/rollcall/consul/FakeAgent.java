@@ -13,23 +13,17 @@ import com.github.tomakehurst.wiremock.core.WireMockConfiguration;
 import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A stub agent with scripted responses. As a static extension, it is reset for each test and stopped after the last
- * test.
+ * A stub agent with scripted responses. As a static extension, it runs during a test class and is reset for each test.
  */
-final class FakeAgent implements BeforeEachCallback, AfterAllCallback, AutoCloseable {
+final class FakeAgent implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback {
     /** Disable gzip, because compression would buffer slow bodies. */
     private final WireMockServer server = new WireMockServer(
             WireMockConfiguration.options().dynamicPort().dynamicHttpsPort().gzipDisabled(true));
-
-    static FakeAgent start() {
-        FakeAgent agent = new FakeAgent();
-        agent.server.start();
-        return agent;
-    }
 
     WireMockServer server() {
         return server;
@@ -63,17 +57,17 @@ final class FakeAgent implements BeforeEachCallback, AfterAllCallback, AutoClose
     }
 
     @Override
+    public void beforeAll(ExtensionContext context) {
+        server.start();
+    }
+
+    @Override
     public void beforeEach(ExtensionContext context) {
         server.resetAll();
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        close();
-    }
-
-    @Override
-    public void close() {
         server.stop();
     }
 }

@@ -18,7 +18,7 @@ class LeaseCheckTest {
     private static final String LEASE = "rollcall-lease:orders:o-1";
 
     @RegisterExtension
-    static final FakeAgent AGENT = FakeAgent.start();
+    static final FakeAgent AGENT = new FakeAgent();
 
     private final ConsulRegistry backend = AGENT.connect("");
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests a backend that is limited to two blocking queries. */
 class ManyServicesTest {
     @RegisterExtension
-    static final FakeAgent AGENT = FakeAgent.start();
+    static final FakeAgent AGENT = new FakeAgent();
 
     private static final Set<String> SERVICES = Set.of("a", "b", "c", "d");
 

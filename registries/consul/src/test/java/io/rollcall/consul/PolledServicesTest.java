@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("process")
 class PolledServicesTest {
     @RegisterExtension
-    static final FakeAgent PROXY = FakeAgent.start();
+    static final FakeAgent PROXY = new FakeAgent();
 
     private static ConsulAgent server;
     private static ConsulAgent client;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests a server that restarts empty and reaches its former index. A real server does so often, but not always. */
 class RepeatedIndexTest {
     @RegisterExtension
-    static final FakeAgent AGENT = FakeAgent.start();
+    static final FakeAgent AGENT = new FakeAgent();
 
     @Test
     void fetchReturnsOtherInstancesWithKnownIndex() {
