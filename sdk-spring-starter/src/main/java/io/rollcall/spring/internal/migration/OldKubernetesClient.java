@@ -8,6 +8,9 @@ import static io.rollcall.spring.internal.migration.LostSetting.replacedByProper
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.core.env.Environment;
+import org.springframework.core.io.ClassPathResource;
 
 /** The settings of Spring Cloud Kubernetes' discovery client and load balancer. */
 final class OldKubernetesClient extends UntranslatedClient {
@@ -118,6 +121,22 @@ final class OldKubernetesClient extends UntranslatedClient {
                 null,
                 "A gateway would publish every Service. Give a new label to the Services that the expression accepts,"
                         + " and use a registry URL such as " + addSelector(url, "expose=true") + " instead.");
+    }
+
+    @Override
+    void checkProfiles(Environment environment, MigrationReport report) {
+        if (!CloudPlatform.KUBERNETES.isActive(environment) || environment.matchesProfiles("kubernetes")) {
+            return;
+        }
+        for (String extension : List.of("properties", "yaml", "yml")) {
+            String file = "application-kubernetes." + extension;
+            if (new ClassPathResource(file).exists() || new ClassPathResource("config/" + file).exists()) {
+                report.warnAboutKey(
+                        file,
+                        "Unlike Spring Cloud Kubernetes, Rollcall does not activate that profile. Add kubernetes to"
+                                + " SPRING_PROFILES_ACTIVE.");
+            }
+        }
     }
 
     /** Returns {@code url} with the selector, and without credentials. */

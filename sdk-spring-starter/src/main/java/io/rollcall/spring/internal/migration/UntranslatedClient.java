@@ -3,6 +3,8 @@ package io.rollcall.spring.internal.migration;
 import io.rollcall.spring.InvalidSettingException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.core.io.ClassPathResource;
 
 /**
@@ -23,17 +25,21 @@ public abstract class UntranslatedClient {
      * @param ignoredKeys the keys that should not be reported
      * @throws InvalidSettingException if an old key hides services that Rollcall would discover
      */
-    public static void checkAll(OldSettings settings, List<String> urls, List<String> ignoredKeys) {
-        createReport(settings, urls).check(ignoredKeys);
+    public static void checkAll(ConfigurableEnvironment environment, List<String> urls, List<String> ignoredKeys) {
+        createReport(environment, urls).check(ignoredKeys);
     }
 
-    static MigrationReport createReport(OldSettings settings, List<String> urls) {
+    static MigrationReport createReport(ConfigurableEnvironment environment, List<String> urls) {
+        OldSettings settings = OldSettings.of(environment);
         MigrationReport report = new MigrationReport(settings);
         for (UntranslatedClient client : all()) {
             urls.stream()
                     .filter(url -> url.startsWith(client.scheme()))
                     .findFirst()
-                    .ifPresent(url -> client.reportKeys(settings, url, report));
+                    .ifPresent(url -> {
+                        client.reportKeys(settings, url, report);
+                        client.checkProfiles(environment, report);
+                    });
         }
         return report;
     }
@@ -56,6 +62,9 @@ public abstract class UntranslatedClient {
     abstract List<String> harmlessKeys();
 
     abstract void checkUrl(OldSettings settings, String url, MigrationReport report);
+
+    /** Reports the configuration files whose profile only the old starter activated. */
+    void checkProfiles(Environment environment, MigrationReport report) {}
 
     /** Returns the keys that can cause a warning or an error. */
     final List<String> reportedKeys() {

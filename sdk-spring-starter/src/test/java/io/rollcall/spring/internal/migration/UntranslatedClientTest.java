@@ -100,11 +100,41 @@ class UntranslatedClientTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            application-kubernetes.yml               | kubernetes:   | kubernetes | prod            | true
+            config/application-kubernetes.properties | kubernetes:   | kubernetes | prod            | true
+            application-kubernetes.yml               | kubernetes:   | kubernetes | prod,kubernetes | false
+            application-kubernetes.yml               | kubernetes:   | none       | dev             | false
+            application-kubernetes.yml               | zookeeper://a | kubernetes | prod            | false
+            application-prod.yml                     | kubernetes:   | kubernetes | prod            | false
+            """)
+    void warnsAboutProfileThatOldStarterActivated(
+            String file, String url, String platform, String profiles, boolean warns, @TempDir Path classes)
+            throws IOException {
+        Files.createDirectory(classes.resolve("config"));
+        Files.createFile(classes.resolve(file));
+        MockEnvironment environment = new MockEnvironment()
+                .withProperty("spring.main.cloud-platform", platform)
+                .withProperty("spring.profiles.active", profiles);
+        try (URLClassLoader application = new URLClassLoader(
+                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
+            new ApplicationContextRunner().withClassLoader(application).run(context -> {
+                MigrationReport report = UntranslatedClient.createReport(environment, List.of(url));
+
+                assertThat(report.describeLostSettings(List.of()).contains("SPRING_PROFILES_ACTIVE"))
+                        .isEqualTo(warns);
+                assertThat(report.describeLostSettings(List.of("application-kubernetes")))
+                        .isEmpty();
+            });
+        }
+    }
+
     private static MigrationReport report(String url, String settings) {
         MockEnvironment environment = new MockEnvironment();
         for (String setting : settings.split(" ")) {
             TestPropertyValues.of("spring.cloud." + setting).applyTo(environment);
         }
-        return UntranslatedClient.createReport(OldSettings.of(environment), List.of(url));
+        return UntranslatedClient.createReport(environment, List.of(url));
     }
 }
