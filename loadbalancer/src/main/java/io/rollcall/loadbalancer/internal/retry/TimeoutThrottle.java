@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Consecutive timeouts of one instance count once, so that all calls can leave an instance that hangs.
  *   <li>A call's second or later timeout takes an extra token, because it shows that retrying does not help. Each
  *       caller has its own tokens, so many quiet callers would otherwise overload a small service.
- *   <li>A call that succeeds after timeouts returns their tokens, because the service has capacity to spare.
+ *   <li>A call that succeeds after timeouts earns a token for each of them, and gets its extra tokens back, because the
+ *       service has capacity to spare.
  *   <li>The bucket is refilled if no token was taken for a minute. A quiet caller would need hours to earn its tokens.
  * </ul>
  *
