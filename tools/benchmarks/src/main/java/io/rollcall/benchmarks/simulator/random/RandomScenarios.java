@@ -48,6 +48,8 @@ public final class RandomScenarios {
                     .parallel()
                     .mapToObj(number -> evaluateScenario(seed, number, progress).verdict())
                     .toList();
+            progress.println("Simulated " + verdicts.size() + " scenarios: " + family.label());
+            progress.flush();
             figures.addAll(counts(family.label(), verdicts));
             allVerdicts.addAll(verdicts);
         }
