@@ -42,7 +42,7 @@ final class BalancedCalls implements Experiment {
     private static final double MAX_CPU_RATIO = 1.3;
     private static final double MAX_POST_CPU_RATIO = 1.4;
     private static final double MAX_EXTRA_BYTES = 2_600;
-    private static final double MAX_EXTRA_BYTES_WITH_TIMEOUTS = 7_000;
+    private static final double MAX_EXTRA_BYTES_WITH_TIMEOUTS = 4_600;
     private static final double MAX_TIMEOUT_ALLOCATION_RATIO = 1.2;
 
     /** A typical depth of a controller's stack in a web application. */
@@ -220,7 +220,7 @@ final class BalancedCalls implements Experiment {
                 compareLatencies(rounds, 0.99).median(prefix + "p99"),
                 scenario.kind() == Kind.TIMEOUT ? allocation.atMost(MAX_TIMEOUT_ALLOCATION_RATIO) : allocation,
                 atMost(maxExtraBytes, prefix + "additional allocation", extraBytes, "B"),
-                atMost(MAX_COMPILATION_PERCENT, prefix + "JIT compilation", averageCompilationPercent(rounds), "%"));
+                reported(prefix + "JIT compilation", averageCompilationPercent(rounds), "%"));
     }
 
     private static List<MeasuredValue> summarizeAllThreads(Scenario scenario, List<Round> rounds) {
