@@ -25,7 +25,9 @@ import picocli.CommandLine.Parameters;
 public final class BenchCommand extends MeasuringCommand {
     private static final Duration QUICK_TIME_LIMIT = Duration.ofSeconds(50);
 
-    @Option(names = "--quick", description = "Run fewer cases, with one JVM per case. Takes less than 60 s.")
+    @Option(
+            names = "--quick",
+            description = "Run fewer cases, with one JVM per case, and check no limits. Takes less than 60 s.")
     private boolean quickRun;
 
     @Option(names = "--peers", description = "Measure other load balancers against Rollcall's equivalent strategies.")
@@ -63,9 +65,13 @@ public final class BenchCommand extends MeasuringCommand {
         if (!unmeasuredCases.isEmpty()) {
             out().println("not measured: " + String.join(", ", unmeasuredCases));
         }
+        // The ratios of two quick runs can differ by more than the limits allow.
+        List<String> violations = quickRun ? List.of() : Limit.findViolations(rows);
+        violations.forEach(out()::println);
         out().println(machine.describe());
         finishOutput(rows);
-        return unmeasuredCases.stream().anyMatch(name -> name.endsWith("(failed)")) ? 1 : 0;
+        boolean hasFailedCase = unmeasuredCases.stream().anyMatch(name -> name.endsWith("(failed)"));
+        return hasFailedCase || !violations.isEmpty() ? 1 : 0;
     }
 
     /** Measures a case and returns whether it succeeded. A failed case does not stop the remaining cases. */

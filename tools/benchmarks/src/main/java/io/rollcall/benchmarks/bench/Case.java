@@ -16,10 +16,11 @@ import java.util.TreeMap;
  *     compared.
  */
 record Case(String name, Class<?> type, String method, Map<String, String> params, int n, List<String> baselines) {
+    static final int DEFAULT_INSTANCES = 100;
 
     /** Creates a case with 100 instances. */
     static Case of(String name, Class<?> type, String method, String... baselines) {
-        return new Case(name, type, method, Map.of(), 100, List.of(baselines));
+        return new Case(name, type, method, Map.of(), DEFAULT_INSTANCES, List.of(baselines));
     }
 
     Case withParam(String param, String value) {

@@ -8,6 +8,13 @@ import org.junit.jupiter.api.Test;
 @Tag("slow") // Needs the build that includes the peers.
 class PeerCasesTest {
     @Test
+    void everyLimitOfAPeerNamesAMeasuredRatio() {
+        assertThat(Limit.ALL)
+                .filteredOn(limit -> limit.name().startsWith("peer/"))
+                .allSatisfy(limit -> LimitTest.assertIsMeasured(limit, Catalogue.peers(false)));
+    }
+
+    @Test
     void comparesEveryPeerWithEquivalentRollcallStrategy() {
         Catalogue peers = Catalogue.peers(false);
 

@@ -1,0 +1,50 @@
+package io.rollcall.benchmarks.bench;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The allowed ratio of a case to a baseline, with 100 instances. Ratios of a few nanoseconds differ between processors,
+ * so each limit lets Rollcall take about twice the time that docs/project/performance.md shows.
+ */
+record Limit(String name, String baseline, double minRatio, double maxRatio) {
+    static final List<Limit> ALL = List.of(
+            atMost(4.5, "choose/round-robin", "baseline/array-counter"),
+            atMost(2, "choose/least-request", "baseline/p2c"),
+            atMost(5.5, "choose/maglev", "baseline/hash-table"),
+            atMost(2, "choose/peak-ewma", "baseline/ewma"),
+            atMost(2.3, "select/least-request", "baseline/ewma-call"),
+            atLeast(0.35, "peer/armeria/round-robin", "choose/round-robin"),
+            atLeast(0.85, "peer/grpc/least-request", "choose/least-request"),
+            atLeast(3, "peer/grpc/ring-hash", "choose/maglev"),
+            atLeast(0.6, "peer/stork/power-of-two-choices-call", "select/least-request"),
+            atLeast(700, "peer/ribbon/zone-avoidance", "choose/route/zone"),
+            atLeast(280, "peer/dubbo/random", "choose/weighted-random"));
+
+    private static Limit atMost(double maxRatio, String name, String baseline) {
+        return new Limit(name, baseline, 0, maxRatio);
+    }
+
+    private static Limit atLeast(double minRatio, String name, String baseline) {
+        return new Limit(name, baseline, minRatio, Double.POSITIVE_INFINITY);
+    }
+
+    /** Returns a message for each row that misses its limit. */
+    static List<String> findViolations(List<Row> rows) {
+        return rows.stream()
+                .flatMap(row -> ALL.stream().filter(limit -> limit.rejects(row)).map(limit -> limit.describeMiss(row)))
+                .toList();
+    }
+
+    private boolean rejects(Row row) {
+        Double ratio = row.ratio();
+        boolean applies =
+                row.n() == Case.DEFAULT_INSTANCES && name.equals(row.name()) && baseline.equals(row.baseline());
+        return applies && ratio != null && (ratio < minRatio || ratio > maxRatio);
+    }
+
+    private String describeMiss(Row row) {
+        String rule = minRatio > 0 ? ">= " + minRatio : "<= " + maxRatio;
+        return String.format(Locale.ROOT, "MISSED %s: %.2f times %s (expected: %s)", name, row.ratio(), baseline, rule);
+    }
+}
