@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.springframework.boot.cloud.CloudPlatform;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.io.ClassPathResource;
 
 /** The settings of Spring Cloud Kubernetes' discovery client and load balancer. */
@@ -124,17 +124,20 @@ final class OldKubernetesClient extends UntranslatedClient {
     }
 
     @Override
-    void checkProfiles(Environment environment, MigrationReport report) {
+    void checkProfiles(ConfigurableEnvironment environment, MigrationReport report) {
         if (!CloudPlatform.KUBERNETES.isActive(environment) || environment.matchesProfiles("kubernetes")) {
             return;
         }
         for (String extension : List.of("properties", "yaml", "yml")) {
             String file = "application-kubernetes." + extension;
-            if (new ClassPathResource(file).exists() || new ClassPathResource("config/" + file).exists()) {
+            boolean exists = new ClassPathResource(file).exists() || new ClassPathResource("config/" + file).exists();
+            boolean isImported = environment.getPropertySources().stream()
+                    .anyMatch(source -> source.getName().contains(file));
+            if (exists && !isImported) {
                 report.warnAboutKey(
                         file,
-                        "Unlike Spring Cloud Kubernetes, Rollcall does not activate that profile. Add kubernetes to"
-                                + " SPRING_PROFILES_ACTIVE.");
+                        "Unlike Spring Cloud Kubernetes, Rollcall does not activate that profile. Keep the file, and"
+                                + " add kubernetes to SPRING_PROFILES_ACTIVE.");
             }
         }
     }

@@ -4,7 +4,6 @@ import io.rollcall.spring.InvalidSettingException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.Environment;
 import org.springframework.core.io.ClassPathResource;
 
 /**
@@ -64,7 +63,7 @@ public abstract class UntranslatedClient {
     abstract void checkUrl(OldSettings settings, String url, MigrationReport report);
 
     /** Reports the configuration files whose profile only the old starter activated. */
-    void checkProfiles(Environment environment, MigrationReport report) {}
+    void checkProfiles(ConfigurableEnvironment environment, MigrationReport report) {}
 
     /** Returns the keys that can cause a warning or an error. */
     final List<String> reportedKeys() {

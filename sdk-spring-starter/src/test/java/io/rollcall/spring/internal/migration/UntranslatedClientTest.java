@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.mock.env.MockEnvironment;
@@ -90,14 +91,11 @@ class UntranslatedClientTest {
     void acceptsSwitchOfStarterThatIsStillPresent(@TempDir Path classes) throws IOException {
         Files.createDirectories(classes.resolve("org/springframework/cloud/zookeeper/discovery"));
         String settings = "zookeeper.discovery.register=false zookeeper.discovery.root=/a";
-        try (URLClassLoader starter = new URLClassLoader(
-                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
-            new ApplicationContextRunner()
-                    .withClassLoader(starter)
-                    .run(context -> assertThat(report("zookeeper://a", settings).describeLostSettings(List.of()))
-                            .contains("discovery.root")
-                            .doesNotContain("discovery.register"));
-        }
+        runWithClasses(
+                classes,
+                () -> assertThat(report("zookeeper://a", settings).describeLostSettings(List.of()))
+                        .contains("discovery.root")
+                        .doesNotContain("discovery.register"));
     }
 
     @ParameterizedTest
@@ -117,16 +115,34 @@ class UntranslatedClientTest {
         MockEnvironment environment = new MockEnvironment()
                 .withProperty("spring.main.cloud-platform", platform)
                 .withProperty("spring.profiles.active", profiles);
-        try (URLClassLoader application = new URLClassLoader(
-                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
-            new ApplicationContextRunner().withClassLoader(application).run(context -> {
-                MigrationReport report = UntranslatedClient.createReport(environment, List.of(url));
+        runWithClasses(classes, () -> {
+            MigrationReport report = UntranslatedClient.createReport(environment, List.of(url));
 
-                assertThat(report.describeLostSettings(List.of()).contains("SPRING_PROFILES_ACTIVE"))
-                        .isEqualTo(warns);
-                assertThat(report.describeLostSettings(List.of("application-kubernetes")))
-                        .isEmpty();
-            });
+            assertThat(report.describeLostSettings(List.of()).contains("SPRING_PROFILES_ACTIVE"))
+                    .isEqualTo(warns);
+            assertThat(report.describeLostSettings(List.of("application-kubernetes")))
+                    .isEmpty();
+        });
+    }
+
+    @Test
+    void acceptsProfileFileThatIsImported(@TempDir Path classes) throws IOException {
+        Files.writeString(classes.resolve("application-kubernetes.properties"), "a=b");
+        MockEnvironment environment = new MockEnvironment()
+                .withProperty("spring.main.cloud-platform", "kubernetes")
+                .withProperty("spring.config.import", "classpath:application-kubernetes.properties");
+        runWithClasses(classes, () -> {
+            ConfigDataEnvironmentPostProcessor.applyTo(environment);
+
+            MigrationReport report = UntranslatedClient.createReport(environment, List.of("kubernetes:"));
+            assertThat(report.describeLostSettings(List.of())).isEmpty();
+        });
+    }
+
+    private void runWithClasses(Path classes, Runnable action) throws IOException {
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
+            new ApplicationContextRunner().withClassLoader(loader).run(context -> action.run());
         }
     }
 
