@@ -28,7 +28,10 @@ class FreePortTest {
         List<String> ports = findPorts();
         assertThat(ports).doesNotHaveDuplicates();
 
-        try (ChildProcess otherJvm = ChildProcess.start(OtherJvm.class)) {
+        List<String> options = Stream.of("java.io.tmpdir", "user.name")
+                .map(property -> "-D" + property + "=" + System.getProperty(property))
+                .toList();
+        try (ChildProcess otherJvm = ChildProcess.start(OtherJvm.class, options)) {
             assertThat(otherJvm.awaitExit()).as("%s", otherJvm.lines()).isZero();
             assertThat(otherJvm.lines()).hasSizeGreaterThanOrEqualTo(PORTS).doesNotContainAnyElementsOf(ports);
         }
