@@ -18,6 +18,7 @@ record Limit(String name, String baseline, double minRatio, double maxRatio) {
             atLeast(0.85, "peer/grpc/least-request", "choose/least-request"),
             atLeast(3, "peer/grpc/ring-hash", "choose/maglev"),
             atLeast(0.6, "peer/stork/power-of-two-choices-call", "select/least-request"),
+            atLeast(300, "peer/spring/weighted", "choose/weighted-random"),
             atLeast(700, "peer/ribbon/zone-avoidance", "choose/route/zone"),
             atLeast(280, "peer/dubbo/random", "choose/weighted-random"));
 

@@ -170,6 +170,9 @@ final class BalancedCalls implements Experiment {
         for (Scenario scenario : scenarios) {
             progress.accept("calls: " + scenario.label());
             List<Round> rounds = runUntilCompiled(scenario);
+            if (averageCompilationPercent(rounds) > MAX_COMPILATION_PERCENT) {
+                progress.accept("calls: JIT compilation has not finished, so these results are less reliable");
+            }
             values.addAll(summarize(scenario, rounds));
             if (scenario.callers() == 1) {
                 values.addAll(summarizeAllThreads(scenario, rounds));
