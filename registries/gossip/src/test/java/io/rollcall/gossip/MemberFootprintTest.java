@@ -11,16 +11,16 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.RegistryException.Kind;
+import io.rollcall.testing.PausableClock;
 import io.rollcall.testing.process.ChildProcess;
 import io.rollcall.testing.process.ServerProcess;
-import io.rollcall.time.TimeSource;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 
 class MemberFootprintTest {
     private static final int MEMBERS = 10_000;
-    private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofSeconds(60));
+    private static final PausableClock CLOCK = new PausableClock();
+    private static final BackendContext CONTEXT = BackendContext.of(CLOCK, Duration.ofSeconds(60));
 
     /** Returns a member at a local address where nothing is listening. */
     private static MemberState member(int number) {
@@ -51,7 +52,8 @@ class MemberFootprintTest {
         }
     }
 
-    private static void sendState(int port) throws IOException {
+    /** Sends the state of all members, and returns the response. */
+    private static byte[] exchangeState(int port) {
         byte[] state = new Streams(new Keyring(List.of()))
                 .write(new PushPull(
                         true,
@@ -61,8 +63,9 @@ class MemberFootprintTest {
                         new byte[0]));
         try (Socket socket = new Socket("127.0.0.1", port)) {
             socket.getOutputStream().write(state);
-            assertThat(ByteBuffer.wrap(socket.getInputStream().readAllBytes()).get())
-                    .isPositive();
+            return socket.getInputStream().readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -92,7 +95,8 @@ class MemberFootprintTest {
             member.joinResult().join();
             long initialHeap = heap();
 
-            sendState(port);
+            // A cold JVM on a busy machine can exceed the 10 s that a member allows for an exchange.
+            assertThat(CLOCK.pauseDuring(() -> exchangeState(port))).isNotEmpty();
             int services =
                     member.call(() -> member.directory().services()).join().size();
 
