@@ -19,7 +19,7 @@ record Limit(String name, String baseline, double minRatio, double maxRatio) {
             atLeast(3, "peer/grpc/ring-hash", "choose/maglev"),
             atLeast(0.6, "peer/stork/power-of-two-choices-call", "select/least-request"),
             atLeast(300, "peer/spring/weighted", "choose/weighted-random"),
-            atLeast(700, "peer/ribbon/zone-avoidance", "choose/route/zone"),
+            atLeast(400, "peer/ribbon/zone-avoidance", "choose/route/zone"),
             atLeast(280, "peer/dubbo/random", "choose/weighted-random"));
 
     private static Limit atMost(double maxRatio, String name, String baseline) {

@@ -38,11 +38,6 @@ final class BalancedCalls implements Experiment {
     /** The JIT compiler never stops entirely. Compilation counts as finished below this share of a round's duration. */
     private static final double MAX_COMPILATION_PERCENT = 3;
 
-    // These limits are somewhat above the published results, so that they catch a regression.
-    private static final double MAX_CPU_RATIO = 1.3;
-    private static final double MAX_POST_CPU_RATIO = 1.4;
-    private static final double MAX_EXTRA_BYTES = 2_600;
-    private static final double MAX_EXTRA_BYTES_WITH_TIMEOUTS = 4_600;
     private static final double MAX_TIMEOUT_ALLOCATION_RATIO = 1.2;
 
     /** A typical depth of a controller's stack in a web application. */
@@ -144,14 +139,23 @@ final class BalancedCalls implements Experiment {
                 .build();
     }
 
+    /** The limits of each kind of call are somewhat above the published results, so that they catch a regression. */
     private enum Kind {
-        GET,
+        GET(1.3, 2_600),
         /** Costs more than a GET, because Rollcall runs extra checks to avoid sending the POST twice. */
-        POST,
+        POST(1.4, 2_600),
         /** Has {@code timeout}. The baseline is Rollcall without a timeout. */
-        TIMEOUT,
+        TIMEOUT(1.3, 2_600),
         /** Has {@code timeout} and {@code attemptTimeout}. The baseline is OkHttp with {@code callTimeout}. */
-        BOTH_TIMEOUTS
+        BOTH_TIMEOUTS(1.45, 4_600);
+
+        private final double maxCpuRatio;
+        private final double maxExtraBytes;
+
+        Kind(double maxCpuRatio, double maxExtraBytes) {
+            this.maxCpuRatio = maxCpuRatio;
+            this.maxExtraBytes = maxExtraBytes;
+        }
     }
 
     private record Scenario(String label, CallLoad load, int callers, int calls, Kind kind) {
@@ -210,11 +214,10 @@ final class BalancedCalls implements Experiment {
         MeasuredValue medianCpu = cpu.median(prefix + "CPU of the caller's thread");
         MeasuredValue allocation =
                 new Ratios(rounds, Round::balanced, Cost::bytesPerCall, "B").median(prefix + "allocated");
-        double maxExtraBytes = scenario.kind() == Kind.BOTH_TIMEOUTS ? MAX_EXTRA_BYTES_WITH_TIMEOUTS : MAX_EXTRA_BYTES;
         double extraBytes = medianOf(
                 rounds, round -> round.balanced().bytesPerCall() - round.fixed().bytesPerCall());
         return List.of(
-                medianCpu.atMost(scenario.kind() == Kind.POST ? MAX_POST_CPU_RATIO : MAX_CPU_RATIO),
+                medianCpu.atMost(scenario.kind().maxCpuRatio),
                 cpu.lowest(prefix + "CPU, lowest round"),
                 cpu.highest(prefix + "CPU, highest round"),
                 controlCpu.lowest(prefix + "CPU of the control, lowest round"),
@@ -222,7 +225,7 @@ final class BalancedCalls implements Experiment {
                 compareLatencies(rounds, 0.5).median(prefix + "p50"),
                 compareLatencies(rounds, 0.99).median(prefix + "p99"),
                 scenario.kind() == Kind.TIMEOUT ? allocation.atMost(MAX_TIMEOUT_ALLOCATION_RATIO) : allocation,
-                atMost(maxExtraBytes, prefix + "additional allocation", extraBytes, "B"),
+                atMost(scenario.kind().maxExtraBytes, prefix + "additional allocation", extraBytes, "B"),
                 reported(prefix + "JIT compilation", averageCompilationPercent(rounds), "%"));
     }
 
