@@ -84,12 +84,11 @@ final class Host implements AutoCloseable {
         });
         exchange.getInputStream().readAllBytes();
         stopped.await(delay.toNanos(), TimeUnit.NANOSECONDS);
-        int currentStatus = status;
         String order = exchange.getRequestHeaders().getFirst(Orders.HEADER);
-        if (order != null && currentStatus == HEALTHY_STATUS) {
-            orders.process(order);
+        if (order != null) {
+            orders.process(order); // A failing host processes the order too, so a retry after its 503 is a violation.
         }
-        exchange.setStatusCode(currentStatus);
+        exchange.setStatusCode(status);
         exchange.getResponseSender().send("ok");
     }
 
