@@ -79,7 +79,7 @@ class MemberFootprintTest {
      * leave some dead objects in place, and report them as used.
      */
     @Test
-    @Tag("extended")
+    @Tag("process")
     void memberKeepsAtMostAKilobyteAboutAnother() {
         String port = Integer.toString(ServerProcess.freePort());
         try (ChildProcess process = ChildProcess.start(Measurement.class, List.of("-XX:MarkSweepDeadRatio=0"), port)) {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("process")
 class FreePortTest {
     /** Without reservations, two lists of this size would have about 15 ports in common. */
     private static final int PORTS = 600;
