@@ -5,9 +5,13 @@ import java.util.Locale;
 
 /**
  * The allowed ratio of a case to a baseline, with 100 instances. Ratios of a few nanoseconds differ between processors,
- * so each limit lets Rollcall take about twice the time that docs/project/performance.md shows.
+ * so each limit lets Rollcall take about twice the time that docs/project/performance.md shows. Allocation has no such
+ * noise, so a {@code choose} case with a limit must also allocate nothing.
  */
 record Limit(String name, String baseline, double minRatio, double maxRatio) {
+    /** Less than the smallest object. JMH itself allocates a fraction of a byte per operation. */
+    private static final double MAX_CHOOSE_BYTES = 8;
+
     static final List<Limit> ALL = List.of(
             atMost(4.5, "choose/round-robin", "baseline/array-counter"),
             atMost(2, "choose/least-request", "baseline/p2c"),
@@ -41,10 +45,17 @@ record Limit(String name, String baseline, double minRatio, double maxRatio) {
         Double ratio = row.ratio();
         boolean applies =
                 row.n() == Case.DEFAULT_INSTANCES && name.equals(row.name()) && baseline.equals(row.baseline());
-        return applies && ratio != null && (ratio < minRatio || ratio > maxRatio);
+        return applies && ratio != null && (ratio < minRatio || ratio > maxRatio || allocatesInChoose(row));
+    }
+
+    private static boolean allocatesInChoose(Row row) {
+        return row.name().startsWith("choose/") && row.bytesPerOp() > MAX_CHOOSE_BYTES;
     }
 
     private String describeMiss(Row row) {
+        if (allocatesInChoose(row)) {
+            return String.format(Locale.ROOT, "MISSED %s: %.0f B/op (expected: 0)", name, row.bytesPerOp());
+        }
         String rule = minRatio > 0 ? ">= " + minRatio : "<= " + maxRatio;
         return String.format(Locale.ROOT, "MISSED %s: %.2f times %s (expected: %s)", name, row.ratio(), baseline, rule);
     }

@@ -23,6 +23,15 @@ class LimitTest {
     }
 
     @Test
+    void reportsAllocationOfChooseButNotOfSelect() {
+        List<Row> rows = List.of(
+                new Row("choose/round-robin", 100, 10, 416, "baseline/array-counter", 1.0),
+                new Row("select/least-request", 100, 10, 56, "baseline/ewma-call", 1.0));
+
+        assertThat(Limit.findViolations(rows)).containsExactly("MISSED choose/round-robin: 416 B/op (expected: 0)");
+    }
+
+    @Test
     void everyLimitOfAPickNamesAMeasuredRatio() {
         assertThat(Limit.ALL)
                 .filteredOn(limit -> !limit.name().startsWith("peer/"))
