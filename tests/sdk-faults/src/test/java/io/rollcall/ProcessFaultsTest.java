@@ -212,7 +212,7 @@ class ProcessFaultsTest {
     }
 
     @Test
-    void thousandRegistrationsTakeEightThreadsAndCloseWithinSeconds() {
+    void thousandRegistrationsTakeEightThreadsAndCloseConcurrently() {
         try (MockRegistry longTtlRegistry = MockRegistry.start();
                 ChildProcess child = ChildProcess.start(
                         ManyInstancesMain.class, longTtlRegistry.uri().toString(), "1000")) {
@@ -223,7 +223,8 @@ class ProcessFaultsTest {
 
             Matcher matcher = Pattern.compile("closed (\\d+) \\{CLOSED=1000}").matcher(closeLine);
             assertThat(matcher.matches()).as(closeLine).isTrue();
-            assertThat(Integer.parseInt(matcher.group(1))).isLessThan(5_000);
+            // Closing the registrations one by one would take 1,000 drain delays.
+            assertThat(Long.parseLong(matcher.group(1))).isLessThan(AWAIT_TIMEOUT.toMillis());
             assertThat(longTtlRegistry.instances()).isEmpty();
             assertThat(child.awaitExit()).isZero();
         }
