@@ -96,7 +96,9 @@ class MemberFootprintTest {
             long initialHeap = heap();
 
             // A cold JVM on a busy machine can exceed the 10 s that a member allows for an exchange.
-            assertThat(CLOCK.pauseDuring(() -> exchangeState(port))).isNotEmpty();
+            byte[] response = CLOCK.pauseDuring(() -> exchangeState(port));
+            assertThat(response).isNotEmpty();
+            assertThat(response[0]).isPositive();
             int services =
                     member.call(() -> member.directory().services()).join().size();
 
