@@ -11,6 +11,7 @@ import io.rollcall.spring.autoconfigure.RollcallRefreshAutoConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -27,6 +29,7 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerZoneConfig;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.mock.env.MockEnvironment;
@@ -180,6 +183,47 @@ class OldLoadBalancerSettingsTest {
                     assertThat(attempts(context, "mail", "cards", "billing")).containsOnly(1);
                     assertThat(policy(context, "mail").required()).containsExactly(Subset.env("prod"));
                 });
+    }
+
+    /** Each key must give the policy that the application would have without the key, except for one setting. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            retry.enabled=false                          | stock.timeout=1s         | 1 | false
+            retry.enabled=false                          | users.strategy=random    | 1 | false
+            retry.enabled=false                          | users.retry.budget=0.5   | 3 | false
+            clients.users.retry.enabled=false            | stock.timeout=1s         | 1 | false
+            clients.stock.retry.enabled=false            | users.strategy=random    | 3 | false
+            configurations=zone-preference               | users.strategy=random    | 3 | true
+            configurations=zone-preference               | users.locality=auto      | 3 | false
+            configurations=zone-preference               | users.prefer.zone=a      | 3 | false
+            clients.users.configurations=zone-preference | stock.timeout=1s         | 3 | true
+            clients.stock.configurations=zone-preference | users.strategy=random    | 3 | false
+            """)
+    void keepsDefaultsOfLaterCustomizer(String key, String serviceSetting, int attempts, boolean addsZone) {
+        ApplicationContextRunner companyApp = app.withConfiguration(AutoConfigurations.of(CompanyStarter.class))
+                .withPropertyValues("rollcall.services." + serviceSetting);
+        companyApp.run(contextWithoutKey -> {
+            ServicePolicy.Builder expectedPolicy =
+                    policy(contextWithoutKey, "users").toBuilder().retry(retry -> retry.attempts(attempts));
+            if (addsZone) {
+                expectedPolicy.preferOnly(List.of(Subset.zone("a"), Subset.version("2.x")));
+            }
+
+            companyApp
+                    .withPropertyValues(PREFIX + key)
+                    .run(context -> assertThat(policy(context, "users")).isEqualTo(expectedPolicy.build()));
+        });
+    }
+
+    @AutoConfiguration(after = LoadBalancerAutoConfiguration.class)
+    static class CompanyStarter {
+        @Bean
+        RollcallBuilderCustomizer companyDefaults() {
+            return builder -> builder.defaultPolicy(policy -> policy.require(Subset.env("prod"))
+                    .prefer(Subset.version("2.x"))
+                    .timeout(Duration.ofSeconds(2))
+                    .retry(retry -> retry.onStatus(503)));
+        }
     }
 
     @Test
