@@ -2,6 +2,7 @@ package io.rollcall.spring.internal.startup;
 
 import io.rollcall.spring.internal.startup.RemoteImportSkipper.Scope;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
 import org.springframework.boot.bootstrap.DefaultBootstrapContext;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
@@ -9,20 +10,24 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.StandardEnvironment;
-import org.springframework.core.io.DefaultResourceLoader;
 
 /**
  * Reads the application's configuration ahead of Spring Boot, which processes imports from the command line before it
- * has read any file. This class is thread-safe.
+ * has read any file, and imports from a file before it has read the profiles. This class is thread-safe.
  */
 final class EarlyConfiguration {
     private final ConfigurableEnvironment environment;
+    private final SpringApplication application;
     private final ConfigurableBootstrapContext bootstrap;
     private volatile boolean started;
     private @Nullable ConfigurableEnvironment remoteEnvironment;
 
-    EarlyConfiguration(ConfigurableEnvironment environment, ConfigurableBootstrapContext bootstrap) {
+    EarlyConfiguration(
+            ConfigurableEnvironment environment,
+            SpringApplication application,
+            ConfigurableBootstrapContext bootstrap) {
         this.environment = environment;
+        this.application = application;
         this.bootstrap = bootstrap;
         bootstrap.addCloseListener(event -> started = true);
     }
@@ -54,9 +59,11 @@ final class EarlyConfiguration {
     private ConfigurableEnvironment loadWithout(Scope skippedImports, ConfigurableBootstrapContext context) {
         StandardEnvironment copy = new StandardEnvironment();
         environment.getPropertySources().forEach(copy.getPropertySources()::addLast);
+        copy.setActiveProfiles(environment.getActiveProfiles());
         RemoteImportSkipper.enableIn(copy, skippedImports);
         ConfigurationPropertySources.attach(copy);
-        ConfigDataEnvironmentPostProcessor.applyTo(copy, new DefaultResourceLoader(), context);
+        ConfigDataEnvironmentPostProcessor.applyTo(
+                copy, application.getResourceLoader(), context, application.getAdditionalProfiles());
         return copy;
     }
 }
