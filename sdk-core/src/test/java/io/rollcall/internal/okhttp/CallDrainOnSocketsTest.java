@@ -6,14 +6,28 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.internal.call.shared.CallDrain;
+import io.rollcall.internal.jdkclient.BalancedHttpClient;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import mockwebserver3.MockResponse;
+import mockwebserver3.MockWebServer;
+import okhttp3.Call;
+import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
 import okhttp3.Response;
 import okhttp3.WebSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests which open responses shutdown waits for. */
 class CallDrainOnSocketsTest {
@@ -36,6 +50,51 @@ class CallDrainOnSocketsTest {
         assertThat(blocksShutdown()).as("read in part").isTrue();
         response.close();
         assertThat(blocksShutdown()).as("closed").isFalse();
+    }
+
+    @ParameterizedTest
+    @Tag("F62")
+    @EnumSource(names = {"HTTP_1_1", "H2_PRIOR_KNOWLEDGE"})
+    void waitsForRequestedBodyBeforeItsFirstByte(Protocol protocol) throws IOException {
+        MockWebServer server = new MockWebServer();
+        server.setProtocols(List.of(protocol));
+        server.enqueue(new MockResponse.Builder()
+                .body("report")
+                .bodyDelay(1, TimeUnit.HOURS)
+                .build());
+        users.start(server);
+        OkHttpClient client = users.clients.newBalancedClient(new OkHttpClient.Builder()
+                .protocols(List.of(protocol))
+                .readTimeout(AWAIT_TIMEOUT)
+                .build());
+        Call call = client.newCall(TestedService.request().build());
+
+        Response response = call.execute();
+        assertThat(blocksShutdown()).as("not read").isFalse();
+        TestedService.NEW_THREAD.execute(new FutureTask<>(response.body()::string));
+        await().atMost(AWAIT_TIMEOUT).until(this::blocksShutdown);
+        call.cancel();
+        assertThat(blocksShutdown()).as("cancelled").isFalse();
+    }
+
+    @Test
+    @Tag("F62")
+    void waitsForBodyOfJdkClientBeforeItsFirstByte() throws Exception {
+        users.start(exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().flush();
+            users.hang();
+        });
+        HttpRequest request = HttpRequest.newBuilder(
+                        TestedService.request().build().url().uri())
+                .build();
+
+        InputStream body = BalancedHttpClient.wrap(users.client())
+                .send(request, BodyHandlers.ofInputStream())
+                .body();
+        assertThat(blocksShutdown()).isTrue();
+        body.close();
+        await().atMost(AWAIT_TIMEOUT).until(() -> !blocksShutdown());
     }
 
     @Test

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeoutException;
 /**
  * Waits for outgoing calls to complete during shutdown. The wait ends only after 200 ms without any running call. A
  * shorter gap is not enough, because the handler of an incoming request may make several calls in sequence. If no call
- * has run since shutdown started, there is no wait.
+ * has run since shutdown started, there is no wait. The exception is an unread response, whose caller gets 200 ms to
+ * ask for the body.
  *
  * <p><em>Concurrency:</em> one thread creates and starts this object. The checks then run on the scheduler, without
  * blocking a thread.
@@ -23,18 +24,18 @@ public final class CallDrain {
 
     private final CallEnvironment environment;
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
-    private final boolean initiallyQuiet;
+    private boolean hasSeenCall;
     private long callCount;
     private long quietStartNanos;
 
     /** Creates a drain. Call this constructor when shutdown starts. */
     public CallDrain(CallEnvironment environment) {
         this.environment = environment;
-        this.initiallyQuiet = !environment.outgoingCalls().isAnyRunning();
+        this.hasSeenCall = environment.outgoingCalls().isAnyRunning();
         this.callCount = environment.outgoingCalls().startedCount();
     }
 
-    /** Blocks until no call has run for 200 ms. Returns false if {@code timeout} elapses first. */
+    /** Blocks until no call has run for 200 ms. Returns false if calls outlast {@code timeout}. */
     public boolean await(Duration timeout) {
         try {
             return whenDrained(timeout).get(timeout.plusSeconds(1).toNanos(), TimeUnit.NANOSECONDS);
@@ -47,10 +48,11 @@ public final class CallDrain {
     }
 
     /**
-     * Returns a future that completes with true when no call has run for 200 ms, or with false after {@code timeout}.
+     * Returns a future that completes with true when no call has run for 200 ms, or with false if calls outlast
+     * {@code timeout}.
      */
     public CompletableFuture<Boolean> whenDrained(Duration timeout) {
-        if (initiallyQuiet && isQuiet()) {
+        if (!hasSeenCall && isQuiet() && !environment.openResponses().isAnyOpen()) {
             result.complete(true);
         } else {
             quietStartNanos = time().nanoTime();
@@ -67,7 +69,7 @@ public final class CallDrain {
         if (now - quietStartNanos >= QUIET_PERIOD_NANOS) {
             result.complete(true);
         } else if (now - deadlineNanos >= 0) {
-            result.complete(false);
+            result.complete(!hasSeenCall);
         } else {
             scheduleCheck(deadlineNanos);
         }
@@ -86,7 +88,9 @@ public final class CallDrain {
         boolean running = environment.outgoingCalls().isAnyRunning();
         long previousCount = callCount;
         callCount = environment.outgoingCalls().startedCount();
-        return !running && callCount == previousCount;
+        boolean quiet = !running && callCount == previousCount;
+        hasSeenCall |= !quiet;
+        return quiet;
     }
 
     private TimeSource time() {

@@ -6,6 +6,7 @@ import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +61,12 @@ public final class OpenResponses {
      */
     boolean isAnyBeingRead() {
         closeLeaked();
-        return entries.stream().anyMatch(entry -> entry.beingRead);
+        return entries.stream().anyMatch(Entry::isBeingRead);
+    }
+
+    /** Returns whether any response is open, even if unread. Event streams and upgraded connections do not count. */
+    boolean isAnyOpen() {
+        return entries.stream().anyMatch(entry -> entry.finite);
     }
 
     public void closeLeaked() {
@@ -80,6 +86,7 @@ public final class OpenResponses {
         private final Selection selection;
         private final boolean finite;
         private volatile boolean beingRead;
+        private volatile BooleanSupplier isReaderWaiting = () -> false;
 
         private Entry(Object attempt, ReferenceQueue<Object> leakQueue, Selection selection, boolean finite) {
             super(attempt, leakQueue);
@@ -88,7 +95,16 @@ public final class OpenResponses {
         }
 
         public void markBeingRead() {
-            beingRead = finite;
+            beingRead = true;
+        }
+
+        /** Also counts the response as being read while the condition holds, which must not refer to the attempt. */
+        public void watchReader(BooleanSupplier isReaderWaiting) {
+            this.isReaderWaiting = isReaderWaiting;
+        }
+
+        private boolean isBeingRead() {
+            return finite && (beingRead || isReaderWaiting.getAsBoolean());
         }
     }
 }

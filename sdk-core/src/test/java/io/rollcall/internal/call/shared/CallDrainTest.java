@@ -6,8 +6,12 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.internal.SdkRuntime;
+import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
 import io.rollcall.testing.VirtualScheduler;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +63,38 @@ class CallDrainTest {
 
         time.advance(ofMillis(200));
         assertThat(drainResult).isCompletedWithValue(true);
+    }
+
+    @Test
+    void waitsBrieflyForCallerToAskForBody() {
+        OpenResponses.Entry response = trackUnreadResponse();
+        CompletableFuture<Boolean> drainResult = new CallDrain(calls).whenDrained(ofSeconds(10));
+
+        time.advance(ofMillis(150));
+        response.markBeingRead();
+        time.advance(ofSeconds(3));
+        assertThat(drainResult).isNotDone();
+
+        calls.openResponses().untrack(response);
+        time.advance(ofMillis(200));
+        assertThat(drainResult).isCompletedWithValue(true);
+    }
+
+    @Test
+    void stopsWaitingForResponseThatNobodyReads() {
+        trackUnreadResponse();
+        CompletableFuture<Boolean> drainResult = new CallDrain(calls).whenDrained(ofSeconds(10));
+
+        time.advance(ofMillis(200));
+
+        assertThat(drainResult).isCompletedWithValue(true);
+    }
+
+    private OpenResponses.Entry trackUnreadResponse() {
+        LoadBalancer balancer = LoadBalancer.builder("users").build();
+        balancer.update(
+                List.of(ServiceInstance.named("users").host("127.0.0.1").port(9).build()));
+        return calls.openResponses().track(this, balancer.select(RequestContext.empty()), 200, "text/plain");
     }
 
     @Test
