@@ -9,7 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerProperties;
-import org.springframework.context.event.EventListener;
+import org.springframework.context.ApplicationListener;
+import org.springframework.grpc.server.lifecycle.GrpcServerLifecycleEvent;
 import org.springframework.grpc.server.lifecycle.GrpcServerShutdownEvent;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
@@ -18,7 +19,7 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
  *
  * <p><em>Concurrency:</em> the thread that starts the context writes the port, and any thread may read it.
  */
-final class GrpcServerPort implements ListeningPorts {
+class GrpcServerPort implements ListeningPorts, ApplicationListener<GrpcServerLifecycleEvent> {
     private final ObjectProvider<ListeningPorts> portProviders;
     private final GrpcServerProperties server;
     private final ObjectProvider<RollcallRegistration> registration;
@@ -38,9 +39,23 @@ final class GrpcServerPort implements ListeningPorts {
         this.registration = registration;
     }
 
+    /** Returns false, because registration must follow the start of the server, and end before the server stops. */
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    @Override
+    public void onApplicationEvent(GrpcServerLifecycleEvent event) {
+        if (event instanceof GrpcServerStartedEvent startedEvent) {
+            onServerStarted(startedEvent);
+        } else if (event instanceof GrpcServerShutdownEvent shutdownEvent) {
+            onServerShutdown(shutdownEvent);
+        }
+    }
+
     /** Records the server's port. An in-process server has no port and is ignored. */
-    @EventListener
-    void onServerStarted(GrpcServerStartedEvent event) {
+    private void onServerStarted(GrpcServerStartedEvent event) {
         if (event.getPort() > 0) {
             port = event.getPort();
         }
@@ -50,15 +65,17 @@ final class GrpcServerPort implements ListeningPorts {
      * Drains and deregisters the instance just before the gRPC server stops. This listener is needed because Spring
      * Boot stops the gRPC server before other beans.
      */
-    @EventListener
-    void onServerShutdown(GrpcServerShutdownEvent event) {
+    private void onServerShutdown(GrpcServerShutdownEvent event) {
         if (event.getServer().getPort() > 0) {
             registration.ifAvailable(RollcallRegistration::stop);
         }
     }
 
     private ListeningPorts webPorts() {
-        return portProviders.stream().filter(ports -> ports != this).findFirst().orElse(NONE);
+        return portProviders.stream()
+                .filter(ports -> !(ports instanceof GrpcServerPort))
+                .findFirst()
+                .orElse(NONE);
     }
 
     @Override

@@ -17,6 +17,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 import org.springframework.grpc.server.lifecycle.GrpcServerTerminatedEvent;
 
@@ -29,6 +30,10 @@ class GrpcServerRegistrationTest {
     }
 
     private ConfigurableApplicationContext start(String... properties) {
+        return builder(properties).run();
+    }
+
+    private SpringApplicationBuilder builder(String... properties) {
         return new SpringApplicationBuilder(Greeter.class)
                 .properties(
                         "spring.application.name=greeter",
@@ -37,8 +42,7 @@ class GrpcServerRegistrationTest {
                         "rollcall.registry=" + registry.uri(),
                         "rollcall.request-timeout=1m",
                         "rollcall.instance.host=127.0.0.1")
-                .properties(properties)
-                .run();
+                .properties(properties);
     }
 
     @Test
@@ -82,6 +86,28 @@ class GrpcServerRegistrationTest {
         context.close();
 
         assertThat(instanceCounts).containsExactly(0);
+    }
+
+    @Test
+    @Tag("extended")
+    void registersIfEventsAreAsynchronous() {
+        try (ConfigurableApplicationContext context = builder("spring.main.web-application-type=none")
+                .sources(StalledEvents.class)
+                .run()) {
+            int port = context.getBean(GrpcServerLifecycle.class).getPort();
+
+            assertThat(context.getBean(RollcallRegistration.class).instance())
+                    .hasValueSatisfying(instance -> assertThat(instance.port()).isEqualTo(port));
+        }
+    }
+
+    static class StalledEvents {
+        @Bean
+        SimpleApplicationEventMulticaster applicationEventMulticaster() {
+            SimpleApplicationEventMulticaster multicaster = new SimpleApplicationEventMulticaster();
+            multicaster.setTaskExecutor(task -> {});
+            return multicaster;
+        }
     }
 
     @SpringBootConfiguration

@@ -28,6 +28,12 @@ public class GrpcSpringPortCheck implements ApplicationListener<ApplicationStart
         this.context = context;
     }
 
+    /** Returns false, because a short-lived context could be closed before the check runs. */
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
     @Override
     public void onApplicationEvent(ApplicationStartedEvent event) {
         if (event.getApplicationContext() != context || !isCheckNeeded()) {
