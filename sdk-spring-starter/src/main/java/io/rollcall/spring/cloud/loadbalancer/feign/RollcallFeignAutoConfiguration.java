@@ -3,7 +3,7 @@ package io.rollcall.spring.cloud.loadbalancer.feign;
 import feign.Feign;
 import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration;
 import io.rollcall.spring.internal.call.BalancedServices;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -22,7 +22,7 @@ import org.springframework.context.annotation.Bean;
 final class RollcallFeignAutoConfiguration {
 
     @Bean
-    static FeignClientReplacement rollcallFeignClientReplacement(BeanFactory beans) {
+    static FeignClientReplacement rollcallFeignClientReplacement(ConfigurableListableBeanFactory beans) {
         return new FeignClientReplacement(beans);
     }
 }

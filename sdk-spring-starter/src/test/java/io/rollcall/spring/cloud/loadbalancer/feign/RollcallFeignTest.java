@@ -3,6 +3,9 @@ package io.rollcall.spring.cloud.loadbalancer.feign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import feign.Client;
 import feign.Response;
 import feign.RetryableException;
@@ -22,10 +25,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.aop.support.RootClassFilter;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -40,6 +45,7 @@ import org.springframework.cloud.openfeign.FeignClient;
 import org.springframework.cloud.openfeign.loadbalancer.FeignLoadBalancerAutoConfiguration;
 import org.springframework.cloud.openfeign.loadbalancer.LoadBalancerFeignRequestTransformer;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.web.bind.annotation.GetMapping;
 
 class RollcallFeignTest {
@@ -180,6 +186,32 @@ class RollcallFeignTest {
         app.withBean("own", Client.class, () -> customClient)
                 .run(context -> assertThat(context.getBean(Client.class)).isSameAs(customClient));
     }
+
+    @ParameterizedTest
+    @ValueSource(classes = {EagerPostProcessor.class, LazyPostProcessor.class})
+    void warnsIfPostProcessorNeedsFeignClientTooEarly(Class<?> postProcessor) {
+        Logger logger = (Logger) LoggerFactory.getLogger(FeignClientReplacement.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            app.withBean(postProcessor).run(context -> {
+                boolean isLazy = postProcessor == LazyPostProcessor.class;
+
+                assertThat(context.getBean(Client.class) instanceof RollcallFeignClient)
+                        .isEqualTo(isLazy);
+                assertThat(List.copyOf(log.list))
+                        .filteredOn(event -> event.getMessage().contains("@Lazy"))
+                        .hasSize(isLazy ? 0 : 1);
+            });
+        } finally {
+            logger.detachAppender(log);
+        }
+    }
+
+    record EagerPostProcessor(Users users) implements BeanPostProcessor {}
+
+    record LazyPostProcessor(@Lazy Users users) implements BeanPostProcessor {}
 
     @Test
     void canBeDisabled() {
