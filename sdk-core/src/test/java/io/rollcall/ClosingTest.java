@@ -13,6 +13,7 @@ import io.rollcall.registration.Registration;
 import io.rollcall.registration.Registration.State;
 import io.rollcall.testing.HttpInstance;
 import io.rollcall.testing.LongTimeouts;
+import io.rollcall.testing.VirtualScheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -107,6 +108,43 @@ class ClosingTest {
         await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
 
         rollcall.close();
+
+        assertThat(call).failsWithin(AWAIT_TIMEOUT);
+    }
+
+    @Test
+    void closeWaitsForCallThatStartedAfterPreparation() {
+        Rollcall rollcall = connect(AWAIT_TIMEOUT);
+        rollcall.prepareToClose();
+        CompletableFuture<String> call = supplyAsync(() -> Client.JDK.get(rollcall), NEW_THREAD);
+        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
+
+        CompletableFuture<Void> closeFuture = runAsync(rollcall::close, NEW_THREAD);
+        await().during(Duration.ofMillis(300)).atMost(AWAIT_TIMEOUT).until(() -> !closeFuture.isDone());
+        responsePermits.release();
+
+        assertThat(call).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("s-1");
+        assertThat(closeFuture).succeedsWithin(AWAIT_TIMEOUT);
+    }
+
+    @Test
+    void closeDoesNotWaitAgainIfPreparationUsedUpTimeout() {
+        VirtualScheduler time = new VirtualScheduler();
+        Rollcall rollcall = Rollcall.builder()
+                .registry("static:slow=" + slowInstance.instance().build().authority())
+                .outgoingCallsTimeout(Duration.ofHours(1))
+                .clock(time)
+                .build();
+        CompletableFuture<String> call = supplyAsync(() -> Client.JDK.get(rollcall), NEW_THREAD);
+        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
+        CompletableFuture<Void> preparation = runAsync(rollcall::prepareToClose, NEW_THREAD);
+        await().atMost(AWAIT_TIMEOUT).until(() -> {
+            time.advance(Duration.ofHours(1));
+            return preparation.isDone();
+        });
+        assertThat(call).isNotDone();
+
+        assertThat(runAsync(rollcall::close, NEW_THREAD)).succeedsWithin(AWAIT_TIMEOUT);
 
         assertThat(call).failsWithin(AWAIT_TIMEOUT);
     }

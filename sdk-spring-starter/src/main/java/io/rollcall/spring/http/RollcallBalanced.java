@@ -12,7 +12,8 @@ import org.springframework.beans.factory.annotation.Qualifier;
  * A qualifier for injecting an HTTP client that balances calls to service names, like
  * {@link io.rollcall.Rollcall#httpClient()}. The supported types are {@code RestClient.Builder},
  * {@code WebClient.Builder}, {@code OkHttpClient} and {@code java.net.http.HttpClient}. Spring Cloud is not required.
- * Injection points without this annotation are not affected.
+ * Injection points without this annotation are not affected. On a {@code @Bean} method, this annotation does not
+ * balance the bean, so annotate a parameter instead.
  *
  * <pre>{@code
  * Users(@RollcallBalanced RestClient.Builder builder) {
