@@ -1,5 +1,6 @@
 package io.rollcall.benchmarks.bench;
 
+import io.rollcall.benchmarks.experiment.Gate;
 import java.util.List;
 import java.util.Locale;
 
@@ -8,7 +9,7 @@ import java.util.Locale;
  * so each limit lets Rollcall take about twice the time that docs/project/performance.md shows. Allocation has no such
  * noise, so a {@code choose} case with a limit must also allocate nothing.
  */
-record Limit(String name, String baseline, double minRatio, double maxRatio) {
+record Limit(String name, String baseline, Gate gate) {
     /** Less than the smallest object. JMH itself allocates a fraction of a byte per operation. */
     private static final double MAX_CHOOSE_BYTES = 8;
 
@@ -27,11 +28,11 @@ record Limit(String name, String baseline, double minRatio, double maxRatio) {
             atLeast(280, "peer/dubbo/random", "choose/weighted-random"));
 
     private static Limit atMost(double maxRatio, String name, String baseline) {
-        return new Limit(name, baseline, 0, maxRatio);
+        return new Limit(name, baseline, Gate.atMost(maxRatio));
     }
 
     private static Limit atLeast(double minRatio, String name, String baseline) {
-        return new Limit(name, baseline, minRatio, Double.POSITIVE_INFINITY);
+        return new Limit(name, baseline, Gate.atLeast(minRatio));
     }
 
     /** Returns a message for each row that misses its limit. */
@@ -45,7 +46,7 @@ record Limit(String name, String baseline, double minRatio, double maxRatio) {
         Double ratio = row.ratio();
         boolean applies =
                 row.n() == Case.DEFAULT_INSTANCES && name.equals(row.name()) && baseline.equals(row.baseline());
-        return applies && ratio != null && (ratio < minRatio || ratio > maxRatio || allocatesInChoose(row));
+        return applies && ratio != null && (!gate.contains(ratio) || allocatesInChoose(row));
     }
 
     private static boolean allocatesInChoose(Row row) {
@@ -56,7 +57,6 @@ record Limit(String name, String baseline, double minRatio, double maxRatio) {
         if (allocatesInChoose(row)) {
             return String.format(Locale.ROOT, "MISSED %s: %.0f B/op (expected: 0)", name, row.bytesPerOp());
         }
-        String rule = minRatio > 0 ? ">= " + minRatio : "<= " + maxRatio;
-        return String.format(Locale.ROOT, "MISSED %s: %.2f times %s (expected: %s)", name, row.ratio(), baseline, rule);
+        return String.format(Locale.ROOT, "MISSED %s: %.2f times %s (expected: %s)", name, row.ratio(), baseline, gate);
     }
 }

@@ -1,7 +1,5 @@
 package io.rollcall.benchmarks.experiment;
 
-import java.math.BigDecimal;
-import java.util.function.DoublePredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +23,7 @@ public record MeasuredValue(
         String unit,
         @Nullable Double floor,
         @Nullable Double ratio,
-        @Nullable String target,
+        @Nullable Gate target,
         boolean pass) {
 
     /** Creates a result without a target. */
@@ -35,12 +33,12 @@ public record MeasuredValue(
 
     /** Creates a result whose value must not exceed {@code max}. */
     public static MeasuredValue atMost(double max, String figure, double value, String unit) {
-        return new MeasuredValue("", figure, value, unit, null, null, "<= " + formatNumber(max), value <= max);
+        return reported(figure, value, unit).withTarget(Gate.atMost(max), value);
     }
 
     /** Creates a result whose value must be at least {@code min}. */
     public static MeasuredValue atLeast(double min, String figure, double value, String unit) {
-        return new MeasuredValue("", figure, value, unit, null, null, ">= " + formatNumber(min), value >= min);
+        return reported(figure, value, unit).withTarget(Gate.atLeast(min), value);
     }
 
     /** Returns a copy with the given experiment name. */
@@ -55,23 +53,23 @@ public record MeasuredValue(
 
     /** Returns a copy whose ratio to the baseline must not exceed {@code maxRatio}. */
     public MeasuredValue atMost(double maxRatio) {
-        return withTarget("<= " + formatNumber(maxRatio), actualRatio -> actualRatio <= maxRatio);
+        return withRatioTarget(Gate.atMost(maxRatio));
     }
 
     /** Returns a copy whose ratio to the baseline must be at least {@code minRatio}. */
     public MeasuredValue atLeast(double minRatio) {
-        return withTarget(">= " + formatNumber(minRatio), actualRatio -> actualRatio >= minRatio);
+        return withRatioTarget(Gate.atLeast(minRatio));
     }
 
-    private MeasuredValue withTarget(String range, DoublePredicate inRange) {
+    private MeasuredValue withRatioTarget(Gate gate) {
         if (ratio == null) {
             throw new IllegalStateException(
                     figure + ": cannot set a target for the ratio, because there is no baseline");
         }
-        return new MeasuredValue(experiment, figure, value, unit, floor, ratio, range, inRange.test(ratio));
+        return withTarget(gate, ratio);
     }
 
-    private static String formatNumber(double value) {
-        return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
+    private MeasuredValue withTarget(Gate gate, double checkedValue) {
+        return new MeasuredValue(experiment, figure, value, unit, floor, ratio, gate, gate.contains(checkedValue));
     }
 }

@@ -19,10 +19,10 @@ class MeasuredValueTest {
     @Test
     void showsTargetAsRange() {
         assertThat(MeasuredValue.atLeast(95, "served", 94.9, "%"))
-                .returns(">= 95", MeasuredValue::target)
+                .returns(">= 95", value -> String.valueOf(value.target()))
                 .returns(false, MeasuredValue::pass);
         assertThat(MeasuredValue.atMost(0.5, "refused", 0.5, "%"))
-                .returns("<= 0.5", MeasuredValue::target)
+                .returns("<= 0.5", value -> String.valueOf(value.target()))
                 .returns(true, MeasuredValue::pass);
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.benchmarks.Commands;
 import io.rollcall.benchmarks.Commands.CommandResult;
+import io.rollcall.benchmarks.experiment.Gate;
 import io.rollcall.benchmarks.simulator.scenario.Figure;
-import io.rollcall.benchmarks.simulator.scenario.Gate;
 import io.rollcall.benchmarks.simulator.scenario.Report;
 import io.rollcall.benchmarks.simulator.scenario.Scenario;
 import java.io.PrintWriter;
@@ -53,7 +53,7 @@ class SimulateCommandTest {
         assertThat(tail.get("scenario").asString()).isEqualTo("O3");
         assertThat(tail.get("seed").asLong()).isEqualTo(3);
         assertThat(tail.get("strategy").asString()).isEqualTo("peak-ewma");
-        assertThat(tail.get("gate").asString()).isEqualTo("<= 110.0");
+        assertThat(tail.get("gate").asString()).isEqualTo("<= 110");
         assertThat(tail.get("pass").asBoolean()).isTrue();
         assertThat(figures.get(5).get("gate").isNull()).isTrue();
     }

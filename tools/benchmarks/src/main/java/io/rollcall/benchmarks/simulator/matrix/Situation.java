@@ -1,6 +1,6 @@
 package io.rollcall.benchmarks.simulator.matrix;
 
-import io.rollcall.benchmarks.simulator.scenario.Gate;
+import io.rollcall.benchmarks.experiment.Gate;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.util.EnumMap;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.rollcall.benchmarks.simulator.random;
 
+import io.rollcall.benchmarks.experiment.Gate;
 import io.rollcall.benchmarks.simulator.scenario.Figure;
-import io.rollcall.benchmarks.simulator.scenario.Gate;
 import io.rollcall.benchmarks.simulator.scenario.Report;
 import io.rollcall.benchmarks.simulator.scenario.Scenario;
 import java.io.PrintWriter;

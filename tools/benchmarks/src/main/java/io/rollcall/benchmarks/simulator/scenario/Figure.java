@@ -1,6 +1,7 @@
 package io.rollcall.benchmarks.simulator.scenario;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.rollcall.benchmarks.experiment.Gate;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.rollcall.benchmarks.simulator.scenario;
 
+import io.rollcall.benchmarks.experiment.Gate;
 import io.rollcall.benchmarks.simulator.engine.Cluster;
 import io.rollcall.benchmarks.simulator.engine.Recording;
 import io.rollcall.benchmarks.simulator.engine.ServiceTime;

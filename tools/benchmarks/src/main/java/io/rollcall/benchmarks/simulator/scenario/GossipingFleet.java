@@ -1,5 +1,6 @@
 package io.rollcall.benchmarks.simulator.scenario;
 
+import io.rollcall.benchmarks.experiment.Gate;
 import io.rollcall.gossip.KilledMembers;
 import io.rollcall.gossip.SlowMembers;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.rollcall.benchmarks.simulator.scenario;
 import static io.rollcall.benchmarks.simulator.scenario.Fleets.CLIENTS;
 import static io.rollcall.benchmarks.simulator.scenario.Fleets.SERVERS;
 
+import io.rollcall.benchmarks.experiment.Gate;
 import io.rollcall.benchmarks.simulator.engine.Cluster;
 import io.rollcall.benchmarks.simulator.engine.Recording;
 import io.rollcall.benchmarks.simulator.engine.Server;

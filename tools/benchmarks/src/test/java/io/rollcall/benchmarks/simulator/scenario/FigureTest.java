@@ -3,10 +3,11 @@ package io.rollcall.benchmarks.simulator.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.rollcall.benchmarks.experiment.Gate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class GateTest {
+class FigureTest {
 
     @Test
     void boundsAreInclusive() {
@@ -27,10 +28,10 @@ class GateTest {
     }
 
     @Test
-    void formatsAsCondition() {
-        assertThat(Gate.atMost(110)).hasToString("<= 110.0");
-        assertThat(Gate.atLeast(0.999)).hasToString(">= 0.9990");
-        assertThat(Gate.within(0.02, 100)).hasToString("98.00 to 102.0");
+    void formatsGateAsCondition() {
+        assertThat(Gate.atMost(110)).hasToString("<= 110");
+        assertThat(Gate.atLeast(0.999)).hasToString(">= 0.999");
+        assertThat(Gate.within(0.02, 100)).hasToString("98 to 102");
     }
 
     @Test

@@ -1,15 +1,17 @@
-package io.rollcall.benchmarks.simulator.scenario;
+package io.rollcall.benchmarks.experiment;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import java.util.Locale;
+import java.math.BigDecimal;
+import java.math.MathContext;
 
 /**
- * The target range of a metric.
+ * The target range of a result of a benchmark, an experiment or a simulation.
  *
  * @param min the lowest value that passes
  * @param max the highest value that passes
  */
 public record Gate(double min, double max) {
+    private static final MathContext DIGITS = new MathContext(6);
 
     public static Gate atLeast(double min) {
         return new Gate(min, Double.POSITIVE_INFINITY);
@@ -29,7 +31,7 @@ public record Gate(double min, double max) {
         return between(value * (1 - tolerance), value * (1 + tolerance));
     }
 
-    boolean contains(double value) {
+    public boolean contains(double value) {
         return value >= min && value <= max;
     }
 
@@ -43,6 +45,8 @@ public record Gate(double min, double max) {
     }
 
     private static String formatNumber(double value) {
-        return String.format(Locale.ROOT, "%.4g", value);
+        return Double.isFinite(value)
+                ? new BigDecimal(value, DIGITS).stripTrailingZeros().toPlainString()
+                : Double.toString(value);
     }
 }
