@@ -25,6 +25,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests redirects that an instance sends. */
 class RedirectTest {
@@ -192,6 +194,31 @@ class RedirectTest {
                         .post(TestedService.post("order").body())
                         .build()))
                 .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {300, 301, 302, 303, 307, 308})
+    void redirectsEachMethodLikePlainOkHttp(int status) throws IOException {
+        HttpInstance target = start("orders", "o-1", RedirectTest::echo);
+        HttpInstance redirector =
+                startRedirector(status, "http://" + target.instance().build().authority());
+        setInstances(users, redirector);
+        OkHttpClient plainClient =
+                new OkHttpClient.Builder().readTimeout(Duration.ofMinutes(1)).build();
+
+        for (String method : List.of("POST", "PUT", "PATCH", "DELETE", "QUERY", "PROPFIND", "REPORT")) {
+            Request request = TestedService.request()
+                    .method(method, TestedService.post("order").body())
+                    .build();
+            Request plainRequest = request.newBuilder()
+                    .url("http://" + redirector.instance().build().authority())
+                    .build();
+            try (Response plainResponse = plainClient.newCall(plainRequest).execute()) {
+                assertThat(fetchBody(request))
+                        .as(method)
+                        .isEqualTo(plainResponse.body().string());
+            }
+        }
     }
 
     @Test
