@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
         name = "measure",
         description = {
             "Measures the cost of the SDK and of the registry; exits with 1 if a result misses its limit.",
-            "Experiments: clients, calls, propagation, heap, heartbeats, start, start-cloud, restart, failover, grpc."
+            "Experiments: clients, calls, latency, propagation, heap, heartbeats, start, start-cloud, restart,"
+                    + " failover, grpc."
         },
         subcommands = OverloadCommand.class,
         mixinStandardHelpOptions = true)
@@ -26,6 +27,7 @@ public final class MeasureCommand extends ExperimentsCommand {
     static {
         EXPERIMENTS.put("clients", new SpringClientCosts().andThen(new SpringClients()));
         EXPERIMENTS.put("calls", new BalancedCalls(false));
+        EXPERIMENTS.put("latency", new CallLatency());
         EXPERIMENTS.put("propagation", new Propagation());
         EXPERIMENTS.put("heap", new HeapPerInstance());
         EXPERIMENTS.put("heartbeats", new HeartbeatingFleet());

@@ -37,10 +37,16 @@ record SpringProcess(Process process, Path log) implements AutoCloseable {
 
     /** Starts a jar from this checkout, and writes its log to {@code folder}. */
     static SpringProcess start(Path folder, String jar, List<String> options) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-jar",
-                Checkout.folder().resolve(jar).toString()));
+        return start(folder, List.of(), jar, options);
+    }
+
+    /** Starts a jar from this checkout in a JVM with the given options, and writes its log to {@code folder}. */
+    static SpringProcess start(Path folder, List<String> jvmOptions, String jar, List<String> options)
+            throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(jvmOptions);
+        command.addAll(List.of("-jar", Checkout.folder().resolve(jar).toString()));
         command.addAll(options);
         return start(command, Files.createTempFile(folder, "log", ""));
     }
