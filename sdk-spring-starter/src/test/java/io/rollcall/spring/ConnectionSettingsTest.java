@@ -1,5 +1,6 @@
 package io.rollcall.spring;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -75,6 +76,7 @@ class ConnectionSettingsTest {
                     .withPropertyValues(
                             "rollcall.registry=http://127.0.0.1:"
                                     + registry.getAddress().getPort(),
+                            "rollcall.request-timeout=" + AWAIT_TIMEOUT,
                             "rollcall.username=${user}",
                             "rollcall.password=${password}")
                     .run(context -> {
@@ -306,7 +308,7 @@ class ConnectionSettingsTest {
             rollcall.tls.bundle=none          | rollcall.tls.bundle: "none" (expected: one of [broken])
             rollcall.tls.bundle=broken        | rollcall.tls.bundle: Could not load
             rollcall.tls.certificate=a.pem    | rollcall.tls.private-key: not set.
-            rollcall.tls.trust=/no/such.pem   | rollcall.tls: /no/such.pem: the file cannot be read
+            rollcall.tls.trust=missing.pem    | rollcall.tls: missing.pem: the file cannot be read
             rollcall.http.keep-alive=0s       | rollcall.http.keep-alive: 0ms (expected: > 0)
             rollcall.http.deadline-headers=a b | rollcall.http.deadline-headers: "a b" (expected: a header name
             rollcall.circuit-breaker.failure-rate-threshold=0 | rollcall.circuit-breaker.failure-rate-threshold: 0.0 (expected: failureRateThreshold

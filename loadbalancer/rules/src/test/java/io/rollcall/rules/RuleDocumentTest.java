@@ -196,9 +196,11 @@ class RuleDocumentTest {
 
     @Test
     void reportsNameOfMissingFile() {
-        assertThatThrownBy(() -> RuleDocument.load(Path.of("no/such.yaml")))
+        Path file = Path.of("no/such.yaml");
+
+        assertThatThrownBy(() -> RuleDocument.load(file))
                 .isInstanceOf(RuleException.class)
-                .hasMessageStartingWith("no/such.yaml: cannot be read: ");
+                .hasMessageStartingWith(file + ": cannot be read: ");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -11,22 +12,25 @@ class WasmCommandTest {
     @Test
     @Tag("extended")
     void printsPickTimeOfValidModule() {
-        assertThat(terminal.run("wasm", "check", "../../loadbalancer/wasm/samples/p2c.wasm"))
-                .isZero();
+        Path file = Path.of("../../loadbalancer/wasm/samples/p2c.wasm");
+
+        assertThat(terminal.run("wasm", "check", file.toString())).isZero();
 
         assertThat(terminal.out())
-                .startsWith("../../loadbalancer/wasm/samples/p2c.wasm works: strategy wasm:/")
+                .startsWith(
+                        file + " works: strategy wasm:" + file.toAbsolutePath().getRoot())
                 .containsPattern("a pick takes \\d+ ns, with least-request \\d+ ns");
     }
 
     @Test
     void explainsRejectedModule() {
-        assertThat(terminal.run("wasm", "check", "../../loadbalancer/wasm/src/test/modules/imports.wasm"))
-                .isEqualTo(1);
+        Path file = Path.of("../../loadbalancer/wasm/src/test/modules/imports.wasm");
+
+        assertThat(terminal.run("wasm", "check", file.toString())).isEqualTo(1);
 
         assertThat(terminal.lines())
                 .containsExactly(
-                        "../../loadbalancer/wasm/src/test/modules/imports.wasm does not work:",
+                        file + " does not work:",
                         "  import: env.abort (expected: no imports, because strategies are sandboxed)."
                                 + " Next: build with asc's option --use abort=");
     }
