@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.cli.terminal.EscapeCodes;
 import io.rollcall.cli.terminal.LiveDisplay;
 import io.rollcall.cli.terminal.Output;
 import io.rollcall.cli.terminal.Table;
@@ -15,7 +16,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -53,7 +53,7 @@ final class GossipCommand implements Callable<Integer> {
         try (Termination termination = Termination.installHook();
                 FleetMembers members = FleetMembers.join(clusterUrl)) {
             LiveDisplay display = new LiveDisplay(output.out());
-            boolean isLive = Ansi.AUTO.enabled() && !output.json();
+            boolean isLive = EscapeCodes.mode().enabled() && !output.json();
             do {
                 List<Row> rows = members.rows();
                 if (isLive) {

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rollcall.cli.demo.DemoCommand;
 import io.rollcall.cli.demo.DemoInstanceCommand;
+import io.rollcall.cli.terminal.EscapeCodes;
 import io.rollcall.cli.terminal.LogLevel;
 import java.io.PrintWriter;
 import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
@@ -82,6 +84,7 @@ public final class Main {
         int code = new CommandLine(main)
                 .setOut(out)
                 .setErr(err)
+                .setColorScheme(Help.defaultColorScheme(EscapeCodes.mode()))
                 .registerConverter(Duration.class, new DurationText())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionStrategy(parseResult -> main.execute(parseResult))

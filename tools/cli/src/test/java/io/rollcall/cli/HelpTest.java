@@ -1,9 +1,15 @@
 package io.rollcall.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HelpTest {
@@ -32,6 +38,23 @@ class HelpTest {
 
         assertThat(terminal.out()).containsPattern("(?m)^  " + command + " ").contains("Usage: rollcall " + command);
         assertThat(terminal.out()).as("URLs and hosts, each on one line").doesNotContainPattern("(http:|seeds\\.)\\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLICOLOR, false", "CLICOLOR_FORCE, true"})
+    @Tag("process")
+    void colorsRedirectedOutputInGitBashOnlyOnRequest(String variable, boolean isColored) throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        ProcessBuilder command = new ProcessBuilder(java, "-Dos.name=Windows 10", Main.class.getName(), "demo", "-h");
+        command.environment().keySet().removeIf(name -> name.contains("COLOR"));
+        command.environment()
+                .putAll(Map.of("CLASSPATH", System.getProperty("java.class.path"), "TERM", "xterm", variable, "1"));
+
+        String help = new String(
+                command.redirectErrorStream(true).start().getInputStream().readAllBytes(), UTF_8);
+
+        assertThat(help).contains("Usage: ");
+        assertThat(help.contains("\033")).as(help).isEqualTo(isColored);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.rollcall.cli.demo;
 
 import io.rollcall.Rollcall;
 import io.rollcall.cli.terminal.CommandFailedException;
+import io.rollcall.cli.terminal.EscapeCodes;
 import io.rollcall.cli.terminal.LogLevel;
 import io.rollcall.cli.terminal.Output;
 import io.rollcall.cli.terminal.Termination;
@@ -15,7 +16,6 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -82,7 +82,7 @@ public final class DemoCommand implements Callable<Integer> {
     private int run(String url, DemoPolicy policy, Termination termination) {
         try (Demo demo = new Demo(url, requests, policy)) {
             output.message("registry " + url);
-            DemoReport report = demo.run(progressWriter(), Ansi.AUTO.enabled(), termination);
+            DemoReport report = demo.run(progressWriter(), EscapeCodes.mode().enabled(), termination);
             if (report == null) {
                 return INTERRUPTED_EXIT_CODE;
             }
