@@ -49,10 +49,13 @@ final class ModuleFile {
         void refresh();
     }
 
-    /** The file attributes that are used to detect a change. */
+    /**
+     * Identifies a version of the file. The attributes alone are not sufficient, because a copy can keep the
+     * modification time, and Windows has no file key.
+     */
     private record Stamp(
-            long size, long modifiedMillis, @Nullable Object key) {
-        static final Stamp NONE = new Stamp(-1, 0, null);
+            String sha256, long modifiedMillis, @Nullable Object key) {
+        static final Stamp NONE = new Stamp("", 0, null);
     }
 
     /**
@@ -108,7 +111,7 @@ final class ModuleFile {
     }
 
     /**
-     * Reloads the file if it has changed. The reload waits until two consecutive checks find the same size and
+     * Reloads the file if it has changed. The reload waits until two consecutive checks find the same content and
      * modification time, so that a half-written file is not loaded.
      */
     synchronized void reloadIfChanged() {
@@ -145,8 +148,9 @@ final class ModuleFile {
     private Stamp readStamp() {
         try {
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
-            return new Stamp(attributes.size(), attributes.lastModifiedTime().toMillis(), attributes.fileKey());
-        } catch (IOException e) {
+            return new Stamp(
+                    sha256(readContent(path)), attributes.lastModifiedTime().toMillis(), attributes.fileKey());
+        } catch (IOException | ModuleException e) {
             return Stamp.NONE;
         }
     }

@@ -8,7 +8,9 @@ import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.model.RequestContext;
 import io.rollcall.wasm.ModuleName.Source;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -47,6 +49,20 @@ class ModuleFileTest {
         file.reloadIfChanged();
 
         assertThat(balancer.choose().id()).isEqualTo("u-1");
+    }
+
+    @Test
+    void loadsNewModuleWithSameSizeAndModificationTime() throws Exception {
+        ModuleFile file = new ModuleFile(Source.of(path), Runnable::run);
+        FileTime modificationTime = Files.getLastModifiedTime(path);
+        assertThat(Modules.bytes("second")).hasSameSizeAs(Modules.bytes("first"));
+
+        Files.write(path, Modules.bytes("second"));
+        Files.setLastModifiedTime(path, modificationTime);
+        file.reloadIfChanged();
+        file.reloadIfChanged();
+
+        assertThat(balancer(file).choose().id()).isEqualTo("u-1");
     }
 
     @Test
