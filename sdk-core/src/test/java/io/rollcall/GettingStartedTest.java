@@ -10,6 +10,7 @@ import okhttp3.Request;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the first guesses and mistakes of a new user. */
 class GettingStartedTest {
@@ -23,6 +24,13 @@ class GettingStartedTest {
     void showsExampleUrlIfSchemeIsMissing(String address, String redactedAddress) {
         assertThatThrownBy(() -> Rollcall.connect(address))
                 .hasMessage("registry: \"%s\" (expected: a URL, such as http://localhost:8848)", redactedAddress);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"file:C:\\shop\\a.yaml", "file:/my shop/a.yaml", "C:\\shop\\a.yaml", "C:/shop/a.yaml"})
+    void showsExampleFileUrlIfPathIsNotAUrl(String path) {
+        assertThatThrownBy(() -> Rollcall.connect(path))
+                .hasMessageContainingAll(path, "such as file:/C:/My%20Files/services.yaml");
     }
 
     @Test
