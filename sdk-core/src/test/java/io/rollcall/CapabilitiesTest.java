@@ -79,13 +79,10 @@ class CapabilitiesTest {
                 .drainDelay(Duration.ofMillis(20))
                 .probes(0)
                 .build()) {
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> send(rollcall, "GET", "/healthz/ready")
-                            .equals("503 {\"ready\":false,\"reason\":\"db: refused\"}"));
+            awaitReadiness(rollcall, "503 {\"ready\":false,\"reason\":\"db: refused\"}");
 
             db[0] = Result.up();
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> send(rollcall, "GET", "/healthz/ready").equals("200 {\"ready\":true}"));
+            awaitReadiness(rollcall, "200 {\"ready\":true}");
 
             assertThat(send(rollcall, "POST", "/drain")).isEqualTo("200 {\"drained\":true}");
             assertThat(send(rollcall, "GET", "/healthz/ready"))
@@ -93,7 +90,18 @@ class CapabilitiesTest {
         }
     }
 
-    private static String send(Rollcall rollcall, String method, String path) throws IOException, InterruptedException {
+    private static void awaitReadiness(Rollcall rollcall, String response) {
+        await().until(() -> send(rollcall, "GET", "/healthz/ready"), response::equals);
+    }
+
+    /** Retries a request that gets no response, because the probe server aborts a slow exchange after 2 s. */
+    private static String send(Rollcall rollcall, String method, String path) {
+        return await().ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> sendOnce(rollcall, method, path), Objects::nonNull);
+    }
+
+    private static String sendOnce(Rollcall rollcall, String method, String path)
+            throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:"
                 + Objects.requireNonNull(rollcall.probeAddress()).getPort() + path);
         var response = HttpClient.newHttpClient()

@@ -3,14 +3,16 @@ package io.rollcall.grpc;
 import static io.rollcall.grpc.GreeterServer.greet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerTransportFilter;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.rollcall.mock.net.TcpProxy;
 import java.io.IOException;
@@ -84,24 +86,21 @@ class UnresponsiveChannelTest {
         });
     }
 
+    /** Waiting for the usual 10 s between reconnects would lose about 100 calls each time. */
     @Test
     void reconnectsAgainIfNewConnectionStalls() {
-        int timeouts = 0;
+        SentCalls sentCalls = new SentCalls();
         for (int i = 0; i < 3; i++) {
+            int previousConnections = connections.get();
             proxy.stallOpenConnections();
-            while (!isGreetedWithin(100)) {
-                timeouts++;
+            while (connections.get() == previousConnections) {
+                CallOptions options = CallOptions.DEFAULT
+                        .withDeadlineAfter(100, TimeUnit.MILLISECONDS)
+                        .withStreamTracerFactory(sentCalls);
+                catchThrowable(() -> ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, options, "hello"));
+                assertThat(sentCalls.count).hasValueLessThan(50);
             }
-        }
-
-        assertThat(timeouts).isLessThan(50);
-    }
-
-    private boolean isGreetedWithin(long millis) {
-        try {
-            return greetWithin(millis, "hello").equals("a");
-        } catch (StatusRuntimeException e) {
-            return false;
+            assertThat(greet(channel)).isEqualTo("a");
         }
     }
 
@@ -135,5 +134,20 @@ class UnresponsiveChannelTest {
     private String greetWithin(long millis, String request) {
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
         return ClientCalls.blockingUnaryCall(channel, GreeterServer.GREET, options, request);
+    }
+
+    /** Counts calls, except those that expire while they wait for a connection. */
+    private static final class SentCalls extends ClientStreamTracer.Factory {
+        final AtomicInteger count = new AtomicInteger();
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void outboundHeaders() {
+                    count.incrementAndGet();
+                }
+            };
+        }
     }
 }
