@@ -35,7 +35,6 @@ final class Recipes implements AutoCloseable {
         this.page = read(page);
         this.classes = classes;
         this.loader = new URLClassLoader(new URL[] {classes.toUri().toURL()});
-        Thread.currentThread().setContextClassLoader(loader); // Spring looks up the compiled classes by name.
     }
 
     private static String read(String page) {
@@ -78,6 +77,7 @@ final class Recipes implements AutoCloseable {
     Class<?> compile(String source, String className) throws ClassNotFoundException {
         assertThat(COMPILER.errors("package " + PACKAGE + ";\n" + source, classes))
                 .isEmpty();
+        Thread.currentThread().setContextClassLoader(loader); // Spring looks up the compiled classes by name.
         return loader.loadClass(PACKAGE + "." + className);
     }
 
