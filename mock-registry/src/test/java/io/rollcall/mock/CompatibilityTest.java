@@ -4,16 +4,25 @@ import io.rollcall.contract.RegistryCompatibility;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 
 /** Runs the published compatibility suite against the mock registry. */
 class CompatibilityTest extends RegistryCompatibility {
-    private static final MockRegistry REGISTRY =
-            MockRegistry.builder().token("t").selfPreservation(Duration.ZERO).start();
+    @AutoClose
+    private static MockRegistry registry;
+
+    @BeforeAll
+    static void start() {
+        registry = MockRegistry.builder()
+                .token("t")
+                .selfPreservation(Duration.ZERO)
+                .start();
+    }
 
     @Override
     protected URI registry() {
-        return REGISTRY.uri();
+        return registry.uri();
     }
 
     @Override
@@ -23,11 +32,6 @@ class CompatibilityTest extends RegistryCompatibility {
 
     @Override
     protected void pass(Duration ttl) {
-        REGISTRY.clock().advance(ttl);
-    }
-
-    @AfterAll
-    static void close() {
-        REGISTRY.close();
+        registry.clock().advance(ttl);
     }
 }

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -44,7 +45,8 @@ class MappingsTest {
     private static final Set<String> VARYING_FIELDS =
             Set.of("revision", "incarnation", "timestamp", "silentMillis", "leftMillis", "detail");
 
-    static {
+    @BeforeAll
+    static void start() {
         STUBS.start();
     }
 

@@ -32,17 +32,14 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.BeforeEachCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A stub API server for EndpointSlices that follows "Kubernetes API Concepts". It supports selectors, pagination,
- * watches with bookmarks, and expired versions. As a static extension, it is reset for each test.
+ * watches with bookmarks, and expired versions.
  */
-final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoCloseable {
+final class FakeApiServer implements AutoCloseable {
     private static final Pattern PATH = Pattern.compile("/apis/discovery.k8s.io/v1/namespaces/([a-z]+)/endpointslices");
 
     /** The ways in which the server can end a stream. */
@@ -354,25 +351,6 @@ final class FakeApiServer implements BeforeEachCallback, AfterAllCallback, AutoC
         event.set("object", object);
         out.write((new String(Json.write(event), UTF_8) + "\n").getBytes(UTF_8));
         out.flush();
-    }
-
-    @Override
-    public void beforeEach(ExtensionContext context) {
-        store.clear();
-        requests.clear();
-        rejections.clear();
-        token = null;
-        streamMode = StreamMode.NORMAL;
-        reportsGoneInStream = true;
-        hasEtcd = true;
-        reportsEtcdTimeout = false;
-        isCacheFrozen = false;
-        acceptedLists = 0;
-    }
-
-    @Override
-    public void afterAll(ExtensionContext context) {
-        close();
     }
 
     @Override

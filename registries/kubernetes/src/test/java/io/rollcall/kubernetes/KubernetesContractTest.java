@@ -2,19 +2,19 @@ package io.rollcall.kubernetes;
 
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.AutoClose;
 
 class KubernetesContractTest extends SlicesContract {
-    @RegisterExtension
-    static final FakeApiServer SERVER = FakeApiServer.start();
+    @AutoClose
+    private final FakeApiServer server = FakeApiServer.start();
 
     @Override
     protected RegistryBackend connect(BackendContext context) {
-        return new KubernetesRegistryProvider().create(SERVER.uri(""), context);
+        return new KubernetesRegistryProvider().create(server.uri(""), context);
     }
 
     @Override
     void put(Slice slice) {
-        SERVER.put(slice);
+        server.put(slice);
     }
 }

@@ -5,14 +5,14 @@ import io.rollcall.registry.RegistryBackendProvider;
 import io.rollcall.testing.RegistryCostContract;
 import java.net.URI;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the cost contract against a simulated API server. */
 @Tag("extended")
 class KubernetesCostTest extends RegistryCostContract {
-    @RegisterExtension
-    static final FakeApiServer SERVER = FakeApiServer.start();
+    @AutoClose
+    private final FakeApiServer server = FakeApiServer.start();
 
     @Override
     protected RegistryBackendProvider provider() {
@@ -21,7 +21,7 @@ class KubernetesCostTest extends RegistryCostContract {
 
     @Override
     protected URI uri() {
-        return SERVER.uri("");
+        return server.uri("");
     }
 
     @Override
@@ -33,6 +33,6 @@ class KubernetesCostTest extends RegistryCostContract {
     protected void addService(String service, List<ServiceInstance> instances) {
         Slice slice = Slice.of(service, "1").port("http", 8080);
         instances.forEach(instance -> slice.pod(instance.id(), instance.host(), "ready"));
-        SERVER.put(slice);
+        server.put(slice);
     }
 }

@@ -15,14 +15,14 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntConsumer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests Rollcall's public API when the API server is down, rejects requests or compacts its history. */
 class KubernetesRollcallTest {
-    @RegisterExtension
-    static final FakeApiServer SERVER = FakeApiServer.start();
+    @AutoClose
+    private final FakeApiServer server = FakeApiServer.start();
 
     private static RollcallBuilder clientBuilder(TcpProxy network) {
         return LongTimeouts.builder()
@@ -30,15 +30,15 @@ class KubernetesRollcallTest {
                 .retainLostInstances(Duration.ofMinutes(10)); // Longer than the calls take, even on a busy machine.
     }
 
-    private static TcpProxy network() {
-        return TcpProxy.to(URI.create("tcp://127.0.0.1:" + SERVER.port()));
+    private TcpProxy network() {
+        return TcpProxy.to(URI.create("tcp://127.0.0.1:" + server.port()));
     }
 
     /** Publishes one slice per instance, because all instances share a host and a slice has a single set of ports. */
-    private static void publish(List<HttpInstance> instances, String conditions) {
+    private void publish(List<HttpInstance> instances, String conditions) {
         for (HttpInstance instance : instances) {
             ServiceInstance pod = instance.instance().build();
-            SERVER.put(Slice.of("orders", pod.id()).port("http", pod.port()).pod(pod.id(), "127.0.0.1", conditions));
+            server.put(Slice.of("orders", pod.id()).port("http", pod.port()).pod(pod.id(), "127.0.0.1", conditions));
         }
     }
 
@@ -46,10 +46,10 @@ class KubernetesRollcallTest {
     @Tag("F14")
     @Tag("process")
     void twoEndpointsShareOneHistory() {
-        IntConsumer deployment = port -> SERVER.put(
+        IntConsumer deployment = port -> server.put(
                 Slice.of(TwoEndpoints.SERVICE, "1").port("http", port).pod("pod-" + port, "127.0.0.1", "ready"));
-        try (TwoEndpoints endpoints = new TwoEndpoints(SERVER.uri(""), deployment)) {
-            endpoints.verifyContract(() -> SERVER.put(Slice.of(TwoEndpoints.SERVICE, "1")));
+        try (TwoEndpoints endpoints = new TwoEndpoints(server.uri(""), deployment)) {
+            endpoints.verifyContract(() -> server.put(Slice.of(TwoEndpoints.SERVICE, "1")));
         }
     }
 
@@ -67,7 +67,7 @@ class KubernetesRollcallTest {
             network.refuse();
             network.cut();
             fleet.awaitCalls(150);
-            SERVER.store().clear();
+            server.store().clear();
             network.heal();
             fleet.awaitCalls(150);
             publish(instances, "ready");
@@ -101,13 +101,13 @@ class KubernetesRollcallTest {
 
     @Test
     void pollsWithoutWatchPermission() throws Exception {
-        SERVER.reject("watch", 403);
-        SERVER.put(Slice.ready("orders", "a", "10.0.0.1"));
+        server.reject("watch", 403);
+        server.put(Slice.ready("orders", "a", "10.0.0.1"));
         try (TcpProxy network = network();
                 Rollcall rollcall = clientBuilder(network).build()) {
             rollcall.service("orders").awaitInstances(1, Duration.ofSeconds(60));
 
-            SERVER.put(Slice.ready("orders", "b", "10.0.0.2"));
+            server.put(Slice.ready("orders", "b", "10.0.0.2"));
 
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> rollcall.service("orders").instances().size() == 2);

@@ -63,10 +63,10 @@ class NullArgumentsTest {
     private static final Pattern API_TYPE = Pattern.compile("(?:class|interface|record) (io\\.rollcall\\S+)");
 
     @AutoClose
-    private static final MockRegistry REGISTRY = MockRegistry.start();
+    private final MockRegistry registry = MockRegistry.start();
 
     @AutoClose
-    private static final Rollcall ROLLCALL = Rollcall.connect("static:users=127.0.0.1:1");
+    private final Rollcall rollcall = Rollcall.connect("static:users=127.0.0.1:1");
 
     private final List<String> problems = new ArrayList<>();
 
@@ -103,7 +103,7 @@ class NullArgumentsTest {
         assertThat(problems).isEmpty();
     }
 
-    private static List<Object> newBuilders() {
+    private List<Object> newBuilders() {
         RequestMatch condition = RequestMatch.header("x-user").is("a");
         List<Object> builders = new ArrayList<>(List.of(
                 Rollcall.builder(),
@@ -131,8 +131,8 @@ class NullArgumentsTest {
                 CallerIdentity.unknown(),
                 Relay.to(Rollcall.builder()),
                 MockRegistry.builder(),
-                REGISTRY.upstream("users"),
-                REGISTRY.faults().on(),
+                registry.upstream("users"),
+                registry.faults().on(),
                 RegistrationRequest.of("users", "127.0.0.1", 1),
                 RequestPattern.query("users")));
         Strategies.peakEwma(builders::add);
@@ -193,7 +193,7 @@ class NullArgumentsTest {
     }
 
     /** Returns a valid argument, or null for other classes, which suffices if they are checked later. */
-    private static @Nullable Object sampleOf(Class<?> type) throws Exception {
+    private @Nullable Object sampleOf(Class<?> type) throws Exception {
         return Stream.of(
                         "users",
                         200,
@@ -207,7 +207,7 @@ class NullArgumentsTest {
                         URI.create("http://127.0.0.1:1"),
                         SSLContext.getDefault(),
                         TimeSource.system(),
-                        ROLLCALL,
+                        rollcall,
                         ServicePolicy.defaults(),
                         Subset.all(),
                         CallerIdentity.unknown(),

@@ -9,7 +9,8 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
@@ -22,11 +23,12 @@ import org.springframework.test.context.TestContextManager;
 
 /** Tests several applications in one JVM, as in a test suite where Spring caches and pauses contexts. */
 class SeveralContextsTest {
-    private static final MockRegistry REGISTRY = MockRegistry.start();
+    @AutoClose
+    private static MockRegistry sharedRegistry;
 
-    @AfterAll
-    static void stopRegistry() {
-        REGISTRY.close();
+    @BeforeAll
+    static void startRegistry() {
+        sharedRegistry = MockRegistry.start();
     }
 
     @Test
@@ -48,10 +50,10 @@ class SeveralContextsTest {
         assertThat(awaitRegistration("orders")).isEqualTo(originalInstance);
 
         orders.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
-        assertThat(REGISTRY.instances("orders")).isEmpty();
-        assertThat(REGISTRY.instances("users")).hasSize(1);
+        assertThat(sharedRegistry.instances("orders")).isEmpty();
+        assertThat(sharedRegistry.instances("users")).hasSize(1);
         users.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
-        assertThat(REGISTRY.instances()).isEmpty();
+        assertThat(sharedRegistry.instances()).isEmpty();
     }
 
     @Test
@@ -59,19 +61,19 @@ class SeveralContextsTest {
         try (MockRegistry otherRegistry = MockRegistry.start();
                 ConfigurableApplicationContext firstApp = SmallApplication.startWithoutWeb(
                         "worker",
-                        REGISTRY.uri(),
+                        sharedRegistry.uri(),
                         "rollcall.instance.port=7001",
                         "rollcall.services.users.strategy=random");
                 ConfigurableApplicationContext secondApp = SmallApplication.startWithoutWeb(
                         "worker", otherRegistry.uri(), "rollcall.instance.port=7002")) {
-            await().atMost(AWAIT_TIMEOUT).until(() -> ports(REGISTRY).equals(List.of(7001)));
+            await().atMost(AWAIT_TIMEOUT).until(() -> ports(sharedRegistry).equals(List.of(7001)));
             await().atMost(AWAIT_TIMEOUT).until(() -> ports(otherRegistry).equals(List.of(7002)));
             assertThat(strategy(firstApp)).isEqualTo("random");
             assertThat(strategy(secondApp)).isEqualTo("least-request");
 
             firstApp.close();
 
-            assertThat(ports(REGISTRY)).isEmpty();
+            assertThat(ports(sharedRegistry)).isEmpty();
             assertThat(secondApp
                             .getBean(RollcallRegistration.class)
                             .current()
@@ -99,7 +101,7 @@ class SeveralContextsTest {
     private static RegisteredInstance awaitRegistration(String service) {
         return await().atMost(AWAIT_TIMEOUT)
                 .until(
-                        () -> REGISTRY.instances(service),
+                        () -> sharedRegistry.instances(service),
                         list -> list.size() == 1 && list.get(0).status() == RegisteredStatus.UP)
                 .get(0)
                 .withTimestamp(0);
@@ -108,7 +110,7 @@ class SeveralContextsTest {
     abstract static class Application {
         @DynamicPropertySource
         static void registry(DynamicPropertyRegistry properties) {
-            properties.add("rollcall.registry", REGISTRY::uri);
+            properties.add("rollcall.registry", sharedRegistry::uri);
             properties.add("rollcall.instance.host", () -> "127.0.0.1");
             properties.add("rollcall.drain-delay", () -> "0s");
         }
