@@ -1,6 +1,5 @@
 package io.rollcall.testing;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,10 +8,9 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.process.ChildProcess;
 import io.rollcall.testing.process.NacosProcess;
+import io.rollcall.testing.process.StandardError;
 import io.rollcall.testing.process.Tunnel;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,8 +55,7 @@ public abstract class HealthyFleetContract {
     private final List<Rollcall> callers = new ArrayList<>();
     private final List<ChildProcess> processes = new ArrayList<>();
     private final List<Tunnel> loadBalancers = new ArrayList<>();
-    private final ByteArrayOutputStream log = new ByteArrayOutputStream();
-    private PrintStream standardError;
+    private StandardError log;
     private List<Integer> nodePorts;
 
     /** Starts the cluster, and returns the loopback port of each node. The subclass must stop the cluster. */
@@ -101,22 +98,19 @@ public abstract class HealthyFleetContract {
         assertThat(LoggerFactory.getLogger(Rollcall.class).isWarnEnabled())
                 .as("WARN in simplelogger.properties")
                 .isTrue();
-        log.reset();
-        standardError = System.err;
-        System.setErr(new PrintStream(log, true, UTF_8));
+        log = StandardError.capture();
     }
 
     @AfterEach
     final void closeClients() {
-        standardError.print(log.toString(UTF_8));
-        processes.forEach(process -> process.lines().forEach(standardError::println));
+        log.close();
+        processes.forEach(process -> process.lines().forEach(System.err::println));
         processes.forEach(ChildProcess::close);
         processes.clear();
         callers.forEach(Rollcall::close);
         callers.clear();
         loadBalancers.forEach(Tunnel::close);
         loadBalancers.clear();
-        System.setErr(standardError);
     }
 
     @Test
@@ -170,7 +164,7 @@ public abstract class HealthyFleetContract {
                         .extracting(ServiceInstance::port)
                         .containsExactlyInAnyOrderElementsOf(REMAINING_PORTS));
 
-        assertNoWarning(log.toString(UTF_8).lines());
+        assertNoWarning(log.text().lines());
         processes.forEach(process -> assertNoWarning(process.lines().stream()));
     }
 
@@ -213,7 +207,7 @@ public abstract class HealthyFleetContract {
                     name -> assertThat(caller.service(name).instances()).hasSameSizeAs(HOSTS));
         }
         assertThat(countEntries(service)).as("entries").isEqualTo(PROVIDER_PORTS.size());
-        assertNoWarning(log.toString(UTF_8).lines());
+        assertNoWarning(log.text().lines());
     }
 
     private static void assertProviders(List<ServiceInstance> instances, String expectedState) {

@@ -8,12 +8,10 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.security.Credentials;
+import io.rollcall.testing.process.StandardError;
 import io.rollcall.time.TimeSource;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,20 +22,11 @@ import tools.jackson.databind.node.ObjectNode;
 class NacosWarningsTest {
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofMinutes(1));
 
+    @AutoClose
     private final FakeServer server = FakeServer.start();
-    private final PrintStream originalStream = System.err;
-    private final ByteArrayOutputStream log = new ByteArrayOutputStream();
 
-    @BeforeEach
-    void captureLog() {
-        System.setErr(new PrintStream(log, true, UTF_8));
-    }
-
-    @AfterEach
-    void close() {
-        System.setErr(originalStream);
-        server.close();
-    }
+    @AutoClose
+    private final StandardError log = StandardError.capture();
 
     @Test
     void warnsOnceIfRejectedLoginIsNotNeeded() {
@@ -48,9 +37,7 @@ class NacosWarningsTest {
             backend.fetch("orders", null);
         }
 
-        assertThat(log.toString(UTF_8))
-                .containsOnlyOnce("continues without a token")
-                .doesNotContain("s3cret");
+        assertThat(log.text()).containsOnlyOnce("continues without a token").doesNotContain("s3cret");
     }
 
     /** Each state takes about 55 characters. The local instance has port 80. */
@@ -70,7 +57,7 @@ class NacosWarningsTest {
             backend.isRegistered(instance);
         }
 
-        assertThat(log.toString(UTF_8).lines().filter(line -> line.contains("delete all rollcall.N keys")))
+        assertThat(log.text().lines().filter(line -> line.contains("delete all rollcall.N keys")))
                 .hasSize(warnings);
     }
 }

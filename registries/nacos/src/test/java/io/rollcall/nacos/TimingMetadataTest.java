@@ -1,15 +1,13 @@
 package io.rollcall.nacos;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
+import io.rollcall.testing.process.StandardError;
 import io.rollcall.time.TimeSource;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -30,10 +28,9 @@ class TimingMetadataTest {
 
     @Test
     void dropsTimingKeysAndWarnsOnce() {
-        PrintStream original = System.err;
-        ByteArrayOutputStream log = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(log, true, UTF_8));
-        try (MockRegistry nacos = MockRegistry.start();
+        StandardError log = StandardError.capture();
+        try (log;
+                MockRegistry nacos = MockRegistry.start();
                 RegistryBackend backend =
                         new NacosRegistryProvider().create(URI.create("nacos://127.0.0.1:" + nacos.port()), CONTEXT)) {
             backend.register(ORDERS);
@@ -42,9 +39,7 @@ class TimingMetadataTest {
             assertThat(nacos.instances("orders").get(0).metadata().keySet())
                     .filteredOn(key -> key.startsWith("preserved."))
                     .containsExactly("preserved.register.source");
-        } finally {
-            System.setErr(original);
         }
-        assertThat(log.toString(UTF_8)).contains("preserved.heart.beat.timeout").containsOnlyOnce("parameter ttl");
+        assertThat(log.text()).contains("preserved.heart.beat.timeout").containsOnlyOnce("parameter ttl");
     }
 }

@@ -1,18 +1,16 @@
 package io.rollcall.internal.discovery;
 
 import static io.rollcall.internal.discovery.DiscoveryFixture.up;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.SharedThreads;
 import io.rollcall.registry.support.ReadTimeout;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
+import io.rollcall.testing.process.StandardError;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -20,21 +18,16 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Tests that each episode of a registry's trouble is logged once. The TTL is 30 s. */
 @Isolated("reads standard error")
 class RegistryWarningsTest {
-    private final PrintStream console = System.err;
-    private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+    @AutoClose
+    private final StandardError log = StandardError.capture();
+
     private final DiscoveryFixture fixture = new DiscoveryFixture();
     private final FakeDiscoveryBackend registry = fixture.registry;
 
     @BeforeEach
-    void captureLog() {
-        System.setErr(new PrintStream(log, true, UTF_8));
+    void watchUsers() {
         registry.setView("incarnation-1", 5, up("a"));
         fixture.watchService("users");
-    }
-
-    @AfterEach
-    void restoreConsole() {
-        System.setErr(console);
     }
 
     @Test
@@ -114,6 +107,6 @@ class RegistryWarningsTest {
     }
 
     private List<String> linesWith(String text) {
-        return log.toString(UTF_8).lines().filter(line -> line.contains(text)).toList();
+        return log.text().lines().filter(line -> line.contains(text)).toList();
     }
 }

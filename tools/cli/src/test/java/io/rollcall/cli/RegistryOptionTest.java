@@ -1,14 +1,12 @@
 package io.rollcall.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
+import io.rollcall.testing.process.StandardError;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,11 +17,10 @@ import picocli.CommandLine;
 class RegistryOptionTest {
     @Test
     void warnsAboutLanesOnlyInCommandsThatSelectInstances() {
-        PrintStream originalStream = System.err;
-        ByteArrayOutputStream log = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(log, true, UTF_8));
-        try (MockRegistry registry =
-                MockRegistry.builder().ttl(Duration.ofHours(1)).start()) {
+        StandardError log = StandardError.capture();
+        try (log;
+                MockRegistry registry =
+                        MockRegistry.builder().ttl(Duration.ofHours(1)).start()) {
             for (String service : List.of("listed", "called")) {
                 registry.register(RegistrationRequest.of(service, "10.0.0.1", 80)
                         .metadata("env", "prod")
@@ -40,14 +37,11 @@ class RegistryOptionTest {
                 assertThat(reader.service("listed").instances()).hasSize(3);
                 try (Rollcall caller = option.connectAsCaller()) {
                     assertThat(caller.service("called").instances()).hasSize(3);
-                    await().atMost(Duration.ofMinutes(1))
-                            .until(() -> log.toString(UTF_8).contains("called: ordinary calls"));
+                    await().atMost(Duration.ofMinutes(1)).until(() -> log.text().contains("called: ordinary calls"));
                 }
             }
-        } finally {
-            System.setErr(originalStream);
         }
 
-        assertThat(log.toString(UTF_8)).doesNotContain("listed: ");
+        assertThat(log.text()).doesNotContain("listed: ");
     }
 }

@@ -8,17 +8,14 @@ import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.testing.LongTimeouts;
-import java.io.ByteArrayOutputStream;
+import io.rollcall.testing.process.StandardError;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -30,30 +27,18 @@ class FullDiskTest {
     @TempDir
     private Path data;
 
-    private final PrintStream console = System.err;
-    private final ByteArrayOutputStream log = new ByteArrayOutputStream();
-
-    @BeforeEach
-    void captureLog() {
-        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
-    }
-
-    @AfterEach
-    void restoreStandardError() {
-        System.setErr(console);
-    }
+    @AutoClose
+    private final StandardError log = StandardError.capture();
 
     private List<String> lines(String text) {
-        return log.toString(StandardCharsets.UTF_8)
-                .lines()
-                .filter(line -> line.contains(text))
-                .toList();
+        return log.text().lines().filter(line -> line.contains(text)).toList();
     }
 
     /** Waits for one log line per file. */
     private void awaitLines(String text) {
         await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(lines(text)).as("%s", log).hasSize(2));
+                .untilAsserted(
+                        () -> assertThat(lines(text)).as("%s", log.text()).hasSize(2));
     }
 
     @Test

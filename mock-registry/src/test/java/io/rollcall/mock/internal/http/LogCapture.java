@@ -1,20 +1,19 @@
 package io.rollcall.mock.internal.http;
 
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import io.rollcall.testing.process.StandardError;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
 /** Captures this process's warnings, errors and standard error output until closed. */
 public final class LogCapture extends Handler implements AutoCloseable {
     private final ConcurrentLinkedQueue<String> messages = new ConcurrentLinkedQueue<>();
     private final Logger root = Logger.getLogger("");
-    private final PrintStream originalErr = System.err;
+    private final StandardError standardError = StandardError.capture();
 
     private LogCapture() {
         setLevel(Level.WARNING);
@@ -23,13 +22,12 @@ public final class LogCapture extends Handler implements AutoCloseable {
     public static LogCapture start() {
         LogCapture capture = new LogCapture();
         capture.root.addHandler(capture);
-        System.setErr(new PrintStream(capture.new CapturingStream(), true, StandardCharsets.UTF_8));
         return capture;
     }
 
     /** Returns all captured output. */
     public List<String> messages() {
-        return List.copyOf(messages);
+        return Stream.concat(messages.stream(), standardError.text().lines()).toList();
     }
 
     @Override
@@ -48,19 +46,6 @@ public final class LogCapture extends Handler implements AutoCloseable {
     @Override
     public void close() {
         root.removeHandler(this);
-        System.setErr(originalErr);
-    }
-
-    private final class CapturingStream extends OutputStream {
-        @Override
-        public void write(int value) {
-            write(new byte[] {(byte) value}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) {
-            messages.add(new String(bytes, offset, length, StandardCharsets.UTF_8));
-            originalErr.write(bytes, offset, length);
-        }
+        standardError.close();
     }
 }
