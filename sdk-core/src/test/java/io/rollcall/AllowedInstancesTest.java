@@ -21,7 +21,7 @@ import io.rollcall.testing.PushedSnapshots;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,13 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how callers handle instances outside the allowed networks. */
 class AllowedInstancesTest {
 
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
-    private final List<InvalidEntriesEvent> invalidEntryEvents = new CopyOnWriteArrayList<>();
 
-    @AfterEach
-    void tearDown() {
-        registry.close();
-    }
+    private final List<InvalidEntriesEvent> invalidEntryEvents = new CopyOnWriteArrayList<>();
 
     private RollcallBuilder builder() {
         return LongTimeouts.builder(registry.uri()).listener(new InstrumentationListener() {

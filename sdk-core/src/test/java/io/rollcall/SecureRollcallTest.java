@@ -23,7 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,12 +34,8 @@ class SecureRollcallTest {
     @TempDir
     Path directory;
 
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
-
-    @AfterEach
-    void stop() {
-        registry.close();
-    }
 
     @Test
     void allKindsOfCredentialsReachTheRegistry() throws Exception {

@@ -7,20 +7,16 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.testing.LongTimeouts;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a secure service is marked on each path into the cache. {@link ServiceTlsTest} tests the calls. */
 class SecureServicesTest {
 
+    @AutoClose
     private final MockRegistry registry =
             MockRegistry.builder().refreshCallers(false).start();
-
-    @AfterEach
-    void stopRegistry() {
-        registry.close();
-    }
 
     @Test
     void marksInstanceThatRegistersLater() {

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import okhttp3.tls.HeldCertificate;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +25,8 @@ class SecuredRegistryTest {
     private Path directory;
 
     private Path authority;
+
+    @AutoClose
     private MockRegistry registry;
 
     @BeforeEach
@@ -42,11 +44,6 @@ class SecuredRegistryTest {
                         Files.writeString(directory.resolve("own.pem"), certificate.certificatePem()),
                         Files.writeString(directory.resolve("key.pem"), certificate.privateKeyPkcs8Pem()))
                 .start();
-    }
-
-    @AfterEach
-    void stop() {
-        registry.close();
     }
 
     private RollcallBuilder client() {

@@ -5,19 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.rollcall.mock.instance.RegisteredInstance;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AddedInstancesTest {
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
-
-    @AfterEach
-    void close() {
-        registry.close();
-    }
 
     @ParameterizedTest
     @CsvSource({

@@ -27,14 +27,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class FaultsTest {
     private static final String ORDERS = "/services/orders/instances";
 
     private final VirtualClock clock = VirtualClock.create();
+
+    @AutoClose
     private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
+
     private final Faults faults = registry.faults();
     private final Api api = Api.of(registry);
     private final HttpClient http =
@@ -42,11 +45,6 @@ class FaultsTest {
 
     FaultsTest() {
         api.register("{'serviceName':'orders','ip':'10.0.0.1','port':1,'instanceId':'o-1'}");
-    }
-
-    @AfterEach
-    void close() {
-        registry.close();
     }
 
     @Test

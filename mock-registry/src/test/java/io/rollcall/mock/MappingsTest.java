@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +35,10 @@ import tools.jackson.databind.node.ObjectNode;
  * sample request.
  */
 class MappingsTest {
+    @AutoClose("stop")
     private static final WireMockServer STUBS =
             new WireMockServer(options().dynamicPort().usingFilesUnderClasspath("io/rollcall/contract/wiremock"));
+
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final RegistryContract CONTRACT = new RegistryContract();
@@ -51,11 +53,6 @@ class MappingsTest {
     }
 
     private final MockRegistry registry = MockRegistry.start();
-
-    @AfterAll
-    static void stop() {
-        STUBS.stop();
-    }
 
     @AfterEach
     void close() {

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -21,12 +21,9 @@ import tools.jackson.databind.JsonNode;
 /** Tests self-preservation when heartbeats are lost. The TTL is 6 s, and each instance sends a heartbeat every 2 s. */
 class PreservationTest {
     private final VirtualClock clock = VirtualClock.create();
-    private MockRegistry registry = builder().start();
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    @AutoClose
+    private MockRegistry registry = builder().start();
 
     private MockRegistryBuilder builder() {
         return MockRegistry.builder()

@@ -15,19 +15,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestsTest {
+    @AutoClose
     private final MockRegistry registry = MockRegistry.builder().journalSize(5).start();
-    private final Api api = Api.of(registry);
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    private final Api api = Api.of(registry);
 
     @Test
     void eachRequestIsRecordedWithItsResponse() {

@@ -5,21 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegistrationRequest;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Tests static instances, whose leases the registry renews itself. */
 class StaticInstancesTest {
+    @AutoClose
     private final MockRegistry registry =
             MockRegistry.builder().staticInstance(instance().build()).start();
 
     private static RegistrationRequest.Builder instance() {
         return RegistrationRequest.of("orders", "10.0.0.1", 8080).id("o-1");
-    }
-
-    @AfterEach
-    void close() {
-        registry.close();
     }
 
     @Test

@@ -16,18 +16,16 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class UpstreamTest {
     private final VirtualClock clock = VirtualClock.create();
-    private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
-    private final HttpClient client = HttpClient.newHttpClient();
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    @AutoClose
+    private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
+
+    private final HttpClient client = HttpClient.newHttpClient();
 
     @Test
     void instancesAreRegisteredAndServe() throws Exception {

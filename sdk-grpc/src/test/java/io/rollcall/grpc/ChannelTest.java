@@ -29,17 +29,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ChannelTest {
+    @AutoClose
     private final GreeterFleet fleet = new GreeterFleet();
-
-    @AfterEach
-    void close() {
-        fleet.close();
-    }
 
     @Test
     void callsGoToAllInstances() throws Exception {

@@ -18,18 +18,14 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests connections that are closed while their instances stay registered. */
 class ClosedConnectionsTest {
+    @AutoClose
     private final GreeterFleet fleet = new GreeterFleet();
-
-    @AfterEach
-    void close() {
-        fleet.close();
-    }
 
     @Test
     void failsNoCallWhenServersCloseOldConnections() throws Exception {

@@ -13,19 +13,15 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests deadline propagation through a service that uses both HTTP and gRPC. */
 class DeadlinesTest {
+    @AutoClose
     private final GreeterFleet fleet = new GreeterFleet();
-
-    @AfterEach
-    void close() {
-        fleet.close();
-    }
 
     /** The deadline that the handler's outgoing calls would have. */
     private final AtomicReference<Deadline> handlerDeadline = new AtomicReference<>();

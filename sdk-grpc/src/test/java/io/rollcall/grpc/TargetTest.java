@@ -28,7 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import okhttp3.tls.HeldCertificate;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,13 +36,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how a channel resolves {@code rollcall:///greeter}. */
 class TargetTest {
+    @AutoClose
     private final GreeterFleet fleet = new GreeterFleet();
-    private int instances;
 
-    @AfterEach
-    void close() {
-        fleet.close();
-    }
+    private int instances;
 
     @Test
     void ignoresChannelsWithOtherSchemes() {

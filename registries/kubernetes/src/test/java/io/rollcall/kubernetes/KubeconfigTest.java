@@ -17,7 +17,7 @@ import java.util.Map;
 import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
 import org.assertj.core.util.Throwables;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,17 +38,13 @@ class KubeconfigTest {
     @TempDir
     private Path home;
 
+    @AutoClose
     private FakeApiServer server = FakeApiServer.start();
 
     @BeforeEach
     void trust() throws IOException {
         Files.createDirectory(home.resolve(".kube"));
         Files.writeString(home.resolve(".kube/ca.crt"), AUTHORITY.certificatePem());
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
     }
 
     private void serve(boolean wantsCertificate) throws IOException {

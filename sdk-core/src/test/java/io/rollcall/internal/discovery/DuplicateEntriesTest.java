@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,17 +30,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A registry that lists one process under several ids. */
 @Tag("F79")
 class DuplicateEntriesTest {
+    @AutoClose
     private final DiscoveryFixture fixture = new DiscoveryFixture();
+
     private final ServiceInstance sdkEntry =
             entryAt("10.0.0.1", "own").generation(7).build();
     private final ServiceInstance foreignEntry = entryAt("10.0.0.1", "stranger").build();
     private final ServiceInstance otherHost = entryAt("10.0.0.2", "other").build();
     private long revision;
-
-    @AfterEach
-    void close() {
-        fixture.close();
-    }
 
     private static ServiceInstance.Builder entryAt(String host, String id) {
         return ServiceInstance.named("users").id(id).host(host).port(8080);

@@ -21,7 +21,7 @@ import io.rollcall.testing.VirtualScheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,6 +34,8 @@ class FallbackTest {
     private final List<Boolean> watchStates = new ArrayList<>();
     private final List<List<String>> publishedIds = new ArrayList<>();
     private boolean fallbackHangs;
+
+    @AutoClose
     private final Discovery discovery = new Discovery(
             List.of(
                     new DiscoverySource(
@@ -63,11 +65,6 @@ class FallbackTest {
                 }
             })),
             Runnable::run);
-
-    @AfterEach
-    void close() {
-        discovery.close();
-    }
 
     private void runFallbackRequest(Runnable request) {
         if (!fallbackHangs) {

@@ -9,11 +9,13 @@ import io.rollcall.model.ServiceSnapshot;
 import io.rollcall.registry.WatchListener;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class PausedWatchTest {
+    @AutoClose
     private final DiscoveryFixture fixture = new DiscoveryFixture();
+
     private final FakeDiscoveryBackend registry = fixture.registry;
     private final CachedService users;
     private final WatchListener watch;
@@ -23,11 +25,6 @@ class PausedWatchTest {
         users = fixture.watchService("users");
         watch = registry.openWatches.get(0).listener;
         fixture.advance(Duration.ofSeconds(35));
-    }
-
-    @AfterEach
-    void close() {
-        fixture.close();
     }
 
     @Test

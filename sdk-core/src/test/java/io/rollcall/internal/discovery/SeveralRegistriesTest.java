@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +42,8 @@ class SeveralRegistriesTest {
     private final List<Runnable> stalledRequests = new ArrayList<>();
     private final ServicePolicy.Builder policy = ServicePolicy.builder();
     private boolean firstHangs;
+
+    @AutoClose
     private final Discovery discovery = new Discovery(
             List.of(
                     new DiscoverySource(
@@ -79,11 +81,6 @@ class SeveralRegistriesTest {
         } else {
             time.execute(request);
         }
-    }
-
-    @AfterEach
-    void close() {
-        discovery.close();
     }
 
     private CachedService watchService() {

@@ -21,7 +21,7 @@ import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
 import okhttp3.Request;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,12 +32,8 @@ class ClientMessagesTest {
     private static final int REFUSED_STREAM = 7;
     private static final int CANCEL = 8;
 
+    @AutoClose
     private final MockWebServer server = new MockWebServer();
-
-    @AfterEach
-    void stopServer() {
-        server.close();
-    }
 
     @Test
     void recognizesRefusedStreamOfOkHttp() throws IOException {

@@ -18,7 +18,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import okhttp3.OkHttpClient;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,18 +27,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OrdinaryHostTest {
     private static final Certificate CERTIFICATE = Certificate.shared("127.0.0.1");
 
+    @AutoClose
     private final Rollcall rollcall = Rollcall.builder()
             .registry("static:users=127.0.0.1:1")
             .outgoingCallsTimeout(Duration.ZERO)
             .build();
+
     private final HttpClient client = rollcall.javaHttpClient(new OkHttpClient.Builder()
             .sslSocketFactory(CERTIFICATE.context().getSocketFactory(), CERTIFICATE.trust())
             .build());
-
-    @AfterEach
-    void stop() {
-        rollcall.close();
-    }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

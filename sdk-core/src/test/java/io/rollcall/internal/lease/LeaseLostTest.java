@@ -18,19 +18,16 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.testing.VirtualScheduler;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A lease that is lost between two heartbeats, over HTTP: time is virtual, requests are real. */
 class LeaseLostTest {
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
-    private final VirtualScheduler time = new VirtualScheduler();
 
-    @AfterEach
-    void stop() {
-        registry.close();
-    }
+    private final VirtualScheduler time = new VirtualScheduler();
 
     @Test
     @Tag("F08")

@@ -23,7 +23,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
 import okhttp3.Response;
 import okhttp3.WebSocket;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,12 +32,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests which open responses shutdown waits for. */
 class CallDrainOnSocketsTest {
 
+    @AutoClose
     private final TestedService users = TestedService.onRealTime();
-
-    @AfterEach
-    void tearDown() {
-        users.close();
-    }
 
     @Test
     @Tag("F62")

@@ -41,19 +41,16 @@ import okio.BufferedSink;
 import okio.ForwardingSink;
 import okio.Okio;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Tests the client-specific details that a failed call reports. */
 class CallFailureTest {
 
     private final VirtualScheduler time = new VirtualScheduler();
-    private final TestedService users = TestedService.on(CallRuntime.virtual(time), policy -> policy);
 
-    @AfterEach
-    void stop() {
-        users.close();
-    }
+    @AutoClose
+    private final TestedService users = TestedService.on(CallRuntime.virtual(time), policy -> policy);
 
     @Test
     void listsEachAttemptWithOutcomeAndDuration() {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import okhttp3.Call;
 import okhttp3.Response;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,16 +37,14 @@ class CircuitBreakerTest {
             .build();
 
     private final VirtualScheduler time = new VirtualScheduler();
+
+    @AutoClose
     private final TestedService users = TestedService.on(
             CallRuntime.virtual(time),
             CallRuntime.config().withCircuitBreaker(new CircuitBreakers(BREAKER_CONFIG, Map.of(), null)),
             policy -> policy);
-    private int status = 500;
 
-    @AfterEach
-    void tearDown() {
-        users.close();
-    }
+    private int status = 500;
 
     @Test
     void ejectsInstanceWhenBreakerOpens() throws IOException {

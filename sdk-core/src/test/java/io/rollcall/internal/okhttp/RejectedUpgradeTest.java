@@ -17,7 +17,7 @@ import mockwebserver3.MockResponse;
 import mockwebserver3.MockWebServer;
 import okhttp3.ConnectionPool;
 import okhttp3.WebSocket;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,12 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RejectedUpgradeTest {
 
     private final WebSockets.EventRecorder listener = new WebSockets.EventRecorder();
-    private TestedService users = TestedService.onRealTime();
 
-    @AfterEach
-    void tearDown() {
-        users.close();
-    }
+    @AutoClose
+    private TestedService users = TestedService.onRealTime();
 
     @ParameterizedTest
     @ValueSource(ints = {502, 503, 504})

@@ -11,7 +11,7 @@ import java.io.IOException;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
 import okhttp3.WebSocket;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,13 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests {@code client.newWebSocket} with a service. */
 class WebSocketTest {
 
+    @AutoClose
     private TestedService users = TestedService.onRealTime();
-    private final WebSockets.EventRecorder listener = new WebSockets.EventRecorder();
 
-    @AfterEach
-    void tearDown() {
-        users.close();
-    }
+    private final WebSockets.EventRecorder listener = new WebSockets.EventRecorder();
 
     @Test
     void isInFlightUntilItIsClosed() throws IOException {

@@ -40,7 +40,7 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 import okhttp3.TlsVersion;
 import okio.BufferedSink;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,13 +54,11 @@ class VanishedHostTest {
     private final VirtualScheduler time = new VirtualScheduler();
     private final FakeTable table = new FakeTable();
     private final CountDownLatch requestArrived = new CountDownLatch(1);
-    private TestedService users = service(policy -> policy);
-    private OkHttpClient client = users.client();
 
-    @AfterEach
-    void close() {
-        users.close();
-    }
+    @AutoClose
+    private TestedService users = service(policy -> policy);
+
+    private OkHttpClient client = users.client();
 
     @ParameterizedTest(name = "secure: {0}")
     @Tag("F90")

@@ -9,7 +9,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.RollcallRegistration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootConfiguration;
@@ -22,12 +22,8 @@ import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 import org.springframework.grpc.server.lifecycle.GrpcServerTerminatedEvent;
 
 class GrpcServerRegistrationTest {
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
-
-    @AfterEach
-    void close() {
-        registry.close();
-    }
 
     private ConfigurableApplicationContext start(String... properties) {
         return builder(properties).run();

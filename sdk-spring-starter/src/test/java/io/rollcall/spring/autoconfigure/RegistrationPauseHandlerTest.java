@@ -11,7 +11,7 @@ import io.rollcall.registration.Registration;
 import io.rollcall.spring.RollcallRegistration;
 import io.rollcall.spring.internal.registration.DefaultRollcallRegistration;
 import io.rollcall.testing.LongTimeouts;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +23,9 @@ import org.springframework.cloud.context.restart.PauseHandler;
 import org.springframework.context.ApplicationContext;
 
 class RegistrationPauseHandlerTest {
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
+
     private final ApplicationContextRunner app = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(RollcallAutoConfiguration.class, RollcallRegistrationAutoConfiguration.class))
@@ -32,11 +34,6 @@ class RegistrationPauseHandlerTest {
                     "spring.application.name=orders",
                     "rollcall.instance.port=8080",
                     "rollcall.drain-delay=0s"));
-
-    @AfterEach
-    void stopRegistry() {
-        registry.close();
-    }
 
     @ParameterizedTest
     @CsvSource({"4.3.3, UP", "5.0.3, UP", "5.0.4, DRAINING", "5.0.10, DRAINING", "5.1.0, DRAINING", ", DRAINING"})

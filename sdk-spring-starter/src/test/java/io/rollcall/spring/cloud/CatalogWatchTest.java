@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -29,7 +29,9 @@ import org.springframework.context.ApplicationListener;
 class CatalogWatchTest {
     private static final Duration QUIET_PERIOD = Duration.ofMillis(400);
 
+    @AutoClose
     private final MockRegistry registry = Fleet.registry();
+
     private final List<Object> eventValues = new CopyOnWriteArrayList<>();
     private final ApplicationListener<HeartbeatEvent> listener = event -> eventValues.add(event.getValue());
     private final ApplicationContextRunner app = new ApplicationContextRunner()
@@ -39,11 +41,6 @@ class CatalogWatchTest {
                     UtilAutoConfiguration.class))
             .withBean("listener", ApplicationListener.class, () -> listener)
             .withPropertyValues(LongTimeouts.properties(registry.uri(), "rollcall.discovery.catalog-interval=50ms"));
-
-    @AfterEach
-    void stopRegistry() {
-        registry.close();
-    }
 
     @Test
     void publishesOneEventWhenServiceIsAddedOrRemoved() {

@@ -13,7 +13,7 @@ import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.LongTimeouts;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +39,9 @@ import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 
 class RollcallDiscoveryClientTest {
 
+    @AutoClose
     private final MockRegistry registry = Fleet.registry();
+
     private final ApplicationContextRunner app = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     RollcallAutoConfiguration.class,
@@ -56,11 +58,6 @@ class RollcallDiscoveryClientTest {
         register("up", "100", RegisteredStatus.UP);
         register("weightless", "0", RegisteredStatus.UP);
         register("draining", "100", RegisteredStatus.DRAINING);
-    }
-
-    @AfterEach
-    void stopRegistry() {
-        registry.close();
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -24,13 +24,10 @@ class RotatedTokenTest {
             "{\"Name\":\"app\",\"Rules\":\"service_prefix \\\"\\\" { policy = \\\"write\\\" }"
                     + " node_prefix \\\"\\\" { policy = \\\"read\\\" }\"}";
 
+    @AutoClose
     private final ConsulAgent consul = ConsulAgent.withAcl();
-    private final Map<String, Object> vault = new ConcurrentHashMap<>();
 
-    @AfterEach
-    void stop() {
-        consul.close();
-    }
+    private final Map<String, Object> vault = new ConcurrentHashMap<>();
 
     private JsonNode newToken() {
         JsonNode token = consul.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"app\"}]}");

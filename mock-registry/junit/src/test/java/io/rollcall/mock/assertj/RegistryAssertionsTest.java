@@ -21,18 +21,14 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class RegistryAssertionsTest {
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(30);
 
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
-
-    @AfterEach
-    void close() {
-        registry.close();
-    }
 
     @Test
     void instancesAreCountedByTheirProperties() {

@@ -9,7 +9,7 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,13 +20,11 @@ class ConsulHttpTest {
     private static final String PASS_PATH = "/v1/agent/check/pass/service:o-1";
 
     private final VirtualClock clock = VirtualClock.create();
-    private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
-    private final Client client = new Client(registry);
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    @AutoClose
+    private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
+
+    private final Client client = new Client(registry);
 
     private void register(String fields) {
         assertThat(client.json(

@@ -9,7 +9,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.request.RequestPattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,13 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that all protocols share the same store, request journal and faults. */
 class DialectsTest {
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
-    private final Client client = new Client(registry);
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    private final Client client = new Client(registry);
 
     /** Registers the same instance through each protocol. */
     enum Protocol {

@@ -7,7 +7,7 @@ import io.rollcall.mock.clock.VirtualClock;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,13 +17,11 @@ class EurekaHttpTest {
     private static final String INSTANCE_PATH = ORDERS + "/host:orders:8080";
 
     private final VirtualClock clock = VirtualClock.create();
-    private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
-    private final Client client = new Client(registry);
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    @AutoClose
+    private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
+
+    private final Client client = new Client(registry);
 
     private int register(String fields) {
         return client.json(

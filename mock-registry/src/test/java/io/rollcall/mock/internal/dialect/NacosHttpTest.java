@@ -6,7 +6,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.clock.VirtualClock;
 import io.rollcall.mock.instance.RegistrationRequest;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,13 +16,11 @@ class NacosHttpTest {
     private static final String ORDERS = "?serviceName=DEFAULT_GROUP%40%40orders&ip=10.0.0.1&port=8080";
 
     private final VirtualClock clock = VirtualClock.create();
-    private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
-    private final Client client = new Client(registry);
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    @AutoClose
+    private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
+
+    private final Client client = new Client(registry);
 
     @Test
     void marksInstanceUnhealthyAfter15SecondsAndRemovesItAfter30() {

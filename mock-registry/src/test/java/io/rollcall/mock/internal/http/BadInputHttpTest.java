@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,13 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BadInputHttpTest {
     private static final String VALID_BODY = "{'serviceName':'orders','ip':'10.0.0.1','port':8080}";
 
+    @AutoClose
     private final MockRegistry registry = MockRegistry.builder().maxInstances(2).start();
-    private final Api api = Api.of(registry);
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    private final Api api = Api.of(registry);
 
     @ParameterizedTest
     @CsvSource(

@@ -9,7 +9,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CompressionHttpTest {
     private static final String LIST = "/services/orders/instances";
 
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
+
     private final Api api = Api.of(registry);
 
     @BeforeEach
@@ -33,11 +35,6 @@ class CompressionHttpTest {
                 .id(id)
                 .metadata("version", "1.4.0")
                 .build());
-    }
-
-    @AfterEach
-    void close() {
-        registry.close();
     }
 
     private HttpURLConnection open(String path, String acceptEncoding) throws IOException {

@@ -10,7 +10,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,13 +21,9 @@ class ConnectionsTest {
     private static final String HEAD =
             "POST /services/register HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n";
 
+    @AutoClose
     private final MockRegistry registry =
             MockRegistry.builder().maxConnections(2).start();
-
-    @AfterEach
-    void close() {
-        registry.close();
-    }
 
     @Test
     void registersNothingIfBodyIsTruncated() throws IOException {

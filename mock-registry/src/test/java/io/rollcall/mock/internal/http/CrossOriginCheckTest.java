@@ -6,7 +6,7 @@ import io.rollcall.mock.MockRegistry;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,12 +22,8 @@ class CrossOriginCheckTest {
                     + "\"ipAddr\":\"127.0.0.69\",\"vipAddress\":\"orders\",\"status\":\"UP\","
                     + "\"port\":{\"$\":80,\"@enabled\":\"true\"},\"dataCenterInfo\":{\"@class\":\"com.netflix.appinfo.MyDataCenterInfo\",\"name\":\"MyOwn\"}}}";
 
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
-
-    @AfterEach
-    void close() {
-        registry.close();
-    }
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(

@@ -9,23 +9,21 @@ import io.rollcall.mock.internal.http.EventStream.Event;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EventsHttpTest {
     private final VirtualClock clock = VirtualClock.create();
+
+    @AutoClose
     private final MockRegistry registry = MockRegistry.builder()
             .clock(clock)
             .selfPreservation(Duration.ZERO)
             .maxSubscribers(2)
             .start();
-    private final Api api = Api.of(registry);
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    private final Api api = Api.of(registry);
 
     @Test
     void sendsCurrentSnapshotsImmediately() throws IOException {

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +36,7 @@ class FollowingRegistryHttpTest {
     private final AtomicBoolean fetchedAll = new AtomicBoolean();
     private volatile Predicate<String> hasWaitingClient;
 
+    @AutoClose
     private final MockRegistry registry = MockRegistry.builder()
             .source(new InstanceSource() {
                 @Override
@@ -57,15 +58,11 @@ class FollowingRegistryHttpTest {
                 public void onServiceChanged(String service) {}
             })
             .start();
+
     private final Api api = Api.of(registry);
 
     FollowingRegistryHttpTest() {
         registry.hold("users", null);
-    }
-
-    @AfterEach
-    void close() {
-        registry.close();
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,12 +24,8 @@ class FramingHttpTest {
     private static final String NEXT_REQUEST = "GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n";
     private static final String BAD_REQUEST = "HTTP/1.1 400 Bad Request";
 
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
-
-    @AfterEach
-    void close() {
-        registry.close();
-    }
 
     @ParameterizedTest
     @ValueSource(

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,13 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests requests from a web page whose domain resolves to this machine, as in a DNS rebinding attack. */
 class HostPolicyTest {
+    @AutoClose
     private final MockRegistry registry =
             MockRegistry.builder().allowedHosts("registry", "Registry.example.").start();
-
-    @AfterEach
-    void close() {
-        registry.close();
-    }
 
     @ParameterizedTest(name = "{0}")
     @Tag("F41")

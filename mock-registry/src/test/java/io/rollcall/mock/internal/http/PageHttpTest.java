@@ -11,19 +11,16 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PageHttpTest {
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
-    private final Api.Response page = Api.of(registry).get("/");
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    private final Api.Response page = Api.of(registry).get("/");
 
     @Test
     void sendsStrictContentSecurityPolicy() {

@@ -6,22 +6,20 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.clock.VirtualClock;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ProbesAndMetricsHttpTest {
     private final VirtualClock clock = VirtualClock.create();
+
+    @AutoClose
     private final MockRegistry registry = MockRegistry.builder()
             .clock(clock)
             .selfPreservation(Duration.ZERO)
             .stopTimeout(Duration.ofMinutes(1))
             .start();
-    private final Api api = Api.of(registry);
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    private final Api api = Api.of(registry);
 
     @Test
     void respondsToProbes() {

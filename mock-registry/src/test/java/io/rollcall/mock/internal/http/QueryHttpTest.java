@@ -7,7 +7,7 @@ import io.rollcall.mock.clock.VirtualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,8 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class QueryHttpTest {
     private final VirtualClock clock = VirtualClock.create();
+
+    @AutoClose
     private final MockRegistry registry =
             MockRegistry.builder().clock(clock).selfPreservation(Duration.ZERO).start();
+
     private final Api api = Api.of(registry);
 
     @BeforeEach
@@ -29,11 +32,6 @@ class QueryHttpTest {
                 "{'serviceName':'users','ip':'10.0.0.2','port':1,'instanceId':'u-2','metadata':{'version':'2.0.0','env':'prod'}}");
         api.register("{'serviceName':'users','ip':'10.0.0.3','port':1,'instanceId':'u-3','status':'DRAINING',"
                 + "'metadata':{'version':'2.0.0','env':'staging'}}");
-    }
-
-    @AfterEach
-    void close() {
-        registry.close();
     }
 
     @ParameterizedTest

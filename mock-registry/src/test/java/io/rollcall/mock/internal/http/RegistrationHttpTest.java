@@ -5,19 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.clock.VirtualClock;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RegistrationHttpTest {
     private final VirtualClock clock = VirtualClock.create();
-    private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
-    private final Api api = Api.of(registry);
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    @AutoClose
+    private final MockRegistry registry = MockRegistry.builder().clock(clock).start();
+
+    private final Api api = Api.of(registry);
 
     @Test
     void grantsALease() {

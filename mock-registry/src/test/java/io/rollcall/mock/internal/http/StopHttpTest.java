@@ -11,19 +11,15 @@ import java.io.InputStream;
 import java.net.URL;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a stopping registry completes pending requests and streams. */
 class StopHttpTest {
 
+    @AutoClose
     private final MockRegistry registry =
             MockRegistry.builder().stopTimeout(AWAIT_TIMEOUT).start();
-
-    @AfterEach
-    void close() {
-        registry.close();
-    }
 
     @Test
     void completesPendingRequestsOnStop() {

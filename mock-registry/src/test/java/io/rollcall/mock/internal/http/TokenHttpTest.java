@@ -5,19 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.mock.MockRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TokenHttpTest {
+    @AutoClose
     private final MockRegistry registry = MockRegistry.builder().token("s3cret").start();
-    private final Api api = Api.of(registry);
 
-    @AfterEach
-    void close() {
-        registry.close();
-    }
+    private final Api api = Api.of(registry);
 
     @ParameterizedTest
     @ValueSource(

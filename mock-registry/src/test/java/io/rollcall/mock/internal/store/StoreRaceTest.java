@@ -16,7 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,12 +31,9 @@ class StoreRaceTest {
             new LeaseConfig(Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ZERO),
             new StoreLimits(1_000, Long.MAX_VALUE, Long.MAX_VALUE),
             service -> {});
-    private final ExecutorService threads = Executors.newCachedThreadPool();
 
-    @AfterEach
-    void stopThreads() {
-        threads.shutdownNow();
-    }
+    @AutoClose("shutdownNow")
+    private final ExecutorService threads = Executors.newCachedThreadPool();
 
     @Test
     void countsAndSnapshotsAgreeAfterEveryMixOfWrites() throws Exception {

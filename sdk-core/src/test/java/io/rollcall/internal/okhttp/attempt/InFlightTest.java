@@ -25,7 +25,7 @@ import okhttp3.Response;
 import okhttp3.sse.EventSource;
 import okhttp3.sse.EventSourceListener;
 import okhttp3.sse.EventSources;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,12 +38,8 @@ class InFlightTest {
     @TempDir
     File directory = Path.of("").toFile();
 
+    @AutoClose
     private TestedService users = TestedService.onRealTime();
-
-    @AfterEach
-    void tearDown() {
-        users.close();
-    }
 
     @Test
     void staysInFlightUntilBodyIsClosed() throws IOException {

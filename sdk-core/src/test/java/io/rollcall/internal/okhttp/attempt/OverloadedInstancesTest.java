@@ -11,7 +11,7 @@ import io.rollcall.testing.VirtualScheduler;
 import java.io.IOException;
 import okhttp3.Request;
 import okhttp3.Response;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,12 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests retries after an instance reports an overload or an exhausted quota. */
 class OverloadedInstancesTest {
     /** Virtual time makes the requests simultaneous, however long they really take. */
+    @AutoClose
     private final TestedService users = TestedService.on(CallRuntime.virtual(new VirtualScheduler()), policy -> policy);
-
-    @AfterEach
-    void tearDown() {
-        users.close();
-    }
 
     @ParameterizedTest
     @CsvSource({

@@ -15,7 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import okhttp3.Response;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,12 +23,8 @@ import org.junit.jupiter.api.Test;
 class SheddingInstancesTest {
     private static final int BURST = 60;
 
+    @AutoClose
     private final TestedService users = TestedService.onRealTime();
-
-    @AfterEach
-    void tearDown() {
-        users.close();
-    }
 
     @Test
     @Tag("F85")

@@ -22,7 +22,7 @@ import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,12 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StatusRetryTest {
 
     private final VirtualScheduler time = new VirtualScheduler();
-    private TestedService users = TestedService.onRealTime();
 
-    @AfterEach
-    void tearDown() {
-        users.close();
-    }
+    @AutoClose
+    private TestedService users = TestedService.onRealTime();
 
     @ParameterizedTest
     @ValueSource(ints = {502, 503, 504})

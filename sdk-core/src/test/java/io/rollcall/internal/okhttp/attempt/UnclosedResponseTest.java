@@ -9,7 +9,7 @@ import java.util.logging.Logger;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,17 +20,13 @@ class UnclosedResponseTest {
     private static final Request REQUEST = new Request.Builder().url(URL).build();
     private static final Logger OKHTTP_LOG = Logger.getLogger(OkHttpClient.class.getName());
 
+    @AutoClose
     private final TestedService users = TestedService.onRealTime();
 
     /** The filter stays in place, because OkHttp may report the deliberate leaks after the test has ended. */
     @BeforeAll
     static void hideLeakWarnings() {
         OKHTTP_LOG.setFilter(entry -> !String.valueOf(entry.getMessage()).contains(URL));
-    }
-
-    @AfterEach
-    void tearDown() {
-        users.close();
     }
 
     @Test

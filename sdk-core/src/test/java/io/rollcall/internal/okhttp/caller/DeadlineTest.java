@@ -25,7 +25,7 @@ import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,12 +36,9 @@ class DeadlineTest {
     private static final Duration TIMEOUT = Duration.ofMillis(300);
 
     private final VirtualScheduler time = new VirtualScheduler();
-    private TestedService users = TestedService.onRealTime();
 
-    @AfterEach
-    void tearDown() {
-        users.close();
-    }
+    @AutoClose
+    private TestedService users = TestedService.onRealTime();
 
     @Test
     @Tag("F32")

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import okhttp3.Call;
 import okhttp3.Callback;
 import okhttp3.Response;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,13 +29,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class IncomingDeadlineTest {
 
     private final VirtualScheduler time = new VirtualScheduler();
+
+    @AutoClose
     private final TestedService users =
             TestedService.on(CallRuntime.virtual(time), policy -> policy.timeout(Duration.ofSeconds(1)));
-
-    @AfterEach
-    void tearDown() {
-        users.close();
-    }
 
     @ParameterizedTest
     @CsvSource({"300, 300", "5000, 1000"})

@@ -29,7 +29,7 @@ import okhttp3.Callback;
 import okhttp3.Dispatcher;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,8 +41,11 @@ class QueuedCallTest {
             Bulkhead.builder().maxConcurrentCalls(1).build();
 
     private final VirtualScheduler time = new VirtualScheduler();
+
+    @AutoClose
     private final TestedService users =
             TestedService.on(CallRuntime.virtual(time), policy -> policy.bulkhead(SINGLE_PERMIT));
+
     private final HttpInstance hangingInstance = users.startHanging();
     private final OkHttpClient client = users.client();
     private final Call permitHolder = newCall();
@@ -50,11 +53,6 @@ class QueuedCallTest {
     QueuedCallTest() {
         enqueue(permitHolder);
         await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
-    }
-
-    @AfterEach
-    void stop() {
-        users.close();
     }
 
     @ParameterizedTest

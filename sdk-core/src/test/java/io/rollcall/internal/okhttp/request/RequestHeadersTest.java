@@ -11,17 +11,14 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import okhttp3.Request;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class RequestHeadersTest {
+    @AutoClose
     private final TestedService users = TestedService.onRealTime();
-    private final HttpInstance instance = users.start();
 
-    @AfterEach
-    void stop() {
-        users.close();
-    }
+    private final HttpInstance instance = users.start();
 
     @Test
     void hostIsInstancesAddressOnlyForNameWithUnderscore() throws IOException {

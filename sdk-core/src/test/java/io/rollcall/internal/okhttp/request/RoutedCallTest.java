@@ -26,7 +26,7 @@ import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that routes match the request as the server sees it, with any client. */
 class RoutedCallTest {
+    @AutoClose
     private final TestedService users = TestedService.on(
             CallRuntime.real(),
             policy -> policy.route(
@@ -44,11 +45,6 @@ class RoutedCallTest {
                             .to(Subset.version("2.x")))
                     .route(Route.when(RequestMatch.attribute("cookie").is("group=beta"))
                             .to(Subset.version("2.x"))));
-
-    @AfterEach
-    void tearDown() {
-        users.close();
-    }
 
     private void start() {
         HttpInstance stable = HttpInstance.start("users", "stable");

@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,7 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SocketTimeoutsTest {
     private static final int MINUTE_MILLIS = 60_000;
 
+    @AutoClose
     private final TestedService users = TestedService.onRealTime();
+
     private final List<Integer> connectReadWrite = new CopyOnWriteArrayList<>();
     private final Interceptor timeoutRecorder = chain -> {
         connectReadWrite.addAll(
@@ -35,11 +37,6 @@ class SocketTimeoutsTest {
 
     SocketTimeoutsTest() {
         users.start();
-    }
-
-    @AfterEach
-    void stop() {
-        users.close();
     }
 
     @Test

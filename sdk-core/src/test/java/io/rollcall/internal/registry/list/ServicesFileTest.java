@@ -23,7 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,17 +44,14 @@ class ServicesFileTest {
     Path folder;
 
     private final VirtualScheduler time = new VirtualScheduler();
+
+    @AutoClose
     private RegistryBackend registry;
 
     @BeforeEach
     void connect() {
         registry = new ListRegistryProvider()
                 .create(folder.resolve("services.yaml").toUri(), BackendContext.of(time, Duration.ofSeconds(1)));
-    }
-
-    @AfterEach
-    void close() {
-        registry.close();
     }
 
     private void write(String text) throws IOException {

@@ -6,7 +6,7 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.cloud.loadbalancer.RollcallLoadBalancerAutoConfiguration;
 import io.rollcall.testing.LongTimeouts;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,7 +24,9 @@ import org.springframework.context.annotation.Configuration;
 
 /** Tests when Rollcall replaces the gateway's filter. {@code BalancedClientsTest} tests the filter's behavior. */
 class RollcallGatewayTest {
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
+
     private final ReactiveWebApplicationContextRunner app = new ReactiveWebApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     RollcallAutoConfiguration.class,
@@ -33,11 +35,6 @@ class RollcallGatewayTest {
                     LoadBalancerAutoConfiguration.class,
                     GatewayReactiveLoadBalancerClientAutoConfiguration.class))
             .withPropertyValues(LongTimeouts.properties(registry.uri()));
-
-    @AfterEach
-    void stop() {
-        registry.close();
-    }
 
     @Test
     void replacesGatewayLoadBalancerFilter() {

@@ -9,7 +9,7 @@ import io.rollcall.spring.cloud.RollcallDiscoveryClientAutoConfiguration;
 import io.rollcall.spring.internal.call.BalancedServices;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.LongTimeouts;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +23,9 @@ import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfigurati
 
 /** Tests the service ids from which a gateway's discovery locator builds its routes. */
 class EurekaServiceIdsTest {
+    @AutoClose
     private final MockRegistry registry = Fleet.registry();
+
     private final String eurekaUrl = "eureka://127.0.0.1:" + registry.port();
     private final ApplicationContextRunner app = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -35,11 +37,6 @@ class EurekaServiceIdsTest {
     @BeforeEach
     void addInstance() {
         registry.add("user-service", "http://127.0.0.1:9");
-    }
-
-    @AfterEach
-    void stopRegistry() {
-        registry.close();
     }
 
     @Test

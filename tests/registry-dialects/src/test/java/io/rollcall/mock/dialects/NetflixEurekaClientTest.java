@@ -23,7 +23,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,13 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NetflixEurekaClientTest {
 
     /** The TTL is long because instances that the test registers directly send no heartbeats. */
+    @AutoClose
     private final MockRegistry registry =
             MockRegistry.builder().ttl(Duration.ofHours(1)).start();
-
-    @AfterEach
-    void close() {
-        registry.close();
-    }
 
     @ParameterizedTest
     @ValueSource(strings = {"/eureka/", "/eureka/v2/"})

@@ -14,7 +14,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +30,8 @@ class PageBrowserTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private static Browser browser;
+
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
 
     @BeforeAll
@@ -49,11 +51,6 @@ class PageBrowserTest {
         browser.open("about:blank");
         browser.console();
         browser.requests();
-    }
-
-    @AfterEach
-    void close() {
-        registry.close();
     }
 
     /** Sends a request to the registry directly, bypassing the browser, and returns the status. */

@@ -9,7 +9,7 @@ import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -21,13 +21,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 class SpringEurekaTest {
 
     /** The TTL is long because instances that the test registers directly send no heartbeats. */
+    @AutoClose
     private final MockRegistry registry =
             MockRegistry.builder().ttl(Duration.ofHours(1)).token("s3cret").start();
-
-    @AfterEach
-    void close() {
-        registry.close();
-    }
 
     @Test
     @SuppressWarnings("unchecked")

@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -47,12 +47,8 @@ class CallBoundsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int ATTEMPTS = 8;
 
+    @AutoClose
     private TestedService users = TestedService.onRealTime();
-
-    @AfterEach
-    void close() {
-        users.close();
-    }
 
     enum Bound {
         CALL_TIMEOUT {

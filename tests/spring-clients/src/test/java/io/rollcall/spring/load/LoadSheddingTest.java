@@ -22,7 +22,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -38,12 +38,8 @@ import org.springframework.web.bind.annotation.RestController;
 class LoadSheddingTest {
     private static final HttpClient CALLER = HttpClient.newHttpClient();
 
+    @AutoClose
     private final MockRegistry registry = MockRegistry.start();
-
-    @AfterEach
-    void stopRegistry() {
-        registry.close();
-    }
 
     @ParameterizedTest
     @EnumSource(

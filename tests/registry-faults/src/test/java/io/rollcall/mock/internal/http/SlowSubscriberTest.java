@@ -13,7 +13,7 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a subscriber that does not read only occupies its connection, and only for a limited time. */
@@ -24,13 +24,10 @@ class SlowSubscriberTest {
     private static final String EVENT = "event: snapshot";
 
     private final VirtualClock clock = VirtualClock.create();
+
+    @AutoClose
     private final MockRegistry registry =
             MockRegistry.builder().clock(clock).ttl(Duration.ofHours(1)).start();
-
-    @AfterEach
-    void close() {
-        registry.close();
-    }
 
     @Test
     void receivesLatestSnapshotAfterResumingReads() throws IOException {

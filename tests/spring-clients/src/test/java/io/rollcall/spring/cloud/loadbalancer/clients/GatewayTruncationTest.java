@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,16 +50,13 @@ class GatewayTruncationTest {
 
     private final HttpClient browser =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    @AutoClose
     private final ServerSocket instance;
 
     GatewayTruncationTest() throws IOException {
         instance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         instance.setSoTimeout((int) AWAIT_TIMEOUT.toMillis());
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        instance.close();
     }
 
     @ParameterizedTest
