@@ -166,11 +166,10 @@ class ApiExamplesTest {
                 .listener(listener)
                 .build()) {
             rollcall.register(user.instance().build());
-            await().atMost(ofSeconds(60)).until(() -> events.contains("pool: returned false"));
-            await().atMost(ofSeconds(60))
-                    .until(() -> registry.instances("user-service").size() == 1);
+            await().until(() -> events.contains("pool: returned false"));
+            await().until(() -> registry.instances("user-service").size() == 1);
         }
-        await().atMost(ofSeconds(60)).untilAsserted(() -> assertThat(events).endsWith("DRAINING", "CLOSED"));
+        await().untilAsserted(() -> assertThat(events).endsWith("DRAINING", "CLOSED"));
     }
 
     @Test
@@ -181,9 +180,8 @@ class ApiExamplesTest {
                 .build()) {
             Registration registration = rollcall.register(user.instance().build());
 
-            await().atMost(ofSeconds(60))
-                    .untilAsserted(() -> assertThatThrownBy(() -> registration.awaitUp(ofSeconds(0)))
-                            .hasMessageEndingWith("db: no connection"));
+            await().untilAsserted(() -> assertThatThrownBy(() -> registration.awaitUp(ofSeconds(0)))
+                    .hasMessageEndingWith("db: no connection"));
         }
     }
 
@@ -197,13 +195,11 @@ class ApiExamplesTest {
             rollcall.register(orders, options -> options.healthCheck("db", HealthCheck.isTrue(ordersDb::ping)));
             rollcall.register(users, options -> options.healthCheck("ldap", HealthCheck.isTrue(() -> ldap.isValid(1))));
 
-            await().atMost(ofSeconds(60))
-                    .untilAsserted(() -> assertThat(rollcall.registrations())
-                            .filteredOn(Registration::isUp)
-                            .singleElement()
-                            .satisfies(registration -> assertThat(
-                                            registration.instance().service())
-                                    .isEqualTo("orders")));
+            await().untilAsserted(() -> assertThat(rollcall.registrations())
+                    .filteredOn(Registration::isUp)
+                    .singleElement()
+                    .satisfies(registration ->
+                            assertThat(registration.instance().service()).isEqualTo("orders")));
         }
     }
 

@@ -65,7 +65,7 @@ class CallbacksTest {
         for (int port = 1; port <= 4; port++) {
             registerWithHangingStage(rollcall, port, callbacksBlocked);
         }
-        await().atMost(AWAIT_TIMEOUT).until(() -> callbacksBlocked.getCount() == 0);
+        await().until(() -> callbacksBlocked.getCount() == 0);
 
         rollcall.register(instance("users", 1)).awaitUp(AWAIT_TIMEOUT);
     }
@@ -84,7 +84,7 @@ class CallbacksTest {
                 .build());
 
         rollcall.register(instance("users", 2));
-        await().atMost(AWAIT_TIMEOUT).until(() -> strategyBlocked.getCount() == 0);
+        await().until(() -> strategyBlocked.getCount() == 0);
 
         // The timer runs its tasks in order, so a sweep is due before this task.
         Future<?> timerTask = rollcall.threads.scheduler().schedule(() -> {}, 300, TimeUnit.MILLISECONDS);
@@ -120,7 +120,7 @@ class CallbacksTest {
         for (int port = 1; port <= 2; port++) {
             registerWithHangingStage(rollcall, port, callbacksBlocked);
         }
-        await().atMost(AWAIT_TIMEOUT).until(() -> callbacksBlocked.getCount() == 0);
+        await().until(() -> callbacksBlocked.getCount() == 0);
 
         CompletionStage<State> closeFuture =
                 rollcall.register(instance("users", 1)).closeAsync();
@@ -145,7 +145,7 @@ class CallbacksTest {
     void listenersWatchingEachOthersServicesDoNotDeadlock() {
         CyclicBarrier barrier = new CyclicBarrier(2);
         Rollcall rollcall = connect(watchListener((client, service) -> {
-            await().atMost(AWAIT_TIMEOUT).until(() -> barrier.await() >= 0);
+            await().until(() -> barrier.await() >= 0);
             client.service(service.equals("users") ? "orders" : "users");
         }));
 

@@ -75,12 +75,12 @@ class ClosingTest {
     void closeWaitsForCallsInFlight(Client client) throws Exception {
         Rollcall rollcall = connect(AWAIT_TIMEOUT);
         CompletableFuture<String> first = supplyAsync(() -> client.get(rollcall), NEW_THREAD);
-        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
+        await().until(() -> slowInstance.requests().size() == 1);
 
         CompletableFuture<Void> closeFuture = runAsync(rollcall::close, NEW_THREAD);
-        await().during(Duration.ofMillis(300)).atMost(AWAIT_TIMEOUT).until(() -> !closeFuture.isDone());
+        await().during(Duration.ofMillis(300)).until(() -> !closeFuture.isDone());
         CompletableFuture<String> second = supplyAsync(() -> client.get(rollcall), NEW_THREAD);
-        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 2);
+        await().until(() -> slowInstance.requests().size() == 2);
         responsePermits.release(2);
 
         assertThat(first).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("s-1");
@@ -105,7 +105,7 @@ class ClosingTest {
     void closeCancelsCallsAfterTimeout() {
         Rollcall rollcall = connect(Duration.ZERO);
         CompletableFuture<String> call = supplyAsync(() -> Client.BUILT_IN.get(rollcall), NEW_THREAD);
-        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
+        await().until(() -> slowInstance.requests().size() == 1);
 
         rollcall.close();
 
@@ -162,7 +162,7 @@ class ClosingTest {
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(registration.state().isTerminal()).isFalse();
-        await().atMost(AWAIT_TIMEOUT).until(() -> registration.state() == State.CLOSED);
+        await().until(() -> registration.state() == State.CLOSED);
         assertThat(registry.instances("orders")).isEmpty();
     }
 

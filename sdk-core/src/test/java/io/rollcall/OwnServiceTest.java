@@ -45,11 +45,10 @@ class OwnServiceTest {
             users.awaitInstances(USERS.size(), AWAIT_TIMEOUT);
             caller.service("orders").awaitInstances(FLEET.size(), AWAIT_TIMEOUT);
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() -> assertThat(IntStream.range(0, 300)
-                                    .mapToObj(i -> users.choose().id())
-                                    .collect(Collectors.toSet()))
-                            .isEqualTo(idsChosenBy(fleetAwareBalancer(policy))));
+            await().untilAsserted(() -> assertThat(IntStream.range(0, 300)
+                            .mapToObj(i -> users.choose().id())
+                            .collect(Collectors.toSet()))
+                    .isEqualTo(idsChosenBy(fleetAwareBalancer(policy))));
         }
     }
 

@@ -67,12 +67,10 @@ class RegistrationChecksOnSocketsTest {
             }
         });
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> status("orders") == RegisteredStatus.DOWN);
-        await().atMost(AWAIT_TIMEOUT).until(() -> interrupts.get() == CHECKS);
-        await().during(ofSeconds(3))
-                .atMost(AWAIT_TIMEOUT)
-                .until(() -> users.isUp() && status("users") == RegisteredStatus.UP);
-        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
+        await().until(() -> status("orders") == RegisteredStatus.DOWN);
+        await().until(() -> interrupts.get() == CHECKS);
+        await().during(ofSeconds(3)).until(() -> users.isUp() && status("users") == RegisteredStatus.UP);
+        await().untilAsserted(() -> {
             assertThat(probeReadiness())
                     .startsWith("503")
                     .contains("orders", "db-0: ")
@@ -89,14 +87,13 @@ class RegistrationChecksOnSocketsTest {
     void closingTheRegistrationThatIsDownMakesTheProcessReady() {
         register("users", options -> {}).awaitUp(AWAIT_TIMEOUT);
         Registration orders = register("orders", options -> options.healthCheck("db", HealthCheck.isTrue(() -> false)));
-        await().atMost(AWAIT_TIMEOUT).until(() -> status("orders") == RegisteredStatus.DOWN);
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
+        await().until(() -> status("orders") == RegisteredStatus.DOWN);
+        await().untilAsserted(
                         () -> assertThat(probeReadiness()).startsWith("503").contains("db: returned false"));
 
         orders.close();
 
-        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(probeReadiness()).isEqualTo("200 {\"ready\":true,\"registrations\":1}");
             assertThat(meters.find("rollcall.registration.healthy")
                             .tag("service", "orders")

@@ -53,8 +53,7 @@ class Resilience4jRegistriesTest {
 
             registration.close();
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> breakers.getAllCircuitBreakers().isEmpty());
+            await().until(() -> breakers.getAllCircuitBreakers().isEmpty());
         }
     }
 
@@ -99,7 +98,7 @@ class Resilience4jRegistriesTest {
 
             successor.register(
                     restarted.instance().generation(Long.MAX_VALUE / 2048).build());
-            await().atMost(AWAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> call(rollcall, "users"));
+            await().ignoreExceptions().untilAsserted(() -> call(rollcall, "users"));
             assertThat(breakers.circuitBreaker("users:u-1").getState()).isEqualTo(CircuitBreaker.State.CLOSED);
         }
     }

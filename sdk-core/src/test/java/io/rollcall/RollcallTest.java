@@ -130,11 +130,10 @@ class RollcallTest {
                 "user-service",
                 snapshot -> snapshot.instances().stream()
                         .anyMatch(instance -> instance.status() == InstanceStatus.DRAINING));
-        await().atMost(AWAIT_TIMEOUT).until(() -> changes.size() == 2);
+        await().until(() -> changes.size() == 2);
         registration.close();
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(changes).containsExactly("+1 -0 ~0", "+0 -0 ~1", "+0 -1 ~0"));
+        await().untilAsserted(() -> assertThat(changes).containsExactly("+1 -0 ~0", "+0 -0 ~1", "+0 -1 ~0"));
         assertThat(service.instances()).isEmpty();
     }
 
@@ -153,17 +152,16 @@ class RollcallTest {
         for (String service : List.of("a", "b", "c", "d", "e")) {
             rollcall.service(service).onChange(change -> {
                 listenersBlocked.countDown();
-                await().atMost(AWAIT_TIMEOUT).until(() -> release.getCount() == 0);
+                await().until(() -> release.getCount() == 0);
             });
             fastRegistry.register(io.rollcall.mock.instance.RegistrationRequest.of(service, "127.0.0.1", 1)
                     .build());
         }
-        await().atMost(AWAIT_TIMEOUT).until(() -> listenersBlocked.getCount() == 0);
+        await().until(() -> listenersBlocked.getCount() == 0);
 
         rollcall.register(instance("u-1")).awaitUp(AWAIT_TIMEOUT);
 
         await().during(Duration.ofMillis(2_500))
-                .atMost(AWAIT_TIMEOUT)
                 .until(() -> fastRegistry.instances("user-service").size() == 1);
         release.countDown();
     }
@@ -209,9 +207,8 @@ class RollcallTest {
 
         fastRegistry.restartEmpty();
 
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> fastRegistry.instances("user-service").size() == 4);
-        await().atMost(AWAIT_TIMEOUT).until(() -> service.retained().isEmpty());
+        await().until(() -> fastRegistry.instances("user-service").size() == 4);
+        await().until(() -> service.retained().isEmpty());
         assertThat(service.instances()).hasSize(4);
         load.interrupt();
         load.join();
@@ -294,8 +291,7 @@ class RollcallTest {
         StartedThreads threads = new StartedThreads();
         threads.runTracked(() -> registerCallAndClose(threads));
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(threads.namesStartingWith("rollcall-")).isEmpty());
         assertThat(registry.instances()).isEmpty();
     }

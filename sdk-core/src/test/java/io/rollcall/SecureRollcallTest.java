@@ -88,8 +88,7 @@ class SecureRollcallTest {
 
             registry.restart();
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> second.service("users").snapshot().source() != Source.DISK);
+            await().until(() -> second.service("users").snapshot().source() != Source.DISK);
             assertThat(second.service("users").choose().id()).isEqualTo("u-1");
         }
         provider.close();
@@ -124,7 +123,7 @@ class SecureRollcallTest {
                 })
                 .build()) {
             assertThat(rollcall).isNotNull();
-            await().atMost(AWAIT_TIMEOUT).until(() -> services.containsAll(List.of("users", "orders")));
+            await().until(() -> services.containsAll(List.of("users", "orders")));
         }
     }
 
@@ -149,9 +148,8 @@ class SecureRollcallTest {
             assertThat(rollcall.service("users").instances()).isEmpty();
             assertThatThrownBy(rollcall::services).isInstanceOf(RegistryException.class);
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() ->
-                            assertThat(events).contains("users refused 3", "FETCH users true", "SERVICES null false"));
+            await().untilAsserted(() ->
+                    assertThat(events).contains("users refused 3", "FETCH users true", "SERVICES null false"));
         }
     }
 

@@ -68,8 +68,7 @@ class SecuredRegistryTest {
             registry.restart();
 
             // On a busy machine, enough requests may have failed by now to cause a backoff.
-            await().atMost(AWAIT_TIMEOUT)
-                    .ignoreExceptionsInstanceOf(RegistryException.class)
+            await().ignoreExceptionsInstanceOf(RegistryException.class)
                     .untilAsserted(() -> assertThat(caller.services()).containsExactly("orders"));
         }
     }

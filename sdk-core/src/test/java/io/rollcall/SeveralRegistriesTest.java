@@ -69,9 +69,8 @@ class SeveralRegistriesTest {
                 .build()) {
             Registration registration = rollcall.register(instance.instance().build());
             registration.awaitUp(AWAIT_TIMEOUT);
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> oldRegistry.instances("user-service").size() == 1
-                            && newRegistry.instances("user-service").size() == 1);
+            await().until(() -> oldRegistry.instances("user-service").size() == 1
+                    && newRegistry.instances("user-service").size() == 1);
             assertThat(rollcall.service("user-service")
                             .awaitInstances(1, AWAIT_TIMEOUT)
                             .instances())
@@ -80,20 +79,18 @@ class SeveralRegistriesTest {
             assertThat(rollcall.registrations()).containsExactly(registration);
 
             registration.setStatus(InstanceStatus.DOWN);
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> List.of(oldRegistry, newRegistry).stream()
-                            .allMatch(registry -> registry.instances("user-service")
-                                    .get(0)
-                                    .status()
-                                    .name()
-                                    .equals("DOWN")));
+            await().until(() -> List.of(oldRegistry, newRegistry).stream()
+                    .allMatch(registry -> registry.instances("user-service")
+                            .get(0)
+                            .status()
+                            .name()
+                            .equals("DOWN")));
 
             registration.close();
             assertThat(registration.state()).isEqualTo(State.CLOSED);
             assertThat(oldRegistry.instances()).isEmpty();
             assertThat(newRegistry.instances()).isEmpty();
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> assertThat(states).containsExactly(State.REGISTERED, State.DRAINING, State.CLOSED));
         }
     }
@@ -153,13 +150,11 @@ class SeveralRegistriesTest {
                             .instances())
                     .hasSize(1);
             assertThat(registration.state()).isEqualTo(State.REGISTERED);
-            await().atMost(AWAIT_TIMEOUT)
-                    .ignoreExceptionsInstanceOf(RegistryException.class)
+            await().ignoreExceptionsInstanceOf(RegistryException.class)
                     .until(() -> rollcall.services().equals(List.of("user-service")));
 
             oldRegistryProxy.heal();
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> oldRegistry.instances("user-service").size() == 1);
+            await().until(() -> oldRegistry.instances("user-service").size() == 1);
         }
     }
 

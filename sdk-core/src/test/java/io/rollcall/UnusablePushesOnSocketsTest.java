@@ -127,15 +127,14 @@ class UnusablePushesOnSocketsTest {
             badService.awaitInstances(1, AWAIT_TIMEOUT);
             goodService.awaitInstances(1, AWAIT_TIMEOUT);
             pushes.awaitPush("good", 1);
-            await().atMost(AWAIT_TIMEOUT).until(() -> !failures.isEmpty());
+            await().until(() -> !failures.isEmpty());
             int initialStreams = streams.get();
             int maxFetches = Math.max(1, fetchesOfGood.get()); // The first fetch may still be on its way.
 
             for (int change = 2; change <= 4; change++) {
                 revision.set(change);
                 String id = "i-" + change;
-                await().atMost(AWAIT_TIMEOUT)
-                        .until(() -> hasOnlyInstance(goodService, id) && hasOnlyInstance(badService, id));
+                await().until(() -> hasOnlyInstance(goodService, id) && hasOnlyInstance(badService, id));
                 pushes.awaitPush(
                         "good", snapshot -> snapshot.instances().get(0).id().equals(id));
                 assertThat(badService.snapshot().source()).isEqualTo(Source.PULL);

@@ -118,9 +118,7 @@ class DataDirectoryTest {
         try (MockRegistry registry = start()) {
             register(registry, "o-1");
 
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() ->
-                            Files.exists(file()) && Files.readString(file()).contains("o-1"));
+            await().until(() -> Files.exists(file()) && Files.readString(file()).contains("o-1"));
         }
     }
 

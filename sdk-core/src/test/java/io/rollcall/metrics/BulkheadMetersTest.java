@@ -38,7 +38,7 @@ class BulkheadMetersTest {
             assertThat(calls("queued")).isEqualTo(3);
             reply.complete("done");
             assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(AWAIT_TIMEOUT));
-            await().atMost(AWAIT_TIMEOUT).until(() -> calls("running") + calls("queued") == 0);
+            await().until(() -> calls("running") + calls("queued") == 0);
         }
     }
 

@@ -43,10 +43,9 @@ class RegistrationMetricsTest {
 
         registration.close();
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(
-                                meters.find("rollcall.registration.registered").gauges())
-                        .isEmpty());
+        await().untilAsserted(() -> assertThat(
+                        meters.find("rollcall.registration.registered").gauges())
+                .isEmpty());
         assertThat(transitionsTo("registered")).isEqualTo(1);
         assertThat(transitionsTo("closed")).isEqualTo(1);
     }

@@ -120,9 +120,7 @@ public abstract class RegistryFaultsContract {
     }
 
     private static void awaitNoInstanceUp(DiscoveredService service) {
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() ->
-                        service.instances().stream().noneMatch(instance -> instance.status() == InstanceStatus.UP));
+        await().until(() -> service.instances().stream().noneMatch(instance -> instance.status() == InstanceStatus.UP));
     }
 
     @Test
@@ -146,7 +144,6 @@ public abstract class RegistryFaultsContract {
         proxy.cut();
 
         await().during(Duration.ofSeconds(2))
-                .atMost(AWAIT_TIMEOUT)
                 .until(() ->
                         service.instances().stream().noneMatch(instance -> instance.status() == InstanceStatus.UP));
         assertThat(registration.state()).isEqualTo(State.CLOSED);
@@ -167,7 +164,7 @@ public abstract class RegistryFaultsContract {
 
         proxy.refuse();
         CompletableFuture<Void> closeFuture = CompletableFuture.runAsync(registration::close);
-        await().atMost(AWAIT_TIMEOUT).until(() -> registration.lastError() != null);
+        await().until(() -> registration.lastError() != null);
         proxy.heal();
 
         closeFuture.join();
@@ -189,12 +186,11 @@ public abstract class RegistryFaultsContract {
 
         predecessor.update(change -> change.version("1.5.0"));
         predecessor.update(change -> change.version("1.6.0"));
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> "1.6.0".equals(onlyInstance(service).version()));
+        await().until(() -> "1.6.0".equals(onlyInstance(service).version()));
 
         Registration successor = connectClient().register(instance("changing", 8081));
-        await().atMost(AWAIT_TIMEOUT).until(() -> ports(service).equals(List.of(8081)));
-        await().atMost(AWAIT_TIMEOUT).until(() -> predecessor.state() == State.SUPERSEDED);
+        await().until(() -> ports(service).equals(List.of(8081)));
+        await().until(() -> predecessor.state() == State.SUPERSEDED);
         predecessor.close();
 
         assertThat(successor.state()).isEqualTo(State.REGISTERED);
@@ -213,7 +209,7 @@ public abstract class RegistryFaultsContract {
         Registration newer = connectClient().register(replica);
         newer.awaitUp(AWAIT_TIMEOUT);
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> !older.instance().id().equals(replica.id()));
+        await().until(() -> !older.instance().id().equals(replica.id()));
         older.awaitUp(AWAIT_TIMEOUT);
         awaitOnly(service, newer);
         newer.close();
@@ -237,8 +233,7 @@ public abstract class RegistryFaultsContract {
                         .status(InstanceStatus.STARTING)
                         .build());
 
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> !service.snapshot().invalidEntries().isEmpty()); // Both are listed.
+        await().until(() -> !service.snapshot().invalidEntries().isEmpty()); // Both are listed.
         awaitOnly(service, older);
     }
 
@@ -250,10 +245,9 @@ public abstract class RegistryFaultsContract {
     }
 
     private static void awaitOnly(DiscoveredService service, Registration registration) {
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(service.instances())
-                        .extracting(ServiceInstance::id, ServiceInstance::status)
-                        .containsExactly(tuple(registration.instance().id(), InstanceStatus.UP)));
+        await().untilAsserted(() -> assertThat(service.instances())
+                .extracting(ServiceInstance::id, ServiceInstance::status)
+                .containsExactly(tuple(registration.instance().id(), InstanceStatus.UP)));
     }
 
     private static List<Integer> ports(DiscoveredService service) {
@@ -288,9 +282,9 @@ public abstract class RegistryFaultsContract {
         }
 
         connectClient().service(fleet.service()).awaitInstances(FLEET_SIZE, AWAIT_TIMEOUT);
-        await().atMost(AWAIT_TIMEOUT).until(fleet::isRegistered);
+        await().until(fleet::isRegistered);
         fleet.register(); // Callers must see new instances again.
-        await().atMost(AWAIT_TIMEOUT).until(() -> fleet.knownInstances() == 2 * FLEET_SIZE);
+        await().until(() -> fleet.knownInstances() == 2 * FLEET_SIZE);
         assertThat(fleet.failedCalls()).as("of %d calls", fleet.calls()).isZero();
         assertThat(fleet.minKnownInstances()).isEqualTo(FLEET_SIZE);
     }
@@ -353,8 +347,7 @@ public abstract class RegistryFaultsContract {
 
     /** Waits until the registry lists this many instances, ignoring instances that callers only retain. */
     private static void awaitListed(DiscoveredService service, int count) {
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> service.instances().size() - service.retained().size() == count);
+        await().until(() -> service.instances().size() - service.retained().size() == count);
     }
 
     @Test
@@ -375,7 +368,7 @@ public abstract class RegistryFaultsContract {
         Registration successor = connectClient().register(instance("silent", 8081));
 
         successor.awaitUp(AWAIT_TIMEOUT);
-        await().atMost(AWAIT_TIMEOUT).until(() -> ports(service).equals(List.of(8081)));
+        await().until(() -> ports(service).equals(List.of(8081)));
         proxy.refuse(); // It stays dead.
     }
 
@@ -393,11 +386,11 @@ public abstract class RegistryFaultsContract {
         fleet.startCalls();
 
         proxy.stall();
-        await().atMost(AWAIT_TIMEOUT).until(() -> !fleet.isRegistered());
+        await().until(() -> !fleet.isRegistered());
         fleet.awaitCalls(100);
         proxy.heal();
 
-        await().atMost(AWAIT_TIMEOUT).until(fleet::isRegistered);
+        await().until(fleet::isRegistered);
         connectClient().service(fleet.service()).awaitInstances(FLEET_SIZE, AWAIT_TIMEOUT);
         assertThat(fleet.failedCalls()).as("of %d calls", fleet.calls()).isZero();
     }
@@ -451,6 +444,6 @@ public abstract class RegistryFaultsContract {
         caller.service("mixed").awaitInstances(1, AWAIT_TIMEOUT);
         caller.service("other").awaitInstances(1, AWAIT_TIMEOUT);
         assertThat(onlyInstance(caller.service("mixed")).port()).isEqualTo(8080);
-        await().atMost(AWAIT_TIMEOUT).until(() -> caller.services().containsAll(List.of("mixed", "other")));
+        await().until(() -> caller.services().containsAll(List.of("mixed", "other")));
     }
 }

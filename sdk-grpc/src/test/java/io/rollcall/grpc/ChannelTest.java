@@ -108,10 +108,9 @@ class ChannelTest {
 
         assertThat(greet(fleet.channel())).isEqualTo("a");
 
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(
-                                fleet.rollcall.service("greeter").explain().toString())
-                        .contains("30 × not reachable"));
+        await().untilAsserted(() -> assertThat(
+                        fleet.rollcall.service("greeter").explain().toString())
+                .contains("30 × not reachable"));
     }
 
     @Test

@@ -41,7 +41,6 @@ class ClosedConnectionsTest {
 
         await().pollInterval(Duration.ofMillis(1))
                 .during(Duration.ofSeconds(1))
-                .atMost(Duration.ofMinutes(1))
                 .until(() -> !greet(channel).isEmpty());
 
         // If a connection closes between a pick and its stream, gRPC picks again, and the first pick is cancelled.

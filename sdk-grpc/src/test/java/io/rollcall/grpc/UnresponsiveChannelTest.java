@@ -64,9 +64,7 @@ class UnresponsiveChannelTest {
     void reconnectsAfterTimeoutOnStalledConnection() {
         proxy.stallOpenConnections();
 
-        await().atMost(Duration.ofMinutes(1))
-                .ignoreExceptions()
-                .until(() -> greetWithin(1_000, "hello").equals("a"));
+        await().ignoreExceptions().until(() -> greetWithin(1_000, "hello").equals("a"));
 
         assertThat(connections).hasValue(2);
     }
@@ -75,7 +73,7 @@ class UnresponsiveChannelTest {
     void reconnectsAfterOneSecondOfCancelledCalls() {
         proxy.stallOpenConnections();
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> {
+        await().until(() -> {
             Future<String> call =
                     ClientCalls.futureUnaryCall(channel.newCall(GreeterServer.GREET, CallOptions.DEFAULT), "hello");
             try {

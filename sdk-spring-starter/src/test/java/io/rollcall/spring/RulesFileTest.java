@@ -1,6 +1,5 @@
 package io.rollcall.spring;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -82,9 +81,8 @@ class RulesFileTest {
                 .run(context -> {
                     Files.writeString(file, "services: {users: {strategy: weighted-random}}");
 
-                    await().atMost(AWAIT_TIMEOUT)
-                            .until(() ->
-                                    policy(context, "users").strategy().name().equals("weighted-random"));
+                    await().until(() ->
+                            policy(context, "users").strategy().name().equals("weighted-random"));
                     assertThat(policy(context, "users").retry().attempts()).isEqualTo(5);
                     assertThat(policy(context, "users").drainingAsLastResort()).isFalse();
                 });
@@ -97,12 +95,12 @@ class RulesFileTest {
             PolicyManager policies = context.getBean(PolicyManager.class);
             Files.writeString(file, "services: {users: {strategy: fastest}}");
 
-            await().atMost(AWAIT_TIMEOUT).until(() -> policies.problem().isPresent());
+            await().until(() -> policies.problem().isPresent());
             assertThat(policies.problem().orElseThrow()).contains("\"fastest\" (expected: one of");
             assertThat(policy(context, "users").strategy().name()).isEqualTo("round-robin");
 
             Files.writeString(file, "services: {users: {strategy: random}}");
-            await().atMost(AWAIT_TIMEOUT).until(() -> policies.problem().isEmpty());
+            await().until(() -> policies.problem().isEmpty());
         });
     }
 
@@ -121,7 +119,7 @@ class RulesFileTest {
     void noThreadIsLeftWhenTheContextIsClosed() {
         appWithRules.run(context -> assertThat(watchThreads()).isNotEmpty());
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> watchThreads().isEmpty());
+        await().until(() -> watchThreads().isEmpty());
     }
 
     private static ServicePolicy policy(ApplicationContext context, String service) {

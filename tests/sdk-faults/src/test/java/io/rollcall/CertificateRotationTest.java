@@ -95,7 +95,7 @@ class CertificateRotationTest {
     private void awaitCalls() {
         for (AtomicInteger calls : List.of(okHttpCalls, jdkCalls)) {
             int previousCalls = calls.get();
-            await().atMost(AWAIT_TIMEOUT).until(() -> calls.get() >= previousCalls + CALLS_PER_STEP);
+            await().until(() -> calls.get() >= previousCalls + CALLS_PER_STEP);
         }
     }
 

@@ -106,10 +106,9 @@ class DeadInstancesTest {
 
         assertThat(failures(startCalls(http, "POST", CALLERS))).isEmpty();
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(
-                                rollcall().service("orders").explain().toString())
-                        .containsPattern("can be reached +3 → 1 .*not reachable \\(no connection could be made\\)"));
+        await().untilAsserted(() -> assertThat(
+                        rollcall().service("orders").explain().toString())
+                .containsPattern("can be reached +3 → 1 .*not reachable \\(no connection could be made\\)"));
     }
 
     @Test
@@ -141,15 +140,14 @@ class DeadInstancesTest {
                 + instances.get(1).instance().build().authority();
         client("static:orders=" + sockets, 2, "round-robin");
         OkHttpClient http = rollcall().httpClient(base);
-        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(List.of(call(http, "GET"), call(http, "GET"))).containsOnly("o-1");
             assertThat(rollcall().service("orders").explain().toString()).contains("not reachable");
         });
 
         recovery.run();
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(call(http, "GET")).isEqualTo(id));
+        await().untilAsserted(() -> assertThat(call(http, "GET")).isEqualTo(id));
     }
 
     /** Selects a proxy that refuses connections, for sockets to one port of any host. */

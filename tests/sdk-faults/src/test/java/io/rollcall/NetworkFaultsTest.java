@@ -141,7 +141,7 @@ class NetworkFaultsTest {
         service.onChange(change -> additions.addAndGet(change.added().size()));
 
         link.stall();
-        await().atMost(AWAIT_TIMEOUT).until(() -> service.instances().isEmpty());
+        await().until(() -> service.instances().isEmpty());
         assertThat(registry.instances("user-service")).isEmpty();
         assertThat(registration.state()).isEqualTo(Registration.State.LOST);
         link.heal();
@@ -169,7 +169,7 @@ class NetworkFaultsTest {
 
         closeLater(Rollcall.connect(registry.uri())).register(instance("u-1")).awaitUp(AWAIT_TIMEOUT);
         link.heal();
-        await().atMost(AWAIT_TIMEOUT).until(() -> !closeThread.isAlive());
+        await().until(() -> !closeThread.isAlive());
 
         assertThat(ids()).containsExactly("u-1");
     }

@@ -72,21 +72,17 @@ class ProbesTest {
         assertThat(get("/healthz/ready"))
                 .isEqualTo("503 {\"ready\":false,\"registrations\":0," + "\"reason\":\"nothing is registered\"}");
         rollcall.register(orders()).awaitUp(AWAIT_TIMEOUT);
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(get("/healthz/ready")).isEqualTo("200 {\"ready\":true,\"registrations\":1}"));
 
         db = Result.down("refused");
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(get("/healthz/ready"))
-                                .isEqualTo(
-                                        "503 {\"ready\":false,\"registrations\":1,\"notReady\":[{\"service\":\"orders\","
-                                                + "\"id\":\"o-1\",\"state\":\"REGISTERED\",\"status\":\"DOWN\",\"reason\":\"db: refused\"}]}"));
+        await().untilAsserted(() -> assertThat(get("/healthz/ready"))
+                .isEqualTo("503 {\"ready\":false,\"registrations\":1,\"notReady\":[{\"service\":\"orders\","
+                        + "\"id\":\"o-1\",\"state\":\"REGISTERED\",\"status\":\"DOWN\",\"reason\":\"db: refused\"}]}"));
         assertThat(registeredInstance().status()).isEqualTo(RegisteredStatus.DOWN);
         db = Result.up();
-        await().atMost(AWAIT_TIMEOUT).until(() -> get("/healthz/ready").startsWith("200"));
+        await().until(() -> get("/healthz/ready").startsWith("200"));
     }
 
     @Test
@@ -95,7 +91,7 @@ class ProbesTest {
         registry.stop();
         rollcall.register(orders());
         db = Result.down("refused");
-        await().atMost(AWAIT_TIMEOUT).until(() -> get("/healthz/ready").contains("failed"));
+        await().until(() -> get("/healthz/ready").contains("failed"));
 
         assertThat(get("/healthz/live")).isEqualTo("200 {\"live\":true}");
     }
@@ -169,9 +165,8 @@ class ProbesTest {
                 .healthCheck("db", HealthCheck.isTrue(() -> blocker.await(1, TimeUnit.DAYS))));
         client.register(orders());
 
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> !registry.instances("orders").isEmpty()
-                        && registeredInstance().status() == RegisteredStatus.DOWN);
+        await().until(() ->
+                !registry.instances("orders").isEmpty() && registeredInstance().status() == RegisteredStatus.DOWN);
         assertThat(client.registrations()).singleElement().satisfies(registration -> {
             // The registry lists the instance before the client has read the response.
             await().until(() -> registration.state() == Registration.State.REGISTERED);

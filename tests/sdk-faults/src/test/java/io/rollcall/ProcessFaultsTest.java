@@ -75,7 +75,7 @@ class ProcessFaultsTest {
 
         assertThat(code).isEqualTo(143);
         assertThat(registry.instances("orders")).isEmpty();
-        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(views).endsWith("[DRAINING]", "[]"));
+        await().untilAsserted(() -> assertThat(views).endsWith("[DRAINING]", "[]"));
         assertThat(views).containsExactly("[UP]", "[DRAINING]", "[]");
     }
 
@@ -134,7 +134,7 @@ class ProcessFaultsTest {
 
         clock.advance(SWEEP_INTERVAL);
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> orders.instances().size() == 1);
+        await().until(() -> orders.instances().size() == 1);
         assertThat(failedCalls(caller)).isZero();
         assertThat(orders.instances()).extracting(ServiceInstance::id).containsExactly("o-2");
     }
@@ -150,11 +150,11 @@ class ProcessFaultsTest {
         child.suspend();
         advanceToJustBeforeExpiry();
         clock.advance(SWEEP_INTERVAL);
-        await().atMost(AWAIT_TIMEOUT).until(() -> orders.instances().size() == 1);
+        await().until(() -> orders.instances().size() == 1);
         assertThat(failedCalls(caller)).isZero();
         int heartbeats = heartbeats("o-1");
         child.resume();
-        await().atMost(AWAIT_TIMEOUT).until(() -> orders.instances().size() == 2);
+        await().until(() -> orders.instances().size() == 2);
 
         assertThat(heartbeats("o-1") - heartbeats).isLessThanOrEqualTo(1);
         child.awaitLine("state LOST");
@@ -176,8 +176,7 @@ class ProcessFaultsTest {
     private void advanceToJustBeforeExpiry() {
         clock.advance(TTL.minusNanos(1));
         int previousHeartbeats = heartbeats("o-2");
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> heartbeats("o-2") > previousHeartbeats + 1); // The first may have been in flight.
+        await().until(() -> heartbeats("o-2") > previousHeartbeats + 1); // The first may have been in flight.
     }
 
     private int heartbeats(String id) {

@@ -53,17 +53,14 @@ class StandstillTest {
             users.awaitInstances(INSTANCES, AWAIT_TIMEOUT);
 
             network.stall();
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> registry.instances("users").isEmpty());
+            await().until(() -> registry.instances("users").isEmpty());
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() -> assertThat(users.retained()).hasSize(INSTANCES));
+            await().untilAsserted(() -> assertThat(users.retained()).hasSize(INSTANCES));
             assertThat(users.choose()).isNotNull();
 
             network.heal();
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> registry.instances("users").size() == INSTANCES);
-            await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
+            await().until(() -> registry.instances("users").size() == INSTANCES);
+            await().untilAsserted(() -> {
                 assertThat(users.retained()).isEmpty();
                 assertThat(users.instances()).hasSize(INSTANCES);
             });
@@ -81,7 +78,7 @@ class StandstillTest {
             DiscoveredService users = caller.service("users");
             users.awaitInstances(INSTANCES, AWAIT_TIMEOUT);
             network.stall();
-            await().atMost(AWAIT_TIMEOUT).until(() -> users.retained().size() == INSTANCES);
+            await().until(() -> users.retained().size() == INSTANCES);
 
             kill(DEAD_ID);
             callUntilDropped(caller, users);
@@ -110,7 +107,7 @@ class StandstillTest {
             DiscoveredService users = caller.service("users");
             users.awaitInstances(INSTANCES, AWAIT_TIMEOUT);
             network.stall();
-            await().atMost(AWAIT_TIMEOUT).until(() -> {
+            await().until(() -> {
                 registry.clock().advance(Duration.ofMillis(300));
                 return users.snapshot().unconfirmed().suspects().size() == INSTANCES;
             });
@@ -121,12 +118,11 @@ class StandstillTest {
             assertThat(registry.instances("users")).hasSize(INSTANCES);
             assertThat(users.snapshot().unconfirmed())
                     .isEqualTo(new UnconfirmedInstances(Set.of(), survivorIds(), Set.of(DEAD_ID)));
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() -> assertThat(recorder.retentions)
-                            .contains(new UnconfirmedInstances(Set.of(), survivorIds(), Set.of(DEAD_ID))));
+            await().untilAsserted(() -> assertThat(recorder.retentions)
+                    .contains(new UnconfirmedInstances(Set.of(), survivorIds(), Set.of(DEAD_ID))));
 
             network.heal();
-            await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 registry.clock().advance(Duration.ofMillis(50)); // Runs the sweep, which clears the suspects.
                 assertThat(users.snapshot().unconfirmed()).isEqualTo(UnconfirmedInstances.NONE);
                 assertThat(users.instances()).hasSize(INSTANCES);
@@ -162,7 +158,7 @@ class StandstillTest {
     /** No call fails in the meantime, because a refused connection is retried on another instance. */
     private static void callUntilDropped(Rollcall caller, DiscoveredService users) {
         Request request = new Request.Builder().url("http://users/").build();
-        await().atMost(AWAIT_TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> {
+        await().pollInterval(Duration.ofMillis(5)).until(() -> {
             try (Response response = caller.httpClient().newCall(request).execute()) {
                 assertThat(response.code()).isEqualTo(200);
             }

@@ -157,6 +157,6 @@ class ManyServicesTest {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().atMost(Duration.ofMinutes(1)).until(condition);
+        await().until(condition);
     }
 }

@@ -129,8 +129,7 @@ class PolledServicesTest {
                 .discoveryTtl(Duration.ofSeconds(8))
                 .build()) {
             services.forEach(service -> caller.service(service).onChange(event -> {}));
-            ServeEvent poll = await().atMost(AWAIT_TIMEOUT)
-                    .until(PolledServicesTest::findPoll, Optional::isPresent)
+            ServeEvent poll = await().until(PolledServicesTest::findPoll, Optional::isPresent)
                     .orElseThrow();
             String service = services.stream()
                     .filter(poll.getRequest().getUrl()::contains)

@@ -55,7 +55,7 @@ class ConsulBehindResolverTest {
                 consul.registerForeign(
                         "{\"Name\":\"orders\",\"ID\":\"o-%1$d\",\"Address\":\"10.0.0.%1$d\",\"Port\":80}".formatted(i));
             }
-            await().atMost(Duration.ofSeconds(60)).until(() -> instances(consulPort, "orders", "tcp") == INSTANCES);
+            await().until(() -> instances(consulPort, "orders", "tcp") == INSTANCES);
             launchUnbound(resolver, resolverPort, consulPort);
             return instances(resolverPort, "orders", transport);
         }

@@ -41,7 +41,6 @@ class EurekaPeersTest {
         BackendContext context = BackendContext.of(TimeSource.system(), AWAIT_TIMEOUT);
         try (RegistryBackend backend = new EurekaRegistryProvider().create(peer.uri(), context)) {
             await().during(Duration.ofSeconds(3))
-                    .atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(
                                     backend.fetch("stock", null).orElseThrow().instances())
                             .map(instance -> instance.status() + "/" + instance.weight())
@@ -61,7 +60,7 @@ class EurekaPeersTest {
         long initialRequests = to.requests();
         from.refuse();
         to.heal();
-        await().atMost(AWAIT_TIMEOUT).until(() -> to.requests() > initialRequests);
+        await().until(() -> to.requests() > initialRequests);
     }
 
     @Test
@@ -103,7 +102,7 @@ class EurekaPeersTest {
             successor.register(stock);
             awaitAtBoth("DRAINING/100");
             second.heal();
-            await().atMost(AWAIT_TIMEOUT).until(() -> registration.state() == Registration.State.SUPERSEDED);
+            await().until(() -> registration.state() == Registration.State.SUPERSEDED);
             awaitAtBoth("DRAINING/100");
         }
     }
@@ -121,7 +120,7 @@ class EurekaPeersTest {
                 peers.forEach(EurekaPeersTest::awaitAllAt);
                 killedPeer.kill();
                 fleet.awaitCalls(200);
-                await().atMost(AWAIT_TIMEOUT).until(fleet::isRegistered);
+                await().until(fleet::isRegistered);
                 killedPeer.restart();
             }
 

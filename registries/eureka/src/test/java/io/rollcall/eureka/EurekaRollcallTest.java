@@ -121,11 +121,10 @@ class EurekaRollcallTest {
 
         orders.setStatus(status);
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(registry.instances("orders"))
-                        .singleElement()
-                        .extracting(instance -> instance.status().name())
-                        .isEqualTo(status.name()));
+        await().untilAsserted(() -> assertThat(registry.instances("orders"))
+                .singleElement()
+                .extracting(instance -> instance.status().name())
+                .isEqualTo(status.name()));
     }
 
     @Test

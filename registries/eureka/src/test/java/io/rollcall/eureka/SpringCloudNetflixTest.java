@@ -31,12 +31,10 @@ class SpringCloudNetflixTest {
 
             Registration orders = rollcall.register(
                     ServiceInstance.named("orders").host("127.0.0.1").port(8080).build());
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> spring.discoverInstances("orders").contains("http://127.0.0.1:8080"));
+            await().until(() -> spring.discoverInstances("orders").contains("http://127.0.0.1:8080"));
 
             orders.close();
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> spring.discoverInstances("orders").isEmpty());
+            await().until(() -> spring.discoverInstances("orders").isEmpty());
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.rollcall.gossip;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
@@ -59,10 +58,10 @@ class ConsulPoolTest {
                     .host("127.0.0.1")
                     .port(8080)
                     .build());
-            await().atMost(AWAIT_TIMEOUT).until(() -> members(http).matches("(?s).*ours .* alive .*service=orders.*"));
+            await().until(() -> members(http).matches("(?s).*ours .* alive .*service=orders.*"));
             backend.close();
 
-            await().atMost(AWAIT_TIMEOUT).until(() -> members(http).matches("(?s).*ours .* left .*"));
+            await().until(() -> members(http).matches("(?s).*ours .* left .*"));
         }
     }
 }

@@ -76,8 +76,8 @@ class MembersOnSocketsTest {
         RegistryBackend seed = startSeed("");
         seed.services();
 
-        await().atMost(AWAIT_TIMEOUT).ignoreExceptions().until(() -> isolatedMember.register(ORDERS) != null);
-        await().atMost(AWAIT_TIMEOUT).until(() -> orders(seed).equals(List.of(ORDERS)));
+        await().ignoreExceptions().until(() -> isolatedMember.register(ORDERS) != null);
+        await().until(() -> orders(seed).equals(List.of(ORDERS)));
     }
 
     @Test
@@ -104,9 +104,7 @@ class MembersOnSocketsTest {
 
             RegistryBackend newMember = member("gossip://127.0.0.1:" + port);
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .ignoreExceptions()
-                    .until(() -> orders(newMember).equals(List.of(ORDERS)));
+            await().ignoreExceptions().until(() -> orders(newMember).equals(List.of(ORDERS)));
         } finally {
             release.complete(true);
         }
@@ -160,9 +158,9 @@ class MembersOnSocketsTest {
         member(url + "?peers=" + UrlPaths.encoded(peers))
                 .register(ORDERS.toBuilder().host("::1").build());
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> !orders(seed).isEmpty());
+        await().until(() -> !orders(seed).isEmpty());
         assertThat(orders(seed).get(0).authority()).isEqualTo("[::1]:8080");
-        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(peers).hasContent("0:0:0:0:0:0:0:1 " + port));
+        await().untilAsserted(() -> assertThat(peers).hasContent("0:0:0:0:0:0:0:1 " + port));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.rollcall.gossip;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -91,14 +90,14 @@ class SerfTest {
                 "-tag",
                 "zone=eu-1a",
                 "-join=127.0.0.1:" + seed.port());
-        await().atMost(AWAIT_TIMEOUT).until(() -> !instances(backend, "web").isEmpty());
+        await().until(() -> !instances(backend, "web").isEmpty());
         ServiceInstance instance = instances(backend, "web").get(0);
         assertThat(instance.id()).isEqualTo("web-1");
         assertThat(instance.authority()).isEqualTo("127.0.0.1:80");
         assertThat(instance.zone()).isEqualTo("eu-1a");
 
         web.kill();
-        await().atMost(AWAIT_TIMEOUT).until(() -> instances(backend, "web").isEmpty());
+        await().until(() -> instances(backend, "web").isEmpty());
     }
 
     @Test
@@ -115,7 +114,7 @@ class SerfTest {
         seed.command("keys", "-remove=" + KEY);
 
         assertThat(seed.command("keys", "-list")).contains(NEXT_KEY + "  [2/2]");
-        await().atMost(AWAIT_TIMEOUT).until(() -> Files.readString(keyFile).contains(NEXT_KEY));
+        await().until(() -> Files.readString(keyFile).contains(NEXT_KEY));
         assertThat(keyFile).content().doesNotContain(KEY);
         backend.register(ORDERS.toBuilder().version("1.5.0").build());
         seed.awaitMember("alive", "version=1.5.0");
@@ -133,10 +132,9 @@ class SerfTest {
         provider.register(largeInstance);
         provider.register(secondInstance);
 
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> instances(caller, "orders").equals(List.of(largeInstance, secondInstance)));
+        await().until(() -> instances(caller, "orders").equals(List.of(largeInstance, secondInstance)));
         seed.awaitMember("alive", "service=orders");
         provider.deregister(largeInstance);
-        await().atMost(AWAIT_TIMEOUT).until(() -> instances(caller, "orders").equals(List.of(secondInstance)));
+        await().until(() -> instances(caller, "orders").equals(List.of(secondInstance)));
     }
 }

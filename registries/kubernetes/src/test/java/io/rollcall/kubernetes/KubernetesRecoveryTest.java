@@ -50,7 +50,7 @@ class KubernetesRecoveryTest {
     }
 
     private void awaitStreams(int count) {
-        await().atMost(AWAIT_TIMEOUT).until(() -> server.requests("watch").size() >= count);
+        await().until(() -> server.requests("watch").size() >= count);
     }
 
     private ServiceView awaitHosts(String... hosts) {

@@ -90,7 +90,7 @@ class KubernetesRollcallTest {
             HttpInstance terminatingPod = instances.get(0);
             publish(List.of(terminatingPod), "serving terminating");
 
-            await().atMost(Duration.ofSeconds(60)).until(() -> {
+            await().until(() -> {
                 int initialRequests = terminatingPod.requests().size();
                 fleet.awaitCalls(50);
                 return terminatingPod.requests().size() == initialRequests;
@@ -109,8 +109,7 @@ class KubernetesRollcallTest {
 
             server.put(Slice.ready("orders", "b", "10.0.0.2"));
 
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() -> rollcall.service("orders").instances().size() == 2);
+            await().until(() -> rollcall.service("orders").instances().size() == 2);
         }
     }
 }

@@ -86,8 +86,7 @@ class NacosIdleTrafficTest {
                 IntStream.range(0, 20).mapToObj(i -> "svc" + size + "-" + i).toList();
         for (String name : names) {
             // Nacos rejects writes for some seconds after it has started.
-            await().atMost(AWAIT_TIMEOUT)
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .untilAsserted(() -> writer.batchRegisterInstance(name, "DEFAULT_GROUP", instances));
         }
         return names;
@@ -107,9 +106,7 @@ class NacosIdleTrafficTest {
         Meter meter = new Meter("nacos-client, " + size + " instances");
         NamingService client = connectNacosClient(meter.port);
         for (String name : names) {
-            await().atMost(AWAIT_TIMEOUT)
-                    .ignoreExceptions()
-                    .until(() -> client.getAllInstances(name).size() == size);
+            await().ignoreExceptions().until(() -> client.getAllInstances(name).size() == size);
         }
         return meter;
     }

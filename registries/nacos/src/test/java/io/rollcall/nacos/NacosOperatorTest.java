@@ -77,7 +77,7 @@ class NacosOperatorTest {
         edit(consoleEntry(), true);
         orders.setStatus(InstanceStatus.UP);
         awaitInstance(instance -> instance.status() == InstanceStatus.UP);
-        await().atMost(AWAIT_TIMEOUT).until(this::isHealthy);
+        await().until(this::isHealthy);
 
         orders.setStatus(InstanceStatus.DOWN);
         awaitInstance(instance -> instance.status() == InstanceStatus.DOWN);
@@ -103,7 +103,7 @@ class NacosOperatorTest {
         orders.drain();
 
         awaitInstance(instance -> instance.status() == InstanceStatus.DRAINING);
-        await().during(OBSERVATION_PERIOD).atMost(AWAIT_TIMEOUT).until(() -> !isHealthy());
+        await().during(OBSERVATION_PERIOD).until(() -> !isHealthy());
     }
 
     @Test
@@ -113,14 +113,14 @@ class NacosOperatorTest {
         orders.awaitUp(AWAIT_TIMEOUT);
         ObjectNode entry = consoleEntry();
         edit(entry, false);
-        await().atMost(AWAIT_TIMEOUT).until(() -> orders.state() == State.DRAINING);
+        await().until(() -> orders.state() == State.DRAINING);
         assertThat(orders.problem()).contains("operator");
 
         Registration successor = register(2, InstanceStatus.UP);
-        await().atMost(AWAIT_TIMEOUT).until(() -> successor.state() == State.DRAINING);
+        await().until(() -> successor.state() == State.DRAINING);
         edit(entry.put("weight", 0), true);
         awaitInstance(instance -> instance.weight() == 0 && instance.generation() == 2);
-        await().during(OBSERVATION_PERIOD).atMost(AWAIT_TIMEOUT).until(() -> successor.state() == State.DRAINING);
+        await().during(OBSERVATION_PERIOD).until(() -> successor.state() == State.DRAINING);
 
         edit(entry.put("weight", 1), true);
         successor.awaitUp(AWAIT_TIMEOUT);
@@ -132,13 +132,13 @@ class NacosOperatorTest {
         Registration orders = register(1, InstanceStatus.UP);
         edit(consoleEntry(), true);
         orders.update(instance -> instance.version("2.0.0"));
-        await().atMost(AWAIT_TIMEOUT).until(() -> listStateKeys().size() > 1);
+        await().until(() -> listStateKeys().size() > 1);
 
         ObjectNode entry = consoleEntry();
         entry.withObject("metadata").remove(listStateKeys());
         edit(entry, true);
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> listStateKeys().size() == 1);
+        await().until(() -> listStateKeys().size() == 1);
         awaitInstance(instance -> instance.id().equals("o-1") && "2.0.0".equals(instance.version()));
     }
 
@@ -164,17 +164,15 @@ class NacosOperatorTest {
     }
 
     private void awaitInstance(Predicate<ServiceInstance> condition) {
-        await().atMost(AWAIT_TIMEOUT)
-                .until(
+        await().until(
                         () -> caller.fetch("orders", null).orElseThrow().instances(),
                         instances -> instances.size() == 1 && condition.test(instances.get(0)));
     }
 
     /** Returns the instance as the console shows it. */
     private ObjectNode consoleEntry() {
-        return (ObjectNode) await().atMost(AWAIT_TIMEOUT)
-                .until(() -> listEntries(false), list -> !list.isEmpty())
-                .get(0);
+        return (ObjectNode)
+                await().until(() -> listEntries(false), list -> !list.isEmpty()).get(0);
     }
 
     /** Returns whether native Nacos clients would call the instance. */

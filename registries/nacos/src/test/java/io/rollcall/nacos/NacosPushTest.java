@@ -89,19 +89,18 @@ class NacosPushTest {
                 .status(status)
                 .build();
         // Nacos rejects writes for some seconds after it has started.
-        await().atMost(AWAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> provider.register(instance));
+        await().ignoreExceptions().untilAsserted(() -> provider.register(instance));
     }
 
     private ServiceView awaitFetchedInstances(int count) {
-        return await().atMost(AWAIT_TIMEOUT)
-                .until(
+        return await().until(
                         () -> provider.fetch("orders", null).orElseThrow(),
                         view -> view.instances().size() == count);
     }
 
     /** Waits for three polling intervals without an HTTP request. */
     private void awaitEndOfPolling() {
-        await().atMost(AWAIT_TIMEOUT).until(() -> {
+        await().until(() -> {
             long requests = http.requests();
             listener.awaitKeepAlives(listener.keepAlives() + 3);
             return http.requests() == requests;
@@ -111,7 +110,7 @@ class NacosPushTest {
     /** Compares the first poll, the subscription's response and the push that Nacos sends to each new subscriber. */
     private void assertAllListsMatch(ServiceView fetchedView) {
         caller.watch(Set.of("orders"), listener);
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.views().size() >= 3);
+        await().until(() -> listener.views().size() >= 3);
         assertThat(listener.views()).allSatisfy(view -> {
             assertThat(view.instances()).isEqualTo(fetchedView.instances());
             assertThat(view.suspects()).isEqualTo(fetchedView.suspects());
@@ -163,7 +162,7 @@ class NacosPushTest {
 
             registerInstance(2, InstanceStatus.UP);
 
-            await().atMost(AWAIT_TIMEOUT).until(() -> pushes.get() >= 2);
+            await().until(() -> pushes.get() >= 2);
         }
     }
 

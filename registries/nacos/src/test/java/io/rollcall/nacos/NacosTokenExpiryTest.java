@@ -38,7 +38,6 @@ class NacosTokenExpiryTest {
         try (RegistryBackend backend = new NacosRegistryProvider().create(server.uri("poll=60m"), context)) {
             // Nacos rejects a new user until it has reloaded its cache of users.
             await().pollInterval(Duration.ofSeconds(1))
-                    .atMost(AWAIT_TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(() -> backend.fetch("orders", null));
             backend.watch(Set.of("orders"), listener);
@@ -50,7 +49,7 @@ class NacosTokenExpiryTest {
             listener.awaitView(view -> view.instances().size() == 1);
 
             int viewCount = listener.views().size();
-            await("renewal").atMost(AWAIT_TIMEOUT).until(() -> listener.views().size() > viewCount);
+            await("renewal").until(() -> listener.views().size() > viewCount);
             listener.awaitConfirmed("orders", 1);
             assertThat(listener.failures()).isEmpty();
         }

@@ -68,17 +68,16 @@ class NacosWatchTest {
             return ScriptedNode.formatList(service, 3);
         };
         backend.watch(services, listener);
-        await().atMost(AWAIT_TIMEOUT).until(() -> node.subscriptions.size() >= 64);
+        await().until(() -> node.subscriptions.size() >= 64);
 
         node.pushList("s0", 1);
 
         ServiceView pushedView = awaitInstances(1);
         assertThat(node.subscriptions).hasSize(64);
         release.complete(true);
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(listener.views())
-                        .filteredOn(view -> view.instances().size() == 3)
-                        .hasSameSizeAs(services));
+        await().untilAsserted(() -> assertThat(listener.views())
+                .filteredOn(view -> view.instances().size() == 3)
+                .hasSameSizeAs(services));
         ServiceView lateView = listener.awaitView(
                 view -> view.service().equals("s0") && view.instances().size() == 3);
         assertThat(lateView.supersedes(pushedView)).isFalse();
@@ -158,11 +157,10 @@ class NacosWatchTest {
         backend.watch(Set.of("orders"), listener);
 
         await().during(Duration.ofSeconds(1))
-                .atMost(AWAIT_TIMEOUT)
                 .failFast(() -> node.streams.get() > 0)
                 .until(() -> node.httpRequests.get() == 2);
         release.complete(true);
-        await().atMost(AWAIT_TIMEOUT).until(() -> node.subscriptions.contains("orders"));
+        await().until(() -> node.subscriptions.contains("orders"));
     }
 
     @Test
@@ -170,12 +168,12 @@ class NacosWatchTest {
         node.beforeStreamOpens = release::join;
         node.httpStatus = number -> number == 2 || number == 3 ? 503 : 200;
         backend.watch(Set.of("a", "b", "c", "d"), listener);
-        await().atMost(AWAIT_TIMEOUT).until(() -> node.httpRequests.get() > 3 || listener.ends() > 0);
+        await().until(() -> node.httpRequests.get() > 3 || listener.ends() > 0);
 
         release.complete(true);
 
         assertThat(listener.ends()).isZero();
-        await().atMost(AWAIT_TIMEOUT).until(() -> Set.copyOf(node.subscriptions).size() == 4);
+        await().until(() -> Set.copyOf(node.subscriptions).size() == 4);
     }
 
     @Test

@@ -210,7 +210,7 @@ class SubscriptionsTest {
     }
 
     private void runTimerUntil(BooleanSupplier condition) {
-        await().pollInterval(Duration.ofMillis(5)).atMost(AWAIT_TIMEOUT).until(() -> {
+        await().pollInterval(Duration.ofMillis(5)).until(() -> {
             timer.advance(Duration.ofSeconds(10));
             return condition.getAsBoolean();
         });

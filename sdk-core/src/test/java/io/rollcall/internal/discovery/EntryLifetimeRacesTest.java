@@ -109,6 +109,6 @@ class EntryLifetimeRacesTest {
     private static void runUntilBlocked(FutureTask<?> task) {
         Thread thread = new Thread(task);
         thread.start();
-        await().atMost(AWAIT_TIMEOUT).until(() -> task.isDone() || thread.getState() == Thread.State.BLOCKED);
+        await().until(() -> task.isDone() || thread.getState() == Thread.State.BLOCKED);
     }
 }

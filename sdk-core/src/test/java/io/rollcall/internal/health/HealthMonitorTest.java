@@ -222,7 +222,7 @@ class HealthMonitorTest {
         time.advance(ofSeconds(1));
 
         assertThat(monitor.health().reason()).isEqualTo("db: no result within 1s");
-        await().atMost(ofSeconds(60)).until(() -> interrupts.get() == 1);
+        await().until(() -> interrupts.get() == 1);
         assertThat(singleThread
                         .submit(() -> Thread.currentThread().isInterrupted())
                         .get())

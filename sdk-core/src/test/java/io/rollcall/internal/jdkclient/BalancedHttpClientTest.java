@@ -296,8 +296,7 @@ class BalancedHttpClientTest {
         assertThat(body.read()).isEqualTo('a');
         body.close();
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(clients.builtInClient().dispatcher().runningCallsCount())
                                 .isZero());
         release.countDown();
@@ -342,8 +341,7 @@ class BalancedHttpClientTest {
         call.cancel(true);
 
         assertThat(cancelled).succeedsWithin(AWAIT_TIMEOUT);
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(clients.builtInClient().dispatcher().runningCallsCount())
                                 .isZero());
     }
@@ -360,10 +358,8 @@ class BalancedHttpClientTest {
         sender.interrupt();
 
         assertThat(thrown).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(InterruptedException.class);
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(attempts)
-                        .extracting(CallAttemptEvent::outcome)
-                        .containsExactly(Outcome.CANCELLED));
+        await().untilAsserted(() ->
+                assertThat(attempts).extracting(CallAttemptEvent::outcome).containsExactly(Outcome.CANCELLED));
         release.countDown();
     }
 

@@ -118,8 +118,7 @@ class JdkClientThreadsTest {
                     .succeedsWithin(AWAIT_TIMEOUT);
         }
 
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> rollcall.httpClient().dispatcher().runningCallsCount() == 0);
+        await().until(() -> rollcall.httpClient().dispatcher().runningCallsCount() == 0);
     }
 
     @Test
@@ -158,7 +157,7 @@ class JdkClientThreadsTest {
         Thread sender = new Thread(() -> thrown.complete(
                 catchThrowable(() -> client.send(requestTo(address + "/hang").build(), BodyHandlers.ofString()))));
         sender.start();
-        await().atMost(AWAIT_TIMEOUT).until(() -> !server.requests().isEmpty());
+        await().until(() -> !server.requests().isEmpty());
 
         sender.interrupt();
 
@@ -172,7 +171,7 @@ class JdkClientThreadsTest {
 
         call.thenApply(HttpResponse::body).cancel(true);
 
-        await().atMost(AWAIT_TIMEOUT).until(call::isCompletedExceptionally);
+        await().until(call::isCompletedExceptionally);
     }
 
     @Test
@@ -204,7 +203,7 @@ class JdkClientThreadsTest {
                             .POST(BodyPublishers.fromPublisher(publisher))
                             .build(),
                     BodyHandlers.ofString());
-            await().atMost(AWAIT_TIMEOUT).until(publisher::hasSubscribers);
+            await().until(publisher::hasSubscribers);
 
             publisher.submit(ByteBuffer.wrap(new byte[] {7}));
 

@@ -97,8 +97,8 @@ class LiveRegistryTest {
 
         registry.restartEmpty();
 
-        await().atMost(ofSeconds(60)).until(() -> registry.instances("orders").size() == 1);
-        await().atMost(ofSeconds(60)).until(() -> registration.state() == State.REGISTERED);
+        await().until(() -> registry.instances("orders").size() == 1);
+        await().until(() -> registration.state() == State.REGISTERED);
     }
 
     @Test
@@ -162,7 +162,7 @@ class LiveRegistryTest {
     void registersWhenRegistryStartsLater() {
         registry.stop();
         LeaseLoop registration = register(registrar, orders(80));
-        await().atMost(ofSeconds(60)).until(() -> registration.lastError() != null);
+        await().until(() -> registration.lastError() != null);
 
         registry.restart();
 

@@ -140,9 +140,8 @@ class BrokenPreviewTest {
                             .get())
                     .hasMessageContaining("lane pr-1");
 
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() ->
-                            users.choose(RequestContext.of("x-lane", "pr-1")).port() == 1);
+            await().until(() ->
+                    users.choose(RequestContext.of("x-lane", "pr-1")).port() == 1);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.rollcall.internal.okhttp;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -111,7 +110,7 @@ class CallDrainOnSocketsTest {
         WebSockets.EventRecorder listener = new WebSockets.EventRecorder();
         WebSocket socket = users.client().newWebSocket(TestedService.request().build(), listener);
         socket.send("hello");
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("hello"));
+        await().until(() -> listener.events.contains("hello"));
 
         assertThat(blocksShutdown()).isFalse();
         socket.cancel();

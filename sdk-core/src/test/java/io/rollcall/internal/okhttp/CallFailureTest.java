@@ -120,7 +120,7 @@ class CallFailureTest {
                     timer.exit();
                     timer.timeout(1, TimeUnit.NANOSECONDS);
                     timer.enter();
-                    await().atMost(AWAIT_TIMEOUT).until(chain.call()::isCanceled);
+                    await().until(chain.call()::isCanceled);
                     return response;
                 })
                 .build();
@@ -155,7 +155,7 @@ class CallFailureTest {
         HttpInstance instance = users.start();
         OkHttpClient base = new OkHttpClient.Builder()
                 .addInterceptor(chain -> {
-                    await().atMost(AWAIT_TIMEOUT).until(chain.call()::isCanceled);
+                    await().until(chain.call()::isCanceled);
                     return chain.proceed(chain.request());
                 })
                 .build();
@@ -177,7 +177,7 @@ class CallFailureTest {
         Call call = users.client().newCall(TestedService.post("order"));
         CompletableFuture<Throwable> thrown =
                 CompletableFuture.supplyAsync(() -> catchThrowable(call::execute), TestedService.NEW_THREAD);
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        await().until(() -> hangingInstance.requests().size() == 1);
 
         call.cancel();
 

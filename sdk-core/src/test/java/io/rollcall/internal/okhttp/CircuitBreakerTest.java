@@ -154,7 +154,7 @@ class CircuitBreakerTest {
         Call trial = users.client().newCall(TestedService.request().build());
         CompletableFuture<Response> trialResponse =
                 CompletableFuture.supplyAsync(() -> execute(trial), TestedService.NEW_THREAD);
-        await().atMost(AWAIT_TIMEOUT).until(() -> onlyInstance.requests().size() == 3);
+        await().until(() -> onlyInstance.requests().size() == 3);
         trial.cancel();
         assertThat(trialResponse).failsWithin(AWAIT_TIMEOUT);
 
@@ -173,18 +173,17 @@ class CircuitBreakerTest {
             Call call = users.client().newCall(TestedService.request().build());
             CompletableFuture<Response> response =
                     CompletableFuture.supplyAsync(() -> execute(call), TestedService.NEW_THREAD);
-            await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == requestCount);
+            await().until(() -> hangingInstance.requests().size() == requestCount);
             time.advance(Duration.ofMillis(millis));
             call.cancel();
             assertThat(response).failsWithin(AWAIT_TIMEOUT);
         }
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> users.inFlight() == 0);
+        await().until(() -> users.inFlight() == 0);
         Call next = users.client().newCall(TestedService.request().build());
         CompletableFuture<Response> third =
                 CompletableFuture.supplyAsync(() -> execute(next), TestedService.NEW_THREAD);
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> third.isDone() || hangingInstance.requests().size() == 3);
+        await().until(() -> third.isDone() || hangingInstance.requests().size() == 3);
         assertThat(hangingInstance.requests()).hasSize(opens ? 2 : 3);
         next.cancel();
     }
@@ -194,7 +193,7 @@ class CircuitBreakerTest {
         HttpInstance onlyInstance = users.start(502, "Retry-After", "0");
 
         CompletableFuture<String> response = users.getAsync();
-        await().atMost(AWAIT_TIMEOUT).until(() -> {
+        await().until(() -> {
             time.advance(Duration.ofMillis(1));
             return response.isDone();
         });

@@ -324,7 +324,7 @@ class Http2Test {
         }
 
         void await(int requests) {
-            Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> count.get() >= requests);
+            Awaitility.await().until(() -> count.get() >= requests);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.rollcall.internal.okhttp;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,11 +39,11 @@ class RejectedUpgradeTest {
 
         WebSocket socket = open();
         socket.send("hello");
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("hello"));
+        await().until(() -> listener.events.contains("hello"));
         assertThat(users.inFlight()).isEqualTo(1);
 
         socket.close(1000, "done");
-        await().atMost(AWAIT_TIMEOUT).until(() -> users.inFlight() == 0);
+        await().until(() -> users.inFlight() == 0);
         assertThat(users.attemptSummaries()).containsExactly("u-1 FIRST GATEWAY_ERROR", "m-2 RETRY SUCCESS");
         assertThat(listener.events).containsExactly("open", "hello");
     }
@@ -57,7 +56,7 @@ class RejectedUpgradeTest {
         open().close(1000, "done");
 
         ConnectionPool pool = users.pool();
-        await().atMost(AWAIT_TIMEOUT).until(() -> users.inFlight() == 0);
+        await().until(() -> users.inFlight() == 0);
         // The pool may count the closed connection of the WebSocket as idle until its next cleanup.
         await().atMost(Duration.ofSeconds(20)).until(() -> pool.idleConnectionCount() == pool.connectionCount());
     }
@@ -70,8 +69,8 @@ class RejectedUpgradeTest {
 
         newWebSocket();
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("failed " + status));
-        await().atMost(AWAIT_TIMEOUT).until(() -> users.inFlight() == 0);
+        await().until(() -> listener.events.contains("failed " + status));
+        await().until(() -> users.inFlight() == 0);
         assertThat(second.getRequestCount()).isZero();
     }
 
@@ -83,8 +82,8 @@ class RejectedUpgradeTest {
 
         newWebSocket();
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("failed 503"));
-        await().atMost(AWAIT_TIMEOUT).until(() -> users.inFlight() == 0);
+        await().until(() -> listener.events.contains("failed 503"));
+        await().until(() -> users.inFlight() == 0);
         assertThat(users.attemptSummaries()).containsExactly("u-1 FIRST GATEWAY_ERROR");
     }
 
@@ -95,9 +94,8 @@ class RejectedUpgradeTest {
 
         newWebSocket();
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("failed 502"));
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
+        await().until(() -> listener.events.contains("failed 502"));
+        await().untilAsserted(
                         () -> assertThat(users.outcomes).containsExactly(Outcome.GATEWAY_ERROR, Outcome.GATEWAY_ERROR));
         assertThat(users.inFlight()).isZero();
     }
@@ -109,12 +107,12 @@ class RejectedUpgradeTest {
         users.start(serverThatRejectsOnce("1"));
 
         newWebSocket();
-        await().atMost(AWAIT_TIMEOUT).until(() -> time.pending() == 1);
+        await().until(() -> time.pending() == 1);
         time.advance(Duration.ofMillis(999));
         assertThat(time.pending()).isEqualTo(1);
         time.advance(Duration.ofMillis(1));
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("open"));
+        await().until(() -> listener.events.contains("open"));
     }
 
     @Test
@@ -125,13 +123,13 @@ class RejectedUpgradeTest {
         users.start(WebSockets.echoServer());
 
         WebSocket socket = newWebSocket();
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        await().until(() -> hangingInstance.requests().size() == 1);
         time.advance(Duration.ofSeconds(1));
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("open"));
+        await().until(() -> listener.events.contains("open"));
         time.advance(Duration.ofHours(1));
         socket.send("hello");
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("hello"));
+        await().until(() -> listener.events.contains("hello"));
     }
 
     @Test
@@ -142,7 +140,7 @@ class RejectedUpgradeTest {
         MockWebServer second = users.start(WebSockets.echoServer());
 
         newWebSocket();
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        await().until(() -> hangingInstance.requests().size() == 1);
         time.advance(Duration.ofMinutes(1));
 
         assertThat(users.attempts).isEmpty();
@@ -157,9 +155,7 @@ class RejectedUpgradeTest {
 
         open().cancel();
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(users.outcomes).containsExactly(Outcome.GATEWAY_ERROR, Outcome.SUCCESS));
+        await().untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.GATEWAY_ERROR, Outcome.SUCCESS));
         assertThat(users.inFlight()).isZero();
     }
 
@@ -169,7 +165,7 @@ class RejectedUpgradeTest {
 
     private WebSocket open() {
         WebSocket socket = newWebSocket();
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("open"));
+        await().until(() -> listener.events.contains("open"));
         return socket;
     }
 

@@ -31,13 +31,12 @@ class WebSocketTest {
 
         WebSocket socket = open();
         socket.send("hello");
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("hello"));
+        await().until(() -> listener.events.contains("hello"));
         assertThat(users.inFlight()).isEqualTo(1);
         assertThat(users.outcomes).isEmpty();
 
         socket.close(1000, "done");
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS));
+        await().untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS));
         assertThat(users.inFlight()).isZero();
     }
 
@@ -48,8 +47,7 @@ class WebSocketTest {
 
         socket.cancel();
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS));
+        await().untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS));
         assertThat(users.inFlight()).isZero();
     }
 
@@ -63,8 +61,7 @@ class WebSocketTest {
 
         WebSocket socket = open();
         socket.close(1000, null);
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(users.outcomes).containsExactly(Outcome.CONNECTION_REFUSED, Outcome.SUCCESS));
         assertThat(users.inFlight()).isZero();
     }
@@ -79,10 +76,10 @@ class WebSocketTest {
 
         WebSocket socket = newWebSocket();
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> !listener.events.isEmpty());
+        await().until(() -> !listener.events.isEmpty());
         assertThat(listener.events).containsExactly("open");
         socket.cancel();
-        await().atMost(AWAIT_TIMEOUT).until(() -> users.inFlight() == 0);
+        await().until(() -> users.inFlight() == 0);
     }
 
     @ParameterizedTest
@@ -102,7 +99,7 @@ class WebSocketTest {
 
         cancellingClient.newWebSocket(TestedService.request().build(), listener);
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("failed Canceled"));
+        await().until(() -> listener.events.contains("failed Canceled"));
         assertThat(users.inFlight()).isZero();
     }
 
@@ -112,7 +109,7 @@ class WebSocketTest {
 
     private WebSocket open() {
         WebSocket socket = newWebSocket();
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.events.contains("open"));
+        await().until(() -> listener.events.contains("open"));
         return socket;
     }
 }

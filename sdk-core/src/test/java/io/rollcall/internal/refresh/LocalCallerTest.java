@@ -143,7 +143,7 @@ class LocalCallerTest {
         // Without a push, the lookup must wait for the first fetch, so that fetch cannot arrive later.
         Fault hangingWatch = registry.faults().on(EVENTS).hang().once();
         assertThat(ports(rollcall)).isEmpty();
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingWatch.hits() == 1);
+        await().until(() -> hangingWatch.hits() == 1);
         Fault fault = registry.faults().on(INSTANCES).respond(503).once();
         long initialRequests = requests(INSTANCES);
 
@@ -188,7 +188,7 @@ class LocalCallerTest {
 
             plainRegistry.add("users", "http://127.0.0.1:2");
 
-            await().atMost(AWAIT_TIMEOUT).until(() -> users.instances().size() == 2);
+            await().until(() -> users.instances().size() == 2);
             assertThat(users.snapshot().source()).isEqualTo(ServiceSnapshot.Source.PUSH);
         }
     }
@@ -202,8 +202,7 @@ class LocalCallerTest {
         ServicePolicy policy = ServicePolicy.builder().strategy("round-robin").build();
         users.setPolicy(policy);
         eject(users);
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> users.eligibleInstances(RequestContext.empty()).size() == 2);
+        await().until(() -> users.eligibleInstances(RequestContext.empty()).size() == 2);
 
         registry.reset(instance -> true);
 
@@ -283,7 +282,7 @@ class LocalCallerTest {
             eject(caller.service("users"));
 
             assertThat(removal.get(1, TimeUnit.MINUTES)).isTrue();
-            await().atMost(AWAIT_TIMEOUT).until(() -> ports(caller).size() == 2);
+            await().until(() -> ports(caller).size() == 2);
             caller.service("audit").awaitInstances(1, AWAIT_TIMEOUT);
         }
     }

@@ -37,14 +37,12 @@ class SdkThreadsTest {
         });
         waiter.setDaemon(true);
         waiter.start();
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> !((ScheduledThreadPoolExecutor) threads.scheduler())
-                        .getQueue()
-                        .isEmpty());
+        await().until(() ->
+                !((ScheduledThreadPoolExecutor) threads.scheduler()).getQueue().isEmpty());
 
         threads.close();
 
-        await().atMost(AWAIT_TIMEOUT).untilTrue(finished);
+        await().untilTrue(finished);
     }
 
     @Test

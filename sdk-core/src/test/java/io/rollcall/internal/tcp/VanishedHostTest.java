@@ -285,10 +285,7 @@ class VanishedHostTest {
     }
 
     private static void awaitCondition(Callable<Boolean> condition) {
-        await().atMost(AWAIT_TIMEOUT)
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(1))
-                .until(condition);
+        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(condition);
     }
 
     private static Request put(Supplier<InputStream> content) {

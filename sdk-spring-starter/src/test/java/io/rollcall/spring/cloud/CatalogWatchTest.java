@@ -98,7 +98,7 @@ class CatalogWatchTest {
             CloudCatalog catalog = context.getBean(CloudCatalog.class);
             context.getBean(DiscoveryClient.class).getInstances("wrong-name");
 
-            await().atMost(AWAIT_TIMEOUT).until(() -> !catalog.isWatching("wrong-name"));
+            await().until(() -> !catalog.isWatching("wrong-name"));
         });
     }
 
@@ -128,7 +128,7 @@ class CatalogWatchTest {
         };
         app.withBean("broken", ApplicationListener.class, () -> failingListener).run(context -> {
             register("user-service", "u-1", "1.0.0");
-            await().atMost(AWAIT_TIMEOUT).untilFalse(failing);
+            await().untilFalse(failing);
             eventValues.clear();
 
             register("order-service", "o-1", "1.0.0");
@@ -149,13 +149,10 @@ class CatalogWatchTest {
     }
 
     private void awaitEvents(int count) {
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(eventValues).hasSize(count));
+        await().untilAsserted(() -> assertThat(eventValues).hasSize(count));
     }
 
     private void assertNothingHappensFor(Duration duration, int eventCount) {
-        await().during(duration)
-                .atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(eventValues).hasSize(eventCount));
+        await().during(duration).untilAsserted(() -> assertThat(eventValues).hasSize(eventCount));
     }
 }

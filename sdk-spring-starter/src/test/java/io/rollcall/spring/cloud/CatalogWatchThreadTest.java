@@ -1,6 +1,5 @@
 package io.rollcall.spring.cloud;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -41,7 +40,7 @@ class CatalogWatchThreadTest {
     void noThreadIsLeftWhenTheContextIsClosed() {
         app.run(context -> assertThat(watchThreads()).hasSize(1));
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> watchThreads().isEmpty());
+        await().until(() -> watchThreads().isEmpty());
     }
 
     @Test

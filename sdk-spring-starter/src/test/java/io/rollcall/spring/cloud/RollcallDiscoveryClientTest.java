@@ -132,9 +132,8 @@ class RollcallDiscoveryClientTest {
 
             registry.deregister("user-service", "up");
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() ->
-                            assertThat(client.getInstances("user-service")).isEmpty());
+            await().untilAsserted(() ->
+                    assertThat(client.getInstances("user-service")).isEmpty());
         });
     }
 

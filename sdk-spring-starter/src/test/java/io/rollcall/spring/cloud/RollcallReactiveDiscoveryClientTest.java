@@ -67,8 +67,7 @@ class RollcallReactiveDiscoveryClientTest {
             ReactiveDiscoveryClient client = context.getBean(ReactiveDiscoveryClient.class);
 
             // On a busy machine, the first requests may time out.
-            await().atMost(Duration.ofSeconds(60))
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .untilAsserted(() -> assertThat(client.getServices()
                                     .concatMap(client::getInstances)
                                     .map(ServiceInstance::getServiceId)

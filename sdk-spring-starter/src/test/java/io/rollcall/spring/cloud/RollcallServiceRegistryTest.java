@@ -85,12 +85,12 @@ class RollcallServiceRegistryTest {
             awaitRegistration();
 
             serviceRegistry.setStatus(registration, "out_of_service");
-            await().atMost(AWAIT_TIMEOUT).until(() -> awaitRegistration().status() == RegisteredStatus.DRAINING);
+            await().until(() -> awaitRegistration().status() == RegisteredStatus.DRAINING);
             assertThat(serviceRegistry.<Map<String, String>>getStatus(registration))
                     .containsEntry("status", "DRAINING");
 
             serviceRegistry.setStatus(registration, "UP");
-            await().atMost(AWAIT_TIMEOUT).until(() -> awaitRegistration().status() == RegisteredStatus.UP);
+            await().until(() -> awaitRegistration().status() == RegisteredStatus.UP);
             assertThatThrownBy(() -> serviceRegistry.setStatus(registration, "sleepy"))
                     .hasMessage("status: \"sleepy\" (expected: one of UP, DRAINING, OUT_OF_SERVICE, DOWN, STARTING)");
         });
@@ -121,8 +121,7 @@ class RollcallServiceRegistryTest {
 
             serviceRegistry.register(sidecar);
             serviceRegistry.register(sidecar);
-            RegisteredInstance instance = await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> registry.instances("sidecar"), list -> list.size() == 1)
+            RegisteredInstance instance = await().until(() -> registry.instances("sidecar"), list -> list.size() == 1)
                     .get(0);
             assertThat(instance.id()).isEqualTo("sidecar-1");
             assertThat(instance.metadata()).containsEntry("lang", "python");
@@ -143,8 +142,7 @@ class RollcallServiceRegistryTest {
             for (Consumer<Sidecar> change : changes) {
                 Sidecar sidecar = new Sidecar("sidecar-1", "sidecar", "10.0.0.9", 9000, false, new HashMap<>());
                 serviceRegistry.register(sidecar);
-                await().atMost(AWAIT_TIMEOUT)
-                        .until(() -> registry.instances("sidecar").size() == 1);
+                await().until(() -> registry.instances("sidecar").size() == 1);
 
                 change.accept(sidecar);
 
@@ -179,10 +177,9 @@ class RollcallServiceRegistryTest {
             changedSidecar.setPort(newPort);
             changedSidecar.setSecure(secure);
             serviceRegistry.register(changedSidecar);
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() -> assertThat(registry.instances("sidecar"))
-                            .hasSize(instanceCount)
-                            .anyMatch(instance -> instance.port() == newPort && instance.secure() == secure));
+            await().untilAsserted(() -> assertThat(registry.instances("sidecar"))
+                    .hasSize(instanceCount)
+                    .anyMatch(instance -> instance.port() == newPort && instance.secure() == secure));
 
             serviceRegistry.deregister(changedSidecar);
             assertThat(rollcall.registrations()).isEmpty();
@@ -228,10 +225,9 @@ class RollcallServiceRegistryTest {
             ServiceRegistry<Registration> serviceRegistry = castRegistry(context.getBean(ServiceRegistry.class));
             serviceRegistry.register(new Sidecar(null, "sidecar", "10.0.0.9", 9000, false, Map.of("users", "1")));
             serviceRegistry.register(new Sidecar(null, "sidecar", "10.0.0.9", 9000, false, Map.of("users", "2")));
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() -> assertThat(registry.instances("sidecar"))
-                            .extracting(instance -> instance.metadata().get("users"))
-                            .containsExactly("2"));
+            await().untilAsserted(() -> assertThat(registry.instances("sidecar"))
+                    .extracting(instance -> instance.metadata().get("users"))
+                    .containsExactly("2"));
 
             serviceRegistry.deregister(new Sidecar(null, "sidecar", "10.0.0.9", 9000, false, Map.of()));
             assertThat(registry.instances("sidecar")).isEmpty();
@@ -320,8 +316,7 @@ class RollcallServiceRegistryTest {
     }
 
     private RegisteredInstance awaitRegistration() {
-        return await().atMost(AWAIT_TIMEOUT)
-                .until(() -> registry.instances("order-service"), list -> list.size() == 1)
+        return await().until(() -> registry.instances("order-service"), list -> list.size() == 1)
                 .get(0);
     }
 

@@ -365,11 +365,10 @@ class RollcallHttpClientsTest {
                     .run(context -> {
                         Object client = context.getBean(builder);
                         // Retry, because a single call may be slow on a busy machine.
-                        await().atMost(AWAIT_TIMEOUT)
-                                .untilAsserted(() -> assertThat(CompletableFuture.supplyAsync(
-                                                () -> get(client, "http://report-service/")))
-                                        .failsWithin(Duration.ofSeconds(8))
-                                        .withThrowableOfType(ExecutionException.class));
+                        await().untilAsserted(() -> assertThat(
+                                        CompletableFuture.supplyAsync(() -> get(client, "http://report-service/")))
+                                .failsWithin(Duration.ofSeconds(8))
+                                .withThrowableOfType(ExecutionException.class));
                     });
         }
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.mock.MockRegistry;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -31,8 +30,7 @@ class AspectsTest {
                     .run()) {
                 DiscoveryClient discovery = app.getBean(DiscoveryClient.class);
 
-                await().atMost(Duration.ofSeconds(60))
-                        .until(() -> discovery.getInstances("orders").size() == 1);
+                await().until(() -> discovery.getInstances("orders").size() == 1);
             }
 
             assertThat(registry.instances("orders")).isEmpty();

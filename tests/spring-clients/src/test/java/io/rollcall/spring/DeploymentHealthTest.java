@@ -49,7 +49,7 @@ class DeploymentHealthTest {
             send(new Request.Builder()
                     .url(registry.uri().resolve(overridePath).toString())
                     .put(RequestBody.EMPTY));
-            await().atMost(AWAIT_TIMEOUT).until(() -> registration.state() == Registration.State.DRAINING);
+            await().until(() -> registration.state() == Registration.State.DRAINING);
 
             assertThat(requestHealth(app, "")).isEqualTo(status);
             assertThat(app.getBean("rollcallHealthIndicator", HealthIndicator.class)

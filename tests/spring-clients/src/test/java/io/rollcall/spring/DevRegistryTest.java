@@ -1,6 +1,5 @@
 package io.rollcall.spring;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -152,7 +151,7 @@ class DevRegistryTest {
     void logsWebUiUrlAndServesItUntilApplicationStops(CapturedOutput output) {
         ConfigurableApplicationContext shop = start("shop");
         MockRegistry registry = registry(shop);
-        await().atMost(AWAIT_TIMEOUT).until(() -> services(registry).equals(List.of("shop")));
+        await().until(() -> services(registry).equals(List.of("shop")));
         assertThat(output).contains("Started a development registry").contains(registry.uri() + "/");
 
         shop.close();
@@ -167,8 +166,8 @@ class DevRegistryTest {
     void startsSeparateRegistryPerApplication() {
         try (ConfigurableApplicationContext orders = start("orders");
                 ConfigurableApplicationContext users = start("users")) {
-            await().atMost(AWAIT_TIMEOUT).until(() -> services(registry(orders)).equals(List.of("orders")));
-            await().atMost(AWAIT_TIMEOUT).until(() -> services(registry(users)).equals(List.of("users")));
+            await().until(() -> services(registry(orders)).equals(List.of("orders")));
+            await().until(() -> services(registry(users)).equals(List.of("users")));
 
             orders.close();
 

@@ -80,8 +80,8 @@ class OldClientDefaultsTest {
                             "spring.config.import=optional:consul:127.0.0.1:" + agent.port(),
                             "rollcall.instance.port=8080",
                             "rollcall.drain-delay=0s")
-                    .run(context -> await().atMost(Duration.ofSeconds(60))
-                            .until(() -> agent.instances("order-service").size() == 1));
+                    .run(context ->
+                            await().until(() -> agent.instances("order-service").size() == 1));
         }
     }
 

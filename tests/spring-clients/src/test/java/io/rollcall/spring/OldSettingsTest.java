@@ -1,6 +1,5 @@
 package io.rollcall.spring;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -43,8 +42,7 @@ class OldSettingsTest {
                 ConfigurableApplicationContext app =
                         start(settings.replace("PORT", "" + registry.port()).split(" "))) {
             assertThat(app.getBean(Rollcall.class).registrations()).hasSize(1);
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> registry.instances("orders").size() == 1);
+            await().until(() -> registry.instances("orders").size() == 1);
 
             RegisteredInstance instance = registry.instances("orders").get(0);
             assertThat(instance.metadata()).containsEntry("costCentre", "7");

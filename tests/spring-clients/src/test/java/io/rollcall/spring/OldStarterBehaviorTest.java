@@ -372,10 +372,9 @@ class OldStarterBehaviorTest {
     }
 
     private void awaitStatus(String status) {
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(registry.instances("orders"))
-                        .extracting(instance -> instance.status().name())
-                        .containsExactly(status));
+        await().untilAsserted(() -> assertThat(registry.instances("orders"))
+                .extracting(instance -> instance.status().name())
+                .containsExactly(status));
     }
 
     private static SpringApplicationBuilder application(String... settings) {

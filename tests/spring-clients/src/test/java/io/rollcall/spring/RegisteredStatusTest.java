@@ -2,7 +2,6 @@ package io.rollcall.spring;
 
 import static io.rollcall.spring.SmallApplication.builder;
 import static io.rollcall.spring.SmallApplication.start;
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -143,17 +142,15 @@ class RegisteredStatusTest {
     }
 
     private void awaitStatus(RegisteredStatus status) {
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> registry.instances("order-service").stream()
-                        .map(RegisteredInstance::status)
-                        .toList()
-                        .equals(List.of(status)));
+        await().until(() -> registry.instances("order-service").stream()
+                .map(RegisteredInstance::status)
+                .toList()
+                .equals(List.of(status)));
     }
 
     /** Waits until the only instance is registered, and returns its status. */
     private RegisteredStatus awaitRegisteredStatus() {
-        return await().atMost(AWAIT_TIMEOUT)
-                .until(() -> registry.instances("order-service"), list -> list.size() == 1)
+        return await().until(() -> registry.instances("order-service"), list -> list.size() == 1)
                 .get(0)
                 .status();
     }

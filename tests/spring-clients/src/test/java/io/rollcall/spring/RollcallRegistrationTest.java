@@ -115,8 +115,7 @@ class RollcallRegistrationTest {
                         "rollcall.also-register-in=" + otherRegistry.uri(),
                         "rollcall.also-discover-from=static:user-service=10.0.0.1:8080,10.0.0.2:8080")) {
             awaitRegistration("order-service");
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> otherRegistry.instances("order-service").size() == 1);
+            await().until(() -> otherRegistry.instances("order-service").size() == 1);
             assertThat(app.getBean(Rollcall.class).service("user-service").instances())
                     .hasSize(2);
         }
@@ -189,8 +188,7 @@ class RollcallRegistrationTest {
         StartedThreads threads = new StartedThreads();
         threads.runTracked(() -> startCallAndClose(threads));
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(threads.namesStartingWith("rollcall-")).isEmpty());
     }
 
@@ -293,8 +291,7 @@ class RollcallRegistrationTest {
     }
 
     private RegisteredInstance awaitRegistration(String service) {
-        return await().atMost(AWAIT_TIMEOUT)
-                .until(() -> registry.instances(service), list -> list.size() == 1)
+        return await().until(() -> registry.instances(service), list -> list.size() == 1)
                 .get(0);
     }
 

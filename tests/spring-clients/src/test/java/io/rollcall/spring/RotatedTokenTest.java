@@ -61,9 +61,9 @@ class RotatedTokenTest {
             awaitHeartbeats();
 
             deleteToken(secondToken); // Revoke the token before a new token exists.
-            await().atMost(AWAIT_TIMEOUT).until(() -> !isPassing());
+            await().until(() -> !isPassing());
             newToken();
-            await().atMost(AWAIT_TIMEOUT).until(this::isPassing);
+            await().until(this::isPassing);
             consul.registerForeign("{\"Name\":\"orders\",\"Port\":81}");
             rollcall.service("orders").awaitInstances(2, AWAIT_TIMEOUT);
         }
@@ -72,7 +72,7 @@ class RotatedTokenTest {
 
     /** Asserts that the check keeps passing for longer than the lease. */
     private void awaitHeartbeats() {
-        await().during(Duration.ofSeconds(5)).atMost(AWAIT_TIMEOUT).until(this::isPassing);
+        await().during(Duration.ofSeconds(5)).until(this::isPassing);
     }
 
     private boolean isPassing() {

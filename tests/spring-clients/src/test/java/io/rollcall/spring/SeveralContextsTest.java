@@ -1,6 +1,5 @@
 package io.rollcall.spring;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -66,8 +65,8 @@ class SeveralContextsTest {
                         "rollcall.services.users.strategy=random");
                 ConfigurableApplicationContext secondApp = SmallApplication.startWithoutWeb(
                         "worker", otherRegistry.uri(), "rollcall.instance.port=7002")) {
-            await().atMost(AWAIT_TIMEOUT).until(() -> ports(sharedRegistry).equals(List.of(7001)));
-            await().atMost(AWAIT_TIMEOUT).until(() -> ports(otherRegistry).equals(List.of(7002)));
+            await().until(() -> ports(sharedRegistry).equals(List.of(7001)));
+            await().until(() -> ports(otherRegistry).equals(List.of(7002)));
             assertThat(strategy(firstApp)).isEqualTo("random");
             assertThat(strategy(secondApp)).isEqualTo("least-request");
 
@@ -99,8 +98,7 @@ class SeveralContextsTest {
     }
 
     private static RegisteredInstance awaitRegistration(String service) {
-        return await().atMost(AWAIT_TIMEOUT)
-                .until(
+        return await().until(
                         () -> sharedRegistry.instances(service),
                         list -> list.size() == 1 && list.get(0).status() == RegisteredStatus.UP)
                 .get(0)

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
-import java.time.Duration;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,8 +49,7 @@ class SpringBootTestsTest {
                     .singleElement()
                     .asString()
                     .contains(":" + registry.port());
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> registry.instances("orders").size() == 1);
+            await().until(() -> registry.instances("orders").size() == 1);
         });
     }
 

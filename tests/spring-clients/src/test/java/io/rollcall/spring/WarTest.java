@@ -1,6 +1,5 @@
 package io.rollcall.spring;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,8 +34,7 @@ class WarTest {
         try (MockRegistry registry = MockRegistry.start()) {
             Tomcat server = deploy("rollcall.registry=" + registry.uri(), "server.port=8443");
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> registry.instances("orders").size() == 1);
+            await().until(() -> registry.instances("orders").size() == 1);
 
             assertThat(registry.instances("orders"))
                     .extracting(RegisteredInstance::port)

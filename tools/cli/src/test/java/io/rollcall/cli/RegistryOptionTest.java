@@ -37,7 +37,7 @@ class RegistryOptionTest {
                 assertThat(reader.service("listed").instances()).hasSize(3);
                 try (Rollcall caller = option.connectAsCaller()) {
                     assertThat(caller.service("called").instances()).hasSize(3);
-                    await().atMost(Duration.ofMinutes(1)).until(() -> log.text().contains("called: ordinary calls"));
+                    await().until(() -> log.text().contains("called: ordinary calls"));
                 }
             }
         }

@@ -92,7 +92,7 @@ class CutLineTest {
 
     private static void awaitServed(SteadyCaller calls, String id) {
         Set<String> servedIds = calls.servedFromNow();
-        await().atMost(AWAIT_TIMEOUT).until(() -> servedIds.contains(id));
+        await().until(() -> servedIds.contains(id));
     }
 
     @Test
@@ -103,7 +103,7 @@ class CutLineTest {
         Registration leavingRegistration = registerTill(provider(), "ending");
         Rollcall caller = closeLater(process().build());
         caller.service("till").awaitInstances(2, AWAIT_TIMEOUT);
-        await().atMost(AWAIT_TIMEOUT).until(() -> upstreamIds().equals(List.of("ending", "old")));
+        await().until(() -> upstreamIds().equals(List.of("ending", "old")));
         SteadyCaller calls = closeLater(new SteadyCaller(caller, "till"));
 
         uplink.stall();
@@ -123,11 +123,11 @@ class CutLineTest {
         awaitServed(calls, "new");
         uplink.heal();
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> upstreamIds().equals(List.of("new", "newest", "old")));
+        await().until(() -> upstreamIds().equals(List.of("new", "newest", "old")));
         sleep(LEASE);
         assertThat(upstreamIds()).containsExactly("new", "newest", "old");
         Set<String> servedIds = calls.servedFromNow();
-        await().atMost(AWAIT_TIMEOUT).until(() -> servedIds.size() >= 3); // A new instance gets few calls at first.
+        await().until(() -> servedIds.size() >= 3); // A new instance gets few calls at first.
         assertThat(servedIds).containsExactlyInAnyOrder("new", "newest", "old");
         assertThat(calls.failures()).isEmpty();
     }

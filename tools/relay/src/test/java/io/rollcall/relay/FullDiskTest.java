@@ -1,6 +1,5 @@
 package io.rollcall.relay;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,9 +35,7 @@ class FullDiskTest {
 
     /** Waits for one log line per file. */
     private void awaitLines(String text) {
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(lines(text)).as("%s", log.text()).hasSize(2));
+        await().untilAsserted(() -> assertThat(lines(text)).as("%s", log.text()).hasSize(2));
     }
 
     @Test
@@ -56,9 +53,8 @@ class FullDiskTest {
                 for (String service : List.of("users", "orders")) {
                     register(upstream, service, change);
                     int port = change;
-                    await().atMost(AWAIT_TIMEOUT)
-                            .until(() -> site.service(service).instances().stream()
-                                    .anyMatch(instance -> instance.port() == port));
+                    await().until(() ->
+                            site.service(service).instances().stream().anyMatch(instance -> instance.port() == port));
                 }
                 site.service(String.format(Locale.ROOT, "new-%d", change)).instances();
             }

@@ -49,7 +49,7 @@ class SiteServicesTest {
         services.load("misspelt-1");
         services.load("misspelt-2");
 
-        await().atMost(Duration.ofSeconds(60)).until(() -> {
+        await().until(() -> {
             services.load("users");
             return site.instances("users").size() == 1;
         });

@@ -114,7 +114,7 @@ class AccessLogTest {
             registry.faults().on(REGISTER).reset().once();
             assertThatThrownBy(() -> Api.of(registry).register("{'serviceName':'a','ip':'10.0.0.1','port':1}"))
                     .isInstanceOf(UncheckedIOException.class);
-            await().atMost(Duration.ofSeconds(60)).until(() -> out.size() > 0);
+            await().until(() -> out.size() > 0);
         }
 
         assertThat(lines()).extracting(line -> line.get("status").intValue()).containsExactly(0);

@@ -12,7 +12,6 @@ import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -104,7 +103,7 @@ class FollowingRegistryHttpTest {
         getAsync("/v1/catalog/services?index="
                 + headers.firstValue("X-Consul-Index").orElseThrow());
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> hasWaitingClient.test("users"));
+        await().until(() -> hasWaitingClient.test("users"));
     }
 
     /** Sends a request without {@link Api}, which accepts only responses of the native protocol. */

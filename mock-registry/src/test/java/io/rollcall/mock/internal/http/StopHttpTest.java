@@ -26,7 +26,7 @@ class StopHttpTest {
         registry.faults().on(SERVICES).delay(Duration.ofMillis(500)).once();
         CompletableFuture<Api.Response> response =
                 CompletableFuture.supplyAsync(() -> Api.of(registry).get("/services"));
-        await().atMost(AWAIT_TIMEOUT).until(() -> !registry.requests().isEmpty());
+        await().until(() -> !registry.requests().isEmpty());
 
         registry.stop();
 

@@ -15,7 +15,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -105,9 +104,7 @@ class CancelledRequestTest {
                             out.write(bytes, offset, length);
                             // OkHttp's background threads acknowledge settings, and those writes get no response.
                             if (writesSlowly && Thread.currentThread().equals(caller)) {
-                                await().atMost(Duration.ofSeconds(60))
-                                        .pollInSameThread()
-                                        .until(() -> receivedBytes.get() > initialBytes && isWaiting);
+                                await().pollInSameThread().until(() -> receivedBytes.get() > initialBytes && isWaiting);
                                 writesSlowly = false;
                             }
                         }

@@ -1,7 +1,6 @@
 package io.rollcall.internal.okhttp.attempt;
 
 import static io.rollcall.testing.process.GarbageCollection.collectGarbage;
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -179,7 +178,7 @@ class InFlightTest {
         leakResponse();
         assertThat(users.inFlight()).isEqualTo(2);
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> {
+        await().until(() -> {
             collectGarbage();
             users.fetchBody(TestedService.request().build());
             return users.inFlight() == 1;
@@ -218,13 +217,12 @@ class InFlightTest {
         });
         EventSource stream = EventSources.createFactory(users.client())
                 .newEventSource(TestedService.request().build(), new EventSourceListener() {});
-        await().atMost(AWAIT_TIMEOUT).until(() -> !users.attempts.isEmpty());
+        await().until(() -> !users.attempts.isEmpty());
         assertThat(users.inFlight()).isEqualTo(1);
 
         stream.cancel();
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS));
+        await().untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS));
         assertThat(users.inFlight()).isZero();
     }
 

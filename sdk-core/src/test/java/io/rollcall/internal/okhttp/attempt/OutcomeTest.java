@@ -1,6 +1,5 @@
 package io.rollcall.internal.okhttp.attempt;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -68,11 +67,11 @@ class OutcomeTest {
         serve(exchange -> hang());
         Call call = call();
         call.enqueue(new NoOpCallback());
-        await().atMost(AWAIT_TIMEOUT).until(() -> instance.requests().size() == 1);
+        await().until(() -> instance.requests().size() == 1);
 
         call.cancel();
 
-        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(outcomes).containsExactly(Outcome.CANCELLED));
+        await().untilAsserted(() -> assertThat(outcomes).containsExactly(Outcome.CANCELLED));
     }
 
     @Test
@@ -116,7 +115,7 @@ class OutcomeTest {
                 .isInstanceOf(SocketTimeoutException.class);
 
         assertThat(outcomes).containsExactly(Outcome.TIMEOUT);
-        await().atMost(AWAIT_TIMEOUT).until(() -> instance.requests().size() == 1);
+        await().until(() -> instance.requests().size() == 1);
     }
 
     @Test
@@ -127,8 +126,7 @@ class OutcomeTest {
             call().enqueue(new NoOpCallback());
         }
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(outcomes).hasSize(20).containsOnly(Outcome.SUCCESS));
+        await().untilAsserted(() -> assertThat(outcomes).hasSize(20).containsOnly(Outcome.SUCCESS));
     }
 
     private void hang() throws IOException {

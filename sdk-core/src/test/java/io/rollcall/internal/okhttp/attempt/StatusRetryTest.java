@@ -210,7 +210,7 @@ class StatusRetryTest {
         HttpInstance second = users.start();
 
         CompletableFuture<String> result = users.getAsync();
-        await().atMost(AWAIT_TIMEOUT).until(() -> time.pending() == 1);
+        await().until(() -> time.pending() == 1);
         time.advance(Duration.ofMillis(12));
         assertThat(time.pending()).isEqualTo(1);
         assertThat(second.requests()).isEmpty();
@@ -241,7 +241,7 @@ class StatusRetryTest {
         });
 
         CompletableFuture<String> result = users.getAsync();
-        await().atMost(AWAIT_TIMEOUT).until(() -> time.pending() == 1);
+        await().until(() -> time.pending() == 1);
         time.advance(Duration.ofMillis(999));
         assertThat(time.pending()).isEqualTo(1);
 
@@ -274,7 +274,7 @@ class StatusRetryTest {
                     }
                 },
                 TestedService.NEW_THREAD);
-        await().atMost(AWAIT_TIMEOUT).until(() -> time.pending() == 1);
+        await().until(() -> time.pending() == 1);
 
         call.cancel();
 

@@ -48,7 +48,7 @@ class DeadlineTest {
         users.start();
 
         CompletableFuture<String> result = users.getAsync();
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        await().until(() -> hangingInstance.requests().size() == 1);
         time.advance(TIMEOUT);
 
         assertThat(result).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("200 u-2");
@@ -67,7 +67,7 @@ class DeadlineTest {
         for (int i = 1; i <= 2; i++) {
             int calls = i;
             CompletableFuture<String> response = users.getAsync();
-            await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == calls);
+            await().until(() -> hangingInstance.requests().size() == calls);
             time.advance(TIMEOUT);
             assertThat(response).succeedsWithin(AWAIT_TIMEOUT);
         }
@@ -102,7 +102,7 @@ class DeadlineTest {
         HttpInstance other = users.start();
 
         CompletableFuture<Throwable> failure = failureOf(TestedService.post("order"));
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        await().until(() -> hangingInstance.requests().size() == 1);
         time.advance(TIMEOUT);
 
         assertThat(failure)
@@ -136,9 +136,9 @@ class DeadlineTest {
         HttpInstance second = users.startHanging();
 
         CompletableFuture<Throwable> failure = failureOf(TestedService.request().build());
-        await().atMost(AWAIT_TIMEOUT).until(() -> first.requests().size() == 1);
+        await().until(() -> first.requests().size() == 1);
         time.advance(TIMEOUT);
-        await().atMost(AWAIT_TIMEOUT).until(() -> second.requests().size() == 1);
+        await().until(() -> second.requests().size() == 1);
         assertThat(failure).isNotDone();
         time.advance(Duration.ofMillis(200));
 
@@ -161,7 +161,7 @@ class DeadlineTest {
         users.start();
 
         CompletableFuture<Throwable> failure = failureOf(TestedService.request().build());
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        await().until(() -> hangingInstance.requests().size() == 1);
         time.advance(TIMEOUT);
 
         assertThat(failure)
@@ -274,7 +274,7 @@ class DeadlineTest {
                 .build()
                 .newCall(TestedService.request().build());
         CompletableFuture<Throwable> failure = failureOf(call);
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        await().until(() -> hangingInstance.requests().size() == 1);
 
         time.advance(Duration.ofHours(2));
         call.cancel();

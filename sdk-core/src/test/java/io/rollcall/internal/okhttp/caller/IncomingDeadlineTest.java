@@ -65,7 +65,7 @@ class IncomingDeadlineTest {
         try (Deadline.Scope scope = deadlineIn(deadlineMillis).open()) {
             users.client().newCall(TestedService.request().build()).enqueue(callbackFor(response));
         }
-        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
+        await().until(() -> slowInstance.requests().size() == 1);
         time.advance(Duration.ofMillis(deadlineMillis));
 
         assertThat(response)

@@ -52,7 +52,7 @@ class QueuedCallTest {
 
     QueuedCallTest() {
         enqueue(permitHolder);
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        await().until(() -> hangingInstance.requests().size() == 1);
     }
 
     @ParameterizedTest
@@ -78,7 +78,7 @@ class QueuedCallTest {
                 policy -> policy.bulkhead(limits -> limits.maxConcurrentCalls(1).maxQueuedCalls(0)));
         OkHttpClient.Builder builder = client.newBuilder().callTimeout(Duration.ofMillis(1));
         builder.interceptors().add(0, chain -> {
-            await().atMost(AWAIT_TIMEOUT).until(chain.call()::isCanceled);
+            await().until(chain.call()::isCanceled);
             return chain.proceed(chain.request());
         });
 
@@ -95,7 +95,7 @@ class QueuedCallTest {
 
         permitHolder.cancel();
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 2);
+        await().until(() -> hangingInstance.requests().size() == 2);
         assertThat(hangingInstance.requests().get(1).getRequestHeaders().getFirst(Deadline.HEADER))
                 .isEqualTo("300");
     }
@@ -108,7 +108,7 @@ class QueuedCallTest {
         awaitQueued();
         time.advance(Duration.ofMillis(700));
         permitHolder.cancel();
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 2);
+        await().until(() -> hangingInstance.requests().size() == 2);
 
         time.advance(Duration.ofMillis(300));
 
@@ -193,7 +193,7 @@ class QueuedCallTest {
         permitHolder.cancel();
         enqueue(newCall());
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 2);
+        await().until(() -> hangingInstance.requests().size() == 2);
     }
 
     private CompletableFuture<Throwable> start(boolean blocking) {
@@ -203,8 +203,7 @@ class QueuedCallTest {
     }
 
     private void awaitQueued() {
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> users.clients.environment().bulkheads().queuedCalls("users") == 1);
+        await().until(() -> users.clients.environment().bulkheads().queuedCalls("users") == 1);
     }
 
     private void updatePolicy(UnaryOperator<ServicePolicy.Builder> change) {

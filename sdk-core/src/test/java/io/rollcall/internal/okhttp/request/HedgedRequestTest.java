@@ -40,7 +40,7 @@ class HedgedRequestTest {
     private final CountDownLatch mayRespond = new CountDownLatch(1);
     private volatile int status = 200;
     private final HttpInstance slowInstance = users.start(exchange -> {
-        await().atMost(AWAIT_TIMEOUT).until(() -> mayRespond.getCount() == 0);
+        await().until(() -> mayRespond.getCount() == 0);
         HttpInstance.sendResponse(exchange, this.status, "slow");
     });
 
@@ -123,7 +123,7 @@ class HedgedRequestTest {
 
         CompletableFuture<String> response =
                 startHedgedCall(users.client().newBuilder().addInterceptor(interceptor));
-        await().atMost(AWAIT_TIMEOUT).until(() -> users.attempts.size() == 1);
+        await().until(() -> users.attempts.size() == 1);
         assertThat(other.requests()).isEmpty();
         mayRespond.countDown();
 
@@ -150,7 +150,7 @@ class HedgedRequestTest {
         users.start(401);
 
         CompletableFuture<String> response = startHedgedCall(users.client().newBuilder());
-        await().atMost(AWAIT_TIMEOUT).until(() -> users.inFlight() == 2 && users.attempts.size() == 1);
+        await().until(() -> users.inFlight() == 2 && users.attempts.size() == 1);
         mayRespond.countDown();
 
         assertThat(response).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("slow");
@@ -168,7 +168,7 @@ class HedgedRequestTest {
                 body.completeExceptionally(e);
             }
         });
-        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
+        await().until(() -> slowInstance.requests().size() == 1);
         time.advance(HEDGE_DELAY);
         return body;
     }

@@ -1,6 +1,5 @@
 package io.rollcall.internal.okhttp.socket;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -69,8 +68,7 @@ class AddressesTest {
 
         assertThatThrownBy(() -> status(client, TestedService.post("order"))).isInstanceOf(IOException.class);
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS, Outcome.CANCELLED));
+        await().untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS, Outcome.CANCELLED));
     }
 
     private void startInstance(MockResponse... responses) throws IOException {

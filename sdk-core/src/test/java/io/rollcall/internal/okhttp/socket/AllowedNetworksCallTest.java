@@ -134,8 +134,7 @@ class AllowedNetworksCallTest {
             assertThatThrownBy(() -> status(client, TestedService.post("order")))
                     .isInstanceOf(IOException.class);
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> assertThat(users.outcomes).containsExactly(Outcome.SUCCESS, Outcome.UNREACHABLE));
         }
     }

@@ -146,7 +146,7 @@ class HalfOpenConnectionTest {
 
         time.advance(TIMEOUT);
         CompletableFuture<String> hangingCall = call("/never");
-        await().atMost(AWAIT_TIMEOUT).until(() -> server.getRequestCount() == 2);
+        await().until(() -> server.getRequestCount() == 2);
         time.advance(TIMEOUT.dividedBy(2));
         assertThat(call("/").join()).isEqualTo("200");
         time.advance(TIMEOUT);
@@ -174,7 +174,7 @@ class HalfOpenConnectionTest {
                 connection.getOutputStream().write(HexFormat.of().parseHex(SETTINGS + WINDOW_UPDATE));
                 awaitFullBuffer(connection);
 
-                await().atMost(AWAIT_TIMEOUT).until(() -> {
+                await().until(() -> {
                     time.advance(TIMEOUT);
                     return upload.isDone();
                 });
@@ -195,8 +195,7 @@ class HalfOpenConnectionTest {
             CompletableFuture<String> cancelledCall = call("/never");
             try (Socket connection = slowServer.accept()) {
                 connection.getOutputStream().write(HexFormat.of().parseHex(SETTINGS + WINDOW_UPDATE));
-                await().atMost(AWAIT_TIMEOUT)
-                        .until(() -> connection.getInputStream().available() > 0);
+                await().until(() -> connection.getInputStream().available() > 0);
                 CompletableFuture<String> upload = call(request("/")
                         .newBuilder()
                         .post(RequestBody.create(new byte[UPLOAD_BYTES]))
@@ -221,7 +220,7 @@ class HalfOpenConnectionTest {
 
     private static void awaitFullBuffer(Socket connection) {
         AtomicInteger previousBytes = new AtomicInteger();
-        await().atMost(AWAIT_TIMEOUT).until(() -> {
+        await().until(() -> {
             int availableBytes = connection.getInputStream().available();
             return previousBytes.getAndSet(availableBytes) == availableBytes && availableBytes > DEFAULT_WINDOW;
         });
@@ -258,7 +257,7 @@ class HalfOpenConnectionTest {
         time.advance(TIMEOUT);
         int previousAttempts = connectedAttempts.get();
         CompletableFuture<String> result = call(path);
-        await().atMost(AWAIT_TIMEOUT).until(() -> {
+        await().until(() -> {
             if (connectedAttempts.get() > previousAttempts) { // An earlier timeout says nothing about the connection.
                 time.advance(TIMEOUT);
             }

@@ -1,6 +1,5 @@
 package io.rollcall.internal.registry.http;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -111,7 +110,7 @@ class MovedRegistryTest {
     private void awaitLookup() {
         int initialLookups = lookups.get();
         time.advance(DnsWatch.LOOKUP_INTERVAL);
-        await().atMost(AWAIT_TIMEOUT).until(() -> lookups.get() > initialLookups);
+        await().until(() -> lookups.get() > initialLookups);
     }
 
     @Test
@@ -120,7 +119,7 @@ class MovedRegistryTest {
         addresses = List.of(NEW_ADDRESS);
         awaitLookup();
         awaitLookup();
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.moves() == 1);
+        await().until(() -> listener.moves() == 1);
         assertThat(listener.ends()).isZero();
 
         RecordingListener newListener = new RecordingListener();
@@ -142,7 +141,7 @@ class MovedRegistryTest {
         addresses = List.of(NEW_ADDRESS);
         awaitLookup();
         awaitLookup();
-        await().atMost(AWAIT_TIMEOUT).until(() -> listener.moves() == 1);
+        await().until(() -> listener.moves() == 1);
         assertThat(fetchIncarnation())
                 .as("the new address is not confirmed yet")
                 .isEqualTo(oldRegistry.incarnation());

@@ -196,8 +196,7 @@ class RegistryTlsTest {
             assertThat(backend.services()).as("half of a renewal").containsExactly("before");
             writePem("key.pem", newCertificate.privateKeyPkcs8Pem());
 
-            await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThat(backend.services()).containsExactly("renewed"));
+            await().untilAsserted(() -> assertThat(backend.services()).containsExactly("renewed"));
         }
     }
 

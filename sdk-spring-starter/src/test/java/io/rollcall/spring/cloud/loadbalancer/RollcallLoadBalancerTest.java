@@ -120,9 +120,8 @@ class RollcallLoadBalancerTest {
 
             registry.deregister("user-service", "u-1");
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() ->
-                            assertThat(collectChosenIds(client, request())).doesNotContain("u-1"));
+            await().untilAsserted(() ->
+                    assertThat(collectChosenIds(client, request())).doesNotContain("u-1"));
         });
     }
 
@@ -162,9 +161,8 @@ class RollcallLoadBalancerTest {
                         .isInstanceOf(IOException.class);
             }
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() ->
-                            assertThat(collectChosenIds(client, request())).doesNotContain(failedIds.get(0)));
+            await().untilAsserted(() ->
+                    assertThat(collectChosenIds(client, request())).doesNotContain(failedIds.get(0)));
         });
     }
 
@@ -182,9 +180,8 @@ class RollcallLoadBalancerTest {
                         .isInstanceOf(IOException.class);
             }
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() ->
-                            assertThat(collectChosenIds(client, request())).containsOnly("u-3"));
+            await().untilAsserted(() ->
+                    assertThat(collectChosenIds(client, request())).containsOnly("u-3"));
         });
     }
 

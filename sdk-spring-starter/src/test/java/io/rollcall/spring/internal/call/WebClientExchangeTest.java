@@ -154,7 +154,7 @@ class WebClientExchangeTest {
                     .subscribe()
                     .dispose();
 
-            await().atMost(AWAIT_TIMEOUT).until(() -> copies.size() == 1);
+            await().until(() -> copies.size() == 1);
             awaitCollection(copies);
             assertThat(keptRequests).hasSize(1);
         }

@@ -1,6 +1,5 @@
 package io.rollcall.mock.dialects;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,7 +35,6 @@ class JavaScriptClientsTest {
                         Integer.toString(registry.port()))) {
             application.awaitLine("found 7001");
             await("heartbeats that were answered")
-                    .atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(registry.requests(RequestPattern.heartbeat(service)))
                             .isNotEmpty()
                             .extracting(RecordedRequest::status)

@@ -1,6 +1,5 @@
 package io.rollcall.mock.dialects;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -61,9 +60,8 @@ class NacosClientTest {
         assertThat(registeredInstance.metadata())
                 .containsEntry("version", "1.4.0")
                 .containsEntry("weight", "250");
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() ->
-                        !registry.requests(RequestPattern.heartbeat("orders")).isEmpty());
+        await().until(() ->
+                !registry.requests(RequestPattern.heartbeat("orders")).isEmpty());
 
         assertThat(client.getServerStatus()).isEqualTo("UP");
         assertThat(client.getServicesOfServer(1, 10).getData()).containsExactly("orders", "users");
@@ -94,14 +92,13 @@ class NacosClientTest {
                 "users",
                 event -> instanceCount.set(((NamingEvent) event).getInstances().size()));
         registry.register(RegistrationRequest.of("users", "10.0.0.7", 9000).build());
-        await().atMost(AWAIT_TIMEOUT).until(() -> instanceCount.get() == 1);
+        await().until(() -> instanceCount.get() == 1);
 
         client.registerInstance("orders", orders());
         registry.faults().on(Operation.HEARTBEAT).loseLease().once();
         // A Nacos heartbeat contains the whole instance, so the next heartbeat restores the registration.
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() ->
-                        registry.requests(RequestPattern.heartbeat("orders")).size() >= 2);
+        await().until(() ->
+                registry.requests(RequestPattern.heartbeat("orders")).size() >= 2);
 
         List<RegisteredInstance> orders = registry.instances("orders");
         assertThat(orders).hasSize(1);

@@ -1,6 +1,5 @@
 package io.rollcall.mock.dialects;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -50,15 +49,13 @@ class NetflixEurekaClientTest {
             assertThat(instance.metadata()).containsEntry("version", "1.4.0").containsEntry("zone", "eu-1a");
 
             // The Eureka client sees instances that were registered through the registry's native API.
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() ->
-                            !client.getInstancesByVipAddress("users", false).isEmpty());
+            await().until(() -> !client.getInstancesByVipAddress("users", false).isEmpty());
             InstanceInfo users = client.getApplication("USERS").getInstances().get(0);
             assertThat(users.getHostName()).isEqualTo("10.0.0.7");
             assertThat(users.getPort()).isEqualTo(9000);
             assertThat(users.getMetadata()).isEqualTo(Map.of("version", "2.0.0"));
             // The client receives its own instance in a delta, with the values that it registered.
-            await().atMost(AWAIT_TIMEOUT).until(() -> client.getApplication("ORDERS") != null);
+            await().until(() -> client.getApplication("ORDERS") != null);
             InstanceInfo discoveredInstance =
                     client.getApplication("ORDERS").getInstances().get(0);
             assertThat(discoveredInstance.getInstanceId()).isEqualTo("localhost:orders:8080");
@@ -66,15 +63,13 @@ class NetflixEurekaClientTest {
             assertThat(discoveredInstance.getLeaseInfo().getDurationInSecs()).isEqualTo(60);
 
             registry.deregister("users", users.getInstanceId());
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> client.getApplication("USERS") == null
-                            || client.getApplication("USERS").getInstances().isEmpty());
+            await().until(() -> client.getApplication("USERS") == null
+                    || client.getApplication("USERS").getInstances().isEmpty());
 
             client.getApplicationInfoManager().setInstanceStatus(InstanceInfo.InstanceStatus.DOWN);
             awaitRegistered("orders", RegisteredStatus.DOWN);
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> !registry.requests(RequestPattern.heartbeat("orders"))
-                            .isEmpty());
+            await().until(() ->
+                    !registry.requests(RequestPattern.heartbeat("orders")).isEmpty());
         } finally {
             client.shutdown();
         }
@@ -92,9 +87,7 @@ class NetflixEurekaClientTest {
         HttpClient.newHttpClient().send(request, BodyHandlers.discarding());
         DiscoveryClient client = EurekaClients.start(registry, "/eureka/", "orders", 8080);
         try {
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() ->
-                            !client.getInstancesByVipAddress("users", false).isEmpty());
+            await().until(() -> !client.getInstancesByVipAddress("users", false).isEmpty());
         } finally {
             client.shutdown();
         }
@@ -107,9 +100,8 @@ class NetflixEurekaClientTest {
             awaitRegistered("orders", RegisteredStatus.UP);
             registry.faults().on(Operation.HEARTBEAT).loseLease().once();
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> registry.requests(RequestPattern.heartbeat("orders")).stream()
-                            .anyMatch(request -> request.status() == 404));
+            await().until(() -> registry.requests(RequestPattern.heartbeat("orders")).stream()
+                    .anyMatch(request -> request.status() == 404));
 
             awaitRegistered("orders", RegisteredStatus.UP);
         } finally {
@@ -151,7 +143,7 @@ class NetflixEurekaClientTest {
     }
 
     private RegisteredInstance awaitRegistered(String service, RegisteredStatus status) {
-        await().atMost(AWAIT_TIMEOUT).until(() -> {
+        await().until(() -> {
             List<RegisteredInstance> instances = registry.instances(service);
             return instances.size() == 1 && instances.get(0).status() == status;
         });

@@ -487,8 +487,6 @@ class PageBrowserTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(100))
-                .untilAsserted(assertion);
+        await().pollInterval(Duration.ofMillis(100)).untilAsserted(assertion);
     }
 }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -92,6 +91,6 @@ class SiteBrowserTest {
     }
 
     private static void awaitAssertion(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(assertion);
+        await().untilAsserted(assertion);
     }
 }

@@ -1,6 +1,5 @@
 package io.rollcall.mock.dialects;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -61,7 +60,6 @@ class SpringConsulTest {
     }
 
     private void awaitStatus(RegisteredStatus status) {
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> registry.instances("orders").stream().anyMatch(instance -> instance.status() == status));
+        await().until(() -> registry.instances("orders").stream().anyMatch(instance -> instance.status() == status));
     }
 }

@@ -1,6 +1,5 @@
 package io.rollcall.mock.dialects;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,15 +35,13 @@ class SpringEurekaTest {
                 "eureka.instance.hostname=localhost",
                 "eureka.instance.metadata-map.version=1.4.0",
                 "spring.cloud.consul.enabled=false")) {
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> registry.instances("orders").size() == 1);
+            await().until(() -> registry.instances("orders").size() == 1);
             RegisteredInstance registeredInstance = registry.instances("orders").get(0);
             assertThat(registeredInstance.metadata()).containsEntry("version", "1.4.0");
             assertThat(registeredInstance.port()).isEqualTo(SpringApp.port(app));
 
             DiscoveryClient client = app.getBean(DiscoveryClient.class);
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> client.getInstances("users").size() == 1);
+            await().until(() -> client.getInstances("users").size() == 1);
             ServiceInstance users = client.getInstances("users").get(0);
             assertThat(users.getUri()).hasToString("http://127.0.0.1:9000");
             assertThat(client.getServices()).contains("users");
@@ -52,11 +49,9 @@ class SpringEurekaTest {
             ServiceRegistry<Registration> eureka = app.getBean(ServiceRegistry.class);
             Registration registration = app.getBean(Registration.class);
             eureka.setStatus(registration, "OUT_OF_SERVICE");
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> registry.instances("orders").get(0).status() == RegisteredStatus.DRAINING);
+            await().until(() -> registry.instances("orders").get(0).status() == RegisteredStatus.DRAINING);
             eureka.setStatus(registration, "CANCEL_OVERRIDE");
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> registry.instances("orders").get(0).status() == RegisteredStatus.UP);
+            await().until(() -> registry.instances("orders").get(0).status() == RegisteredStatus.UP);
         }
         assertThat(registry.instances("orders")).isEmpty();
     }

@@ -1,6 +1,5 @@
 package io.rollcall.mock.fuzz;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -68,9 +67,8 @@ class FuzzTest {
             run.converse(registry.port(), SEED, warmUpEnd, to, honestClient);
 
             assertNoFaults(logs, run);
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() -> assertThat(ProcessCounts.now())
-                            .matches(counts -> counts.isAtMost(baseline), "at most " + baseline));
+            await().untilAsserted(() -> assertThat(ProcessCounts.now())
+                    .matches(counts -> counts.isAtMost(baseline), "at most " + baseline));
             honestClient.renew();
             honestClient.assertListed();
             honestClient.assertListsReadable();

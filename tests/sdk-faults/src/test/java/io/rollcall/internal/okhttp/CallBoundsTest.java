@@ -159,7 +159,7 @@ class CallBoundsTest {
                 .failsWithin(AWAIT_TIMEOUT)
                 .withThrowableThat()
                 .withCauseInstanceOf(HttpTimeoutException.class);
-        await().atMost(AWAIT_TIMEOUT).until(() -> users.inFlight() == 0);
+        await().until(() -> users.inFlight() == 0);
         assertThat(users.attempts.size()).as("attempts of 0.4 s in 1 s").isBetween(1, 3);
     }
 
@@ -173,7 +173,7 @@ class CallBoundsTest {
         Call call = users.client().newCall(TestedService.request().build());
         CompletableFuture<Throwable> failure =
                 CompletableFuture.supplyAsync(() -> failureOf(call), TestedService.NEW_THREAD);
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        await().until(() -> hangingInstance.requests().size() == 1);
 
         call.cancel();
 
@@ -191,7 +191,7 @@ class CallBoundsTest {
         Thread caller = new Thread(() -> failure.complete(
                 failureOf(users.client().newCall(TestedService.request().build()))));
         caller.start();
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        await().until(() -> hangingInstance.requests().size() == 1);
 
         caller.interrupt();
 
@@ -221,7 +221,7 @@ class CallBoundsTest {
                 failure.complete(thrown);
             });
             caller.start();
-            await().atMost(AWAIT_TIMEOUT).until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+            await().until(() -> caller.getState() == Thread.State.TIMED_WAITING);
 
             caller.interrupt();
 
@@ -241,9 +241,8 @@ class CallBoundsTest {
         Thread caller = new Thread(() -> failure.complete(
                 failureOf(users.client().newCall(TestedService.request().build()))));
         caller.start();
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> caller.getState() == Thread.State.WAITING
-                        && first.requests().size() == 1);
+        await().until(() ->
+                caller.getState() == Thread.State.WAITING && first.requests().size() == 1);
 
         caller.interrupt();
 
@@ -265,13 +264,12 @@ class CallBoundsTest {
                 .getMethod("startVirtualThread", Runnable.class)
                 .invoke(null, (Runnable) () -> failure.complete(
                         failureOf(users.client().newCall(TestedService.request().build()))));
-        await().atMost(AWAIT_TIMEOUT).until(() -> hangingInstance.requests().size() == 1);
+        await().until(() -> hangingInstance.requests().size() == 1);
 
         caller.interrupt();
 
         assertThat(failure).succeedsWithin(AWAIT_TIMEOUT).isInstanceOf(IOException.class);
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.CANCELLED));
+        await().untilAsserted(() -> assertThat(users.outcomes).containsExactly(Outcome.CANCELLED));
         assertThat(other.requests()).isEmpty();
     }
 

@@ -64,7 +64,7 @@ class StaleConnectionTest {
 
         for (int i = 0; i < CALLS; i++) {
             int completedCalls = i;
-            await().atMost(AWAIT_TIMEOUT).until(() -> server.closedConnections() == completedCalls);
+            await().until(() -> server.closedConnections() == completedCalls);
             time.advance(IDLE_TIME);
             assertThat(status(client, request(method))).isEqualTo(200);
         }
@@ -81,7 +81,7 @@ class StaleConnectionTest {
 
         for (int i = 0; i < CALLS; i++) {
             int completedCalls = i;
-            await().atMost(AWAIT_TIMEOUT).until(() -> first.closedConnections() == completedCalls);
+            await().until(() -> first.closedConnections() == completedCalls);
             assertThat(status(users.client(), request("GET"))).isEqualTo(200);
         }
 
@@ -104,7 +104,7 @@ class StaleConnectionTest {
         assertThat(server.connections()).isEqualTo(3);
 
         server.closeIdle();
-        await().atMost(AWAIT_TIMEOUT).until(() -> server.closedConnections() == 3);
+        await().until(() -> server.closedConnections() == 3);
 
         assertThat(status(users.client(), request("GET"))).isEqualTo(200);
         assertThat(users.outcomes).hasSize(4).containsOnly(Outcome.SUCCESS);
@@ -116,7 +116,7 @@ class StaleConnectionTest {
     void oneShotBodyIsSent(String method) throws IOException {
         ClosingServer server = offer(ClosingServer.afterEachResponse());
         status(users.client(), request("GET"));
-        await().atMost(AWAIT_TIMEOUT).until(() -> server.closedConnections() == 1);
+        await().until(() -> server.closedConnections() == 1);
         time.advance(IDLE_TIME);
 
         Request oneShotRequest = TestedService.request()
@@ -144,7 +144,7 @@ class StaleConnectionTest {
                         .startsWith("200"));
 
         server.closeIdle();
-        await().atMost(AWAIT_TIMEOUT).until(() -> server.closedConnections() == 3);
+        await().until(() -> server.closedConnections() == 3);
         time.advance(IDLE_TIME);
 
         assertThat(status(client, request("POST"))).isEqualTo(200);
@@ -191,7 +191,7 @@ class StaleConnectionTest {
 
         for (int i = 0; i < 3; i++) {
             int completedCalls = i;
-            await().atMost(AWAIT_TIMEOUT).until(() -> server.closedConnections() == completedCalls);
+            await().until(() -> server.closedConnections() == completedCalls);
             time.advance(IDLE_TIME);
             assertThat(status(users.client(), request(method))).isEqualTo(200);
         }
@@ -212,7 +212,7 @@ class StaleConnectionTest {
 
             for (int i = 0; i < 3; i++) {
                 int completedCalls = i;
-                await().atMost(AWAIT_TIMEOUT).until(() -> server.closedConnections() == completedCalls);
+                await().until(() -> server.closedConnections() == completedCalls);
                 assertThat(status(service.client(), request("GET"))).isEqualTo(200);
             }
             assertThat(service.attemptSummaries())
@@ -256,8 +256,7 @@ class StaleConnectionTest {
             service.start();
             service.fetchBody(request("GET"));
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> assertThat(service.pool().connectionCount()).isZero());
         }
     }

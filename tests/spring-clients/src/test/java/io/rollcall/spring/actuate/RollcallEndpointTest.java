@@ -141,8 +141,7 @@ class RollcallEndpointTest {
                 .current()
                 .orElseThrow()
                 .update(instance -> instance.metadata("rack", "r7"));
-        await().atMost(Duration.ofSeconds(60))
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .until(() -> getJson("/actuator/rollcall")
                         .path("registrations")
                         .path(0)

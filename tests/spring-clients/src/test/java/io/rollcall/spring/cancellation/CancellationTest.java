@@ -142,9 +142,6 @@ class CancellationTest {
     }
 
     private static void awaitThat(String description, Callable<Boolean> condition) {
-        await(description)
-                .pollInterval(Duration.ofMillis(10))
-                .atMost(AWAIT_TIMEOUT)
-                .until(condition);
+        await(description).pollInterval(Duration.ofMillis(10)).until(condition);
     }
 }

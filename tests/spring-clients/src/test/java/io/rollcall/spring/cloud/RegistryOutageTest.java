@@ -50,11 +50,10 @@ class RegistryOutageTest {
                     .current()
                     .orElseThrow()
                     .update(instance -> instance.metadata("rack", "r7"));
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> !getJson(app, "/actuator/info")
-                            .at("/rollcall/registry")
-                            .asString()
-                            .equals("reachable"));
+            await().until(() -> !getJson(app, "/actuator/info")
+                    .at("/rollcall/registry")
+                    .asString()
+                    .equals("reachable"));
 
             JsonNode health = getJson(app, "/actuator/health");
             assertThat(collectStatuses("", health, new TreeMap<>())).isEqualTo(initialStatuses);

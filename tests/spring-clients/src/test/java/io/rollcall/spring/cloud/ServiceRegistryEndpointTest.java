@@ -1,6 +1,5 @@
 package io.rollcall.spring.cloud;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,9 +36,8 @@ class ServiceRegistryEndpointTest {
             RequestBody body = RequestBody.create("{\"status\": \"DOWN\"}", MediaType.get("application/json"));
             send(new Request.Builder().url(url).post(body).build());
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> registry.instances("order-service").stream()
-                            .allMatch(instance -> instance.status() == RegisteredStatus.DOWN));
+            await().until(() -> registry.instances("order-service").stream()
+                    .allMatch(instance -> instance.status() == RegisteredStatus.DOWN));
             assertThat(send(new Request.Builder().url(url).build())).isEqualTo("{\"status\":\"DOWN\"}");
         }
     }

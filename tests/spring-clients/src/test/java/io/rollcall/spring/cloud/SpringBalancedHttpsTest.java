@@ -1,6 +1,5 @@
 package io.rollcall.spring.cloud;
 
-import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
@@ -73,8 +72,7 @@ class SpringBalancedHttpsTest {
             registry.add("shop", "http://127.0.0.1:" + shop.getLocalPort());
             new Thread(() -> recordProtocols(shop)).start();
             DiscoveryClient discovery = app.getBean(DiscoveryClient.class);
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> !discovery.getInstances("shop").isEmpty());
+            await().until(() -> !discovery.getInstances("shop").isEmpty());
 
             assertThat(discovery.getInstances("shop").get(0).getScheme()).isEqualTo(instanceScheme);
             createClients(app).forEach((name, client) -> {

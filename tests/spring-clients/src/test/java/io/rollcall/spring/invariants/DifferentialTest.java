@@ -161,7 +161,6 @@ class DifferentialTest {
     private static void awaitNothingInFlight(Client client) {
         for (String service : SERVICES) {
             await(client.name())
-                    .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(
                                     client.rollcall().service(service).explain().toString())
                             .doesNotContainPattern("[1-9]\\d* in flight"));

@@ -52,7 +52,7 @@ class LiftedDeadlineTest {
 
         filter.doFilter(request, response, (in, out) -> {
             requestDeadline.set(Deadline.current());
-            await().atMost(AWAIT_TIMEOUT).until(deadline()::isExpired);
+            await().until(deadline()::isExpired);
             response.setStatus(500);
         });
 

@@ -194,11 +194,11 @@ class RollcallReactiveLoadBalancerTest {
                             .retrieve()
                             .toBodilessEntity()
                             .subscribe();
-                    await().atMost(AWAIT_TIMEOUT).until(() -> attempts.size() == 1 && inFlight(context, "full") == 1);
+                    await().until(() -> attempts.size() == 1 && inFlight(context, "full") == 1);
                     call.dispose();
 
                     // Another thread may still be completing the first attempt or starting the backoff.
-                    await().atMost(AWAIT_TIMEOUT).until(() -> inFlight(context, "full") == 0);
+                    await().until(() -> inFlight(context, "full") == 0);
                 });
         fleet.close();
     }
@@ -222,10 +222,9 @@ class RollcallReactiveLoadBalancerTest {
             requestReceived.await();
             call.dispose();
 
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() -> assertThat(
-                                    context.getBean(RecordedLifecycle.class).calls())
-                            .containsExactly("start", "request u-1", "FAILED u-1"));
+            await().untilAsserted(() -> assertThat(
+                            context.getBean(RecordedLifecycle.class).calls())
+                    .containsExactly("start", "request u-1", "FAILED u-1"));
             await().until(() -> inFlight(context, "slow") == 0);
         });
         fleet.close();
@@ -245,7 +244,7 @@ class RollcallReactiveLoadBalancerTest {
                             .attemptTimeout(Duration.ofSeconds(2))
                             .build());
             for (int call = 0; call < 2; call++) { // On a busy machine, the fast instance may time out too.
-                await().atMost(AWAIT_TIMEOUT).ignoreExceptions().until(() -> "u-2".equals(get(context, "slow")));
+                await().ignoreExceptions().until(() -> "u-2".equals(get(context, "slow")));
             }
         });
         fleet.close();

@@ -84,7 +84,7 @@ class DeadlinesTest {
     void closesConnectionIfResponseIsNotRead() throws IOException {
         fillLargeService();
         RawConnection connection = open().send(LIST);
-        await().atMost(Duration.ofSeconds(60)).until(() -> metric("connections") == 1);
+        await().until(() -> metric("connections") == 1);
 
         assertThat(connection.readRemaining().length()).isLessThan(8_000_000);
     }
@@ -99,16 +99,13 @@ class DeadlinesTest {
         long startNanos = System.nanoTime();
         StringBuilder response = new StringBuilder();
 
-        await().pollInterval(Duration.ofMillis(50))
-                .atMost(Duration.ofSeconds(60))
-                .until(() -> {
-                    long targetBytes =
-                            BYTES_PER_MILLISECOND * elapsedSince(startNanos).toMillis();
-                    byte[] chunk = connection.in().readNBytes((int) targetBytes - response.length());
-                    return response.append(new String(chunk, StandardCharsets.ISO_8859_1))
-                                    .lastIndexOf("l-7999")
-                            >= 0;
-                });
+        await().pollInterval(Duration.ofMillis(50)).until(() -> {
+            long targetBytes = BYTES_PER_MILLISECOND * elapsedSince(startNanos).toMillis();
+            byte[] chunk = connection.in().readNBytes((int) targetBytes - response.length());
+            return response.append(new String(chunk, StandardCharsets.ISO_8859_1))
+                            .lastIndexOf("l-7999")
+                    >= 0;
+        });
 
         assertThat(elapsedSince(startNanos)).isGreaterThan(timeout);
     }
@@ -223,16 +220,14 @@ class DeadlinesTest {
 
     /** Sends the string repeatedly until the registry closes the connection. */
     private static boolean closedWhileSending(RawConnection connection, String text) {
-        await().pollInterval(Duration.ofMillis(50))
-                .atMost(Duration.ofSeconds(60))
-                .until(() -> {
-                    try {
-                        connection.send(text);
-                        return false;
-                    } catch (IOException closed) {
-                        return true;
-                    }
-                });
+        await().pollInterval(Duration.ofMillis(50)).until(() -> {
+            try {
+                connection.send(text);
+                return false;
+            } catch (IOException closed) {
+                return true;
+            }
+        });
         return true;
     }
 

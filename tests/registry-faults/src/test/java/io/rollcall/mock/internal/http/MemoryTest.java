@@ -108,9 +108,8 @@ class MemoryTest {
         }
 
         assertStillServes();
-        await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(get("/services/large/instances").statusCode())
-                        .isEqualTo(200));
+        await().untilAsserted(() ->
+                assertThat(get("/services/large/instances").statusCode()).isEqualTo(200));
     }
 
     @Test

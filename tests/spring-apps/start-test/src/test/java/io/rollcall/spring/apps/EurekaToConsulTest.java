@@ -89,7 +89,7 @@ class EurekaToConsulTest {
 
     private void awaitCalls(int count) {
         int initialCalls = calls.get();
-        await().atMost(AWAIT_TIMEOUT).until(() -> calls.get() > initialCalls + count);
+        await().until(() -> calls.get() > initialCalls + count);
     }
 
     /** An instance of the orders service that calls its own service 50 times per second. */
@@ -127,7 +127,7 @@ class EurekaToConsulTest {
         public void close() {
             rollcall.registrations().forEach(Registration::close);
             caller.shutdown();
-            await().atMost(AWAIT_TIMEOUT).until(caller::isTerminated);
+            await().until(caller::isTerminated);
             rollcall.close();
             server.close();
         }

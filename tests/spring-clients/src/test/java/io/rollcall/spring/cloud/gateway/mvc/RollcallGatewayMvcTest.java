@@ -151,8 +151,7 @@ class RollcallGatewayMvcTest {
             assertThat(explanation()).contains(" 5 in flight");
 
             sockets.forEach(socket -> socket.sendClose(WebSocket.NORMAL_CLOSURE, "done"));
-            await().atMost(AWAIT_TIMEOUT)
-                    .untilAsserted(() -> assertThat(explanation()).doesNotContainPattern("[1-9] in flight"));
+            await().untilAsserted(() -> assertThat(explanation()).doesNotContainPattern("[1-9] in flight"));
         }
     }
 

@@ -216,8 +216,7 @@ class AbortedRequestsTest {
     }
 
     private void assertAttemptsCancelled(ClientKind kind, int count) {
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> apps.attempts(kind, users.service()).size() >= count);
+        await().until(() -> apps.attempts(kind, users.service()).size() >= count);
         assertThat(apps.attempts(kind, users.service()))
                 .extracting(CallAttemptEvent::outcome)
                 .hasSize(count)

@@ -111,9 +111,8 @@ class BalancedClientsTest {
 
         client(kind).get(users.service());
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() ->
-                        assertThat(apps.transferredBytes(kind, users.service())).isEqualTo(20_000));
+        await().untilAsserted(() ->
+                assertThat(apps.transferredBytes(kind, users.service())).isEqualTo(20_000));
     }
 
     @Test
@@ -330,8 +329,7 @@ class BalancedClientsTest {
             client(kind).get(users.service());
         }
 
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> apps.observations(kind, users.service()).size() == 4);
+        await().until(() -> apps.observations(kind, users.service()).size() == 4);
         assertThat(apps.observations(kind, users.service())).allSatisfy(context -> {
             assertThat(context.getContextualName()).isEqualTo("get " + BalancedApps.value(context, "service"));
             assertThat(BalancedApps.value(context, "status")).isEqualTo("200");
@@ -366,8 +364,7 @@ class BalancedClientsTest {
 
         client(kind).get(users.service());
 
-        await().atMost(AWAIT_TIMEOUT)
-                .until(() -> !apps.observations(kind, users.service()).isEmpty());
+        await().until(() -> !apps.observations(kind, users.service()).isEmpty());
         assertThat(apps.observations(kind, users.service()))
                 .singleElement()
                 .extracting(context -> Objects.requireNonNull(context.getParentObservation())
@@ -434,11 +431,11 @@ class BalancedClientsTest {
                     }
                 },
                 task -> new Thread(task).start());
-        await().atMost(AWAIT_TIMEOUT).until(() -> inFlight(kind, users) == 1);
+        await().until(() -> inFlight(kind, users) == 1);
         release.countDown();
 
         assertThat(reply).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(new Reply(200, "late"));
-        await().atMost(AWAIT_TIMEOUT).until(() -> inFlight(kind, users) == 0);
+        await().until(() -> inFlight(kind, users) == 0);
     }
 
     @ParameterizedTest
@@ -474,7 +471,7 @@ class BalancedClientsTest {
             client(kind).get(users.service());
         }
 
-        await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             int initialAttempts = attempts(kind, users, "u-1").size();
             for (int i = 0; i < 10; i++) {
                 client(kind).get(users.service());
@@ -508,7 +505,7 @@ class BalancedClientsTest {
         List<String> calls = new ArrayList<>();
         while (!calls.contains("FAILED u-1")) {
             client(kind).get(users.service());
-            await().atMost(AWAIT_TIMEOUT).until(() -> lifecycle(kind, users).size() % 2 == 0);
+            await().until(() -> lifecycle(kind, users).size() % 2 == 0);
             calls = lifecycle(kind, users);
         }
 
@@ -523,10 +520,9 @@ class BalancedClientsTest {
 
         client(ClientKind.GATEWAY_MVC).get(users.service());
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(lifecycle(ClientKind.GATEWAY_MVC, users))
-                        .extracting(call -> call.replaceAll(" .*", "")) // The gateway hides the instance id.
-                        .containsExactly("request", "SUCCESS"));
+        await().untilAsserted(() -> assertThat(lifecycle(ClientKind.GATEWAY_MVC, users))
+                .extracting(call -> call.replaceAll(" .*", "")) // The gateway hides the instance id.
+                .containsExactly("request", "SUCCESS"));
     }
 
     @ParameterizedTest

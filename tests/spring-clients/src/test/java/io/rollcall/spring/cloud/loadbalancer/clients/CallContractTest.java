@@ -96,7 +96,6 @@ class CallContractTest {
         } else {
             // On a busy machine, a call can time out before it is sent. Only such a call is repeated.
             Reply reply = await().pollInSameThread()
-                    .atMost(AWAIT_TIMEOUT)
                     .ignoreExceptionsMatching(e -> users.requests() == 0)
                     .until(() -> post(client), ignored -> true);
             assertThat(reply.status()).isEqualTo(200);
@@ -139,9 +138,7 @@ class CallContractTest {
 
         if (mayPause) {
             // On a busy machine, the response headers may arrive too late.
-            await().atMost(AWAIT_TIMEOUT)
-                    .ignoreExceptions()
-                    .until(() -> caller.get(service).body().equals("ok"));
+            await().ignoreExceptions().until(() -> caller.get(service).body().equals("ok"));
         } else {
             assertThatThrownBy(() -> caller.get(service)).hasMessageContaining("timed out");
         }

@@ -47,7 +47,7 @@ class GatewayFiltersTest {
     void responseTimeoutCountsAgainstInstanceAndIsRetried() throws Exception {
         startInstances(exchange -> {
             if (requests.incrementAndGet() == 1) {
-                await().atMost(AWAIT_TIMEOUT).until(() -> requests.get() > 1);
+                await().until(() -> requests.get() > 1);
             }
             HttpInstance.sendResponse(exchange, 200, "ok");
         });
@@ -75,10 +75,9 @@ class GatewayFiltersTest {
                 exchange -> HttpInstance.sendResponse(exchange, requests.incrementAndGet() < 3 ? 500 : 200, "ok"));
 
         assertThat(get("/retrying").statusCode()).isEqualTo(200);
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(discoveredService.explain().toString())
-                        .contains("0 in flight")
-                        .doesNotContainPattern("[1-9] in flight"));
+        await().untilAsserted(() -> assertThat(discoveredService.explain().toString())
+                .contains("0 in flight")
+                .doesNotContainPattern("[1-9] in flight"));
     }
 
     @Test

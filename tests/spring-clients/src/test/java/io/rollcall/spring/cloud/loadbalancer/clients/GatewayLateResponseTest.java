@@ -153,14 +153,12 @@ class GatewayLateResponseTest {
         onHeaderCopy = () -> {
             copies.incrementAndGet();
             int initialAttempts = attempts.get();
-            await().during(TIMEOUT.multipliedBy(2))
-                    .atMost(AWAIT_TIMEOUT)
-                    .until(() -> attempts.get() == initialAttempts);
+            await().during(TIMEOUT.multipliedBy(2)).until(() -> attempts.get() == initialAttempts);
         };
         setAttemptTimeout(TIMEOUT);
 
         // On a busy machine, all attempts of a call can time out before any response arrives.
-        HttpResponse<String> response = await().atMost(AWAIT_TIMEOUT).until(this::get, ignored -> copies.get() > 0);
+        HttpResponse<String> response = await().until(this::get, ignored -> copies.get() > 0);
 
         assertThat(response.statusCode()).isEqualTo(201);
         assertThat(response.headers().allValues("Set-Cookie")).hasSize(1);

@@ -138,9 +138,8 @@ class GatewayWebSocketTest {
     }
 
     private static void awaitNothingInFlight(DiscoveredService discoveredService) {
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() ->
-                        assertThat(discoveredService.explain().toString()).doesNotContainPattern("[1-9] in flight"));
+        await().untilAsserted(() ->
+                assertThat(discoveredService.explain().toString()).doesNotContainPattern("[1-9] in flight"));
     }
 
     private String takeMessage() throws InterruptedException {

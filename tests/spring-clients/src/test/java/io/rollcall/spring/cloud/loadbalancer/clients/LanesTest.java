@@ -97,11 +97,8 @@ class LanesTest {
         register(1);
         for (ClientKind kind : ClientKind.values()) {
             apps.rollcall(kind).service(SERVICE).awaitInstances(2, AWAIT_TIMEOUT);
-            await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> apps.client(kind)
-                            .get(SERVICE, HEADER, "pr-1")
-                            .body()
-                            .equals("pr-1"));
+            await().until(() ->
+                    apps.client(kind).get(SERVICE, HEADER, "pr-1").body().equals("pr-1"));
         }
 
         instances.get(1).close();

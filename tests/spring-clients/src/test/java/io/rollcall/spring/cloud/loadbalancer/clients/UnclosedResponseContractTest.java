@@ -97,8 +97,7 @@ class UnclosedResponseContractTest {
         apps.observations(ClientKind.FEIGN, service).forEach(context -> context.setParentObservation(null));
         responses.clear();
 
-        await().atMost(AWAIT_TIMEOUT)
-                .pollInterval(Duration.ofSeconds(1))
+        await().pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> assertThat(countCallsAfterCollection()).isZero());
     }
 
@@ -129,9 +128,7 @@ class UnclosedResponseContractTest {
     }
 
     private void awaitEndOf(ContractClient client, UnclosedResponse response) {
-        await(client.name())
-                .atMost(AWAIT_TIMEOUT)
-                .untilAsserted(() -> assertThat(countCalls()).isZero());
+        await(client.name()).untilAsserted(() -> assertThat(countCalls()).isZero());
         Reference.reachabilityFence(response);
     }
 
