@@ -1,11 +1,13 @@
 package io.rollcall;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.testing.Certificate;
 import io.rollcall.testing.HttpInstance;
+import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
@@ -40,6 +42,8 @@ class ExternalHostsTest {
         Certificate certificate = Certificate.shared(SERVICE);
         instance = HttpInstance.secure(SERVICE, "o-1", certificate, ExternalHostsTest::redirectToQuery);
         base = new OkHttpClient.Builder()
+                .connectTimeout(AWAIT_TIMEOUT)
+                .readTimeout(AWAIT_TIMEOUT)
                 .sslSocketFactory(certificate.context().getSocketFactory(), certificate.trust())
                 .dns(host -> {
                     if (host.equals("127.0.0.1")) {
@@ -147,7 +151,8 @@ class ExternalHostsTest {
 
     private void connect(UnaryOperator<RollcallBuilder> settings) {
         String address = instance.instance().build().authority() + "?secure=true";
-        rollcall = settings.apply(Rollcall.builder().registry("static:orders.prod=" + address + ";users=" + address))
+        rollcall = settings.apply(
+                        LongTimeouts.builder().registry("static:orders.prod=" + address + ";users=" + address))
                 .build();
     }
 

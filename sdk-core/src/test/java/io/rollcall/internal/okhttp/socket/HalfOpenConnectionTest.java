@@ -191,6 +191,8 @@ class HalfOpenConnectionTest {
             users.addInstance(instance("slow", slowServer.getLocalPort()).build());
             client = users.clients.newBalancedClient(new OkHttpClient.Builder()
                     .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
+                    .readTimeout(AWAIT_TIMEOUT)
+                    .writeTimeout(AWAIT_TIMEOUT)
                     .build());
             CompletableFuture<String> cancelledCall = call("/never");
             try (Socket connection = slowServer.accept()) {
