@@ -37,6 +37,19 @@ class ScoreSafeguardsTest {
     }
 
     @Test
+    void doesNotCompareLatencyWithInstancesThatRejectAllCalls() {
+        service = new SimulatedService(3, "least-request");
+        service.sendTraffic(300, 20);
+        service.call(0, 10, 0.2, Outcome.SUCCESS);
+        assertThat(service.explanation()).contains("i0 gets", "were slow");
+
+        List.of(1, 2).forEach(instance -> service.call(instance, 600, 0, Outcome.OVERLOADED));
+        service.advanceTime(0.25);
+
+        assertThat(service.explanation()).doesNotContain("i0 gets");
+    }
+
+    @Test
     void lowersShareOnlyOnceForOverload() {
         service.status = instance -> instance == 0 ? 429 : 200;
         service.sendTraffic(300, 5);
