@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.internal.plan;
 
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats;
 import io.rollcall.loadbalancer.internal.candidate.PoolKey;
 import io.rollcall.loadbalancer.internal.candidate.PoolTag;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
@@ -8,6 +9,7 @@ import io.rollcall.loadbalancer.strategy.Picker;
 import io.rollcall.model.RequestContext;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param tag the tag of this pool
  * @param picker the picker that the strategy compiled for these candidates
  * @param retryOrder the order in which retries try the candidates, or null if no preference ranks them
+ * @param standbys the statistics of the candidates that are {@link Standbys}, or null if the pool needs none
  */
 public record Pool(
         PoolKey key,
@@ -27,7 +30,8 @@ public record Pool(
         List<TrackedCandidate> candidates,
         PoolTag tag,
         Picker picker,
-        @Nullable Comparator<Candidate> retryOrder)
+        @Nullable Comparator<Candidate> retryOrder,
+        @Nullable Set<CandidateStats> standbys)
         implements RouteTarget {
 
     @Override
@@ -36,7 +40,11 @@ public record Pool(
     }
 
     public TrackedCandidate pick(RequestContext request) {
-        return tag.requireMember(picker.pick(request));
+        TrackedCandidate candidate = tag.requireMember(picker.pick(request));
+        if (standbys != null && standbys.contains(candidate.stats())) {
+            candidate.stats().recordExcessCall(key);
+        }
+        return candidate;
     }
 
     /** Returns the candidate that the next {@link #pick} would return. */

@@ -1,5 +1,6 @@
 package io.rollcall.loadbalancer.internal.plan;
 
+import io.rollcall.loadbalancer.internal.candidate.CandidateStats;
 import io.rollcall.loadbalancer.internal.candidate.Headroom;
 import io.rollcall.loadbalancer.internal.candidate.TrackedCandidate;
 import java.util.ArrayList;
@@ -88,6 +89,10 @@ final class Standbys {
             usedIds.add(standby.instance().id());
             uncoveredWeight -= standby.weight();
         }
+    }
+
+    Set<CandidateStats> stats() {
+        return Set.copyOf(standbys.stream().map(TrackedCandidate::stats).toList());
     }
 
     /** Returns the members and the standbys. Broken members lose the share that other instances have taken over. */
