@@ -14,26 +14,18 @@ record Limit(String name, String baseline, Gate gate) {
     private static final double MAX_CHOOSE_BYTES = 8;
 
     static final List<Limit> ALL = List.of(
-            atMost(4.5, "choose/round-robin", "baseline/array-counter"),
-            atMost(2, "choose/least-request", "baseline/p2c"),
-            atMost(5.5, "choose/maglev", "baseline/hash-table"),
-            atMost(2, "choose/peak-ewma", "baseline/ewma"),
-            atMost(2.3, "select/least-request", "baseline/ewma-call"),
-            atLeast(0.35, "peer/armeria/round-robin", "choose/round-robin"),
-            atLeast(0.85, "peer/grpc/least-request", "choose/least-request"),
-            atLeast(3, "peer/grpc/ring-hash", "choose/maglev"),
-            atLeast(0.6, "peer/stork/power-of-two-choices-call", "select/least-request"),
-            atLeast(300, "peer/spring/weighted", "choose/weighted-random"),
-            atLeast(400, "peer/ribbon/zone-avoidance", "choose/route/zone"),
-            atLeast(280, "peer/dubbo/random", "choose/weighted-random"));
-
-    private static Limit atMost(double maxRatio, String name, String baseline) {
-        return new Limit(name, baseline, Gate.atMost(maxRatio));
-    }
-
-    private static Limit atLeast(double minRatio, String name, String baseline) {
-        return new Limit(name, baseline, Gate.atLeast(minRatio));
-    }
+            new Limit("choose/round-robin", "baseline/array-counter", Gate.atMost(4.5)),
+            new Limit("choose/least-request", "baseline/p2c", Gate.atMost(2)),
+            new Limit("choose/maglev", "baseline/hash-table", Gate.atMost(5.5)),
+            new Limit("choose/peak-ewma", "baseline/ewma", Gate.atMost(2)),
+            new Limit("select/least-request", "baseline/ewma-call", Gate.atMost(2.3)),
+            new Limit("peer/armeria/round-robin", "choose/round-robin", Gate.atLeast(0.35)),
+            new Limit("peer/grpc/least-request", "choose/least-request", Gate.atLeast(0.85)),
+            new Limit("peer/grpc/ring-hash", "choose/maglev", Gate.atLeast(3)),
+            new Limit("peer/stork/power-of-two-choices-call", "select/least-request", Gate.atLeast(0.6)),
+            new Limit("peer/spring/weighted", "choose/weighted-random", Gate.atLeast(300)),
+            new Limit("peer/ribbon/zone-avoidance", "choose/route/zone", Gate.atLeast(400)),
+            new Limit("peer/dubbo/random", "choose/weighted-random", Gate.atLeast(280)));
 
     /** Returns a message for each row that misses its limit. */
     static List<String> findViolations(List<Row> rows) {

@@ -31,9 +31,18 @@ public final class Simulation implements TimeSource {
         return agenda.now() / 1_000_000;
     }
 
+    /** Returns the virtual time in seconds since the start. */
+    public double seconds() {
+        return agenda.now() / 1e9;
+    }
+
     /** Schedules {@code action} to run after {@code delayNanos}. A negative delay is treated as 0. */
     public void schedule(long delayNanos, Runnable action) {
         agenda.add(delayNanos, action);
+    }
+
+    public void scheduleSeconds(double delaySeconds, Runnable action) {
+        schedule((long) (delaySeconds * 1e9), action);
     }
 
     /** Schedules {@code action} to run at {@code time}, measured from the start of the simulation. */
@@ -44,6 +53,11 @@ public final class Simulation implements TimeSource {
     /** Runs events until no scheduled event remains. */
     public void run() {
         agenda.advance(Long.MAX_VALUE - agenda.now());
+    }
+
+    /** Advances the clock, and runs the events that become due. */
+    public void runFor(Duration duration) {
+        agenda.advance(duration.toNanos());
     }
 
     /** Returns a new random generator that is derived from the seed. */

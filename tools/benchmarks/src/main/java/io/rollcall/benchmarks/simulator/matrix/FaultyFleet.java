@@ -1,16 +1,15 @@
 package io.rollcall.benchmarks.simulator.matrix;
 
 import io.rollcall.benchmarks.simulator.engine.Oracle;
+import io.rollcall.benchmarks.simulator.engine.Server;
 import io.rollcall.benchmarks.simulator.engine.Simulation;
 import io.rollcall.benchmarks.simulator.engine.Transport;
 import io.rollcall.loadbalancer.strategy.Strategy;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
@@ -25,10 +24,7 @@ final class FaultyFleet {
     private final double faultStart;
     private final SplittableRandom random;
     private final int[] generations;
-    /** The number of requests that are queued or in progress at each server. */
-    private final int[] inFlight;
-
-    private final List<Queue<Runnable>> queues = new ArrayList<>();
+    private final List<Server> servers = new ArrayList<>();
 
     FaultyFleet(Situation situation, Simulation simulation, double faultStart) {
         this.situation = situation;
@@ -36,8 +32,8 @@ final class FaultyFleet {
         this.faultStart = faultStart;
         this.random = simulation.random();
         this.generations = new int[situation.servers];
-        this.inFlight = new int[situation.servers];
-        IntStream.range(0, situation.servers).forEach(server -> queues.add(new ArrayDeque<>()));
+        int workers = situation.workers == 0 ? Server.UNLIMITED : situation.workers;
+        instances().forEach(instance -> servers.add(new Server(simulation, instance, workers, random)));
     }
 
     List<ServiceInstance> instances() {
@@ -61,46 +57,29 @@ final class FaultyFleet {
         generations[server]++;
     }
 
-    /**
-     * Handles a request, and passes its status to {@code reply} exactly once. The server continues to process a request
-     * that has timed out.
-     */
+    /** Handles a request, and passes its status to {@code reply} exactly once. */
     void handle(int server, boolean otherPath, int owner, Transport.Reply reply) {
         Fault.Response response = response(server, otherPath, owner, random.nextDouble());
-        int status = response.status == 200 && queues.get(server).size() >= situation.maxQueue ? 503 : response.status;
+        int status = response.status == 200 && servers.get(server).queueLength() >= situation.maxQueue
+                ? 503
+                : response.status;
         if (status != 200) {
-            schedule(ERROR_SECONDS, () -> reply.respond(status));
+            simulation.scheduleSeconds(ERROR_SECONDS, () -> reply.respond(status));
             return;
         }
         double workSeconds = situation.workSeconds
                 * Math.exp(0.5 * random.nextGaussian())
                 * (otherPath ? situation.otherPathFactor : 1);
-        Runnable job = () -> schedule(response.delaySeconds + workSeconds * response.factor, () -> {
-            inFlight[server]--;
-            Runnable next = queues.get(server).poll();
-            if (next != null) {
-                next.run();
-            }
-            reply.respond(200);
-        });
-        if (++inFlight[server] <= situation.workers || situation.workers == 0) {
-            job.run();
-        } else {
-            queues.get(server).add(job);
-        }
+        servers.get(server).enqueue(response.delaySeconds + workSeconds * response.factor, () -> reply.respond(200));
     }
 
     private Fault.Response response(int server, boolean otherPath, int owner, double roll) {
         Fault.Response response = new Fault.Response();
-        double seconds = simulation.nanoTime() / 1e9 - faultStart;
+        double seconds = simulation.seconds() - faultStart;
         if (seconds >= 0) {
             situation.fault.apply(new Fault.Request(server, seconds, otherPath, owner, roll), response);
         }
         return response;
-    }
-
-    void schedule(double seconds, Runnable action) {
-        simulation.schedule((long) (seconds * 1e9), action);
     }
 
     /** Returns an idealized strategy that knows the fault and the queue of every server. */
@@ -115,7 +94,8 @@ final class FaultyFleet {
         if (response.status != 200) {
             return situation.workers == 0 ? TIMEOUT.toSeconds() : 0.3;
         }
-        double requestsPerWorker = situation.workers == 0 ? 0 : (double) inFlight[server] / situation.workers;
+        double requestsPerWorker =
+                situation.workers == 0 ? 0 : (double) servers.get(server).load() / situation.workers;
         return response.delaySeconds + (1 + requestsPerWorker) * situation.workSeconds * response.factor;
     }
 }

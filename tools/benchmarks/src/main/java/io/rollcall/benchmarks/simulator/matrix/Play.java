@@ -55,14 +55,14 @@ final class Play {
                 .toArray();
         for (int i = 0; i < situation.restarts; i++) {
             int server = i;
-            fleet.schedule(faultStart + 60 * server, () -> {
+            simulation.scheduleSeconds(faultStart + 60 * server, () -> {
                 fleet.restart(server);
                 callers.forEach(caller -> caller.balancer().update(fleet.instances()));
             });
         }
         for (int burst = 0; situation.bursts && burst < situation.endSeconds / 10; burst++) {
             for (int i = 0; i < 20; i++) {
-                fleet.schedule(faultStart + 10 * burst + 0.01 * i, () -> new Call(0, true).start());
+                simulation.scheduleSeconds(faultStart + 10 * burst + 0.01 * i, () -> new Call(0, true).start());
             }
         }
         simulation.run();
@@ -82,12 +82,12 @@ final class Play {
         callers.add(new Caller(simulation, LoadBalancer.builder("service").policy(policy.build())));
         LoadBalancer balancer = callers.get(caller).balancer();
         balancer.update(fleet.instances());
-        fleet.schedule(random.nextDouble() * TICK_SECONDS, () -> tick(balancer));
-        fleet.schedule(random.nextDouble() / situation.rate, () -> onArrival(caller));
+        simulation.scheduleSeconds(random.nextDouble() * TICK_SECONDS, () -> tick(balancer));
+        simulation.scheduleSeconds(random.nextDouble() / situation.rate, () -> onArrival(caller));
         for (int i = 0; i < situation.streams; i++) {
-            fleet.schedule(faultStart / 2, () -> {
+            simulation.scheduleSeconds(faultStart / 2, () -> {
                 Selection stream = balancer.select(RequestContext.empty());
-                fleet.schedule(situation.workSeconds, () -> stream.responded(Outcome.SUCCESS));
+                simulation.scheduleSeconds(situation.workSeconds, () -> stream.responded(Outcome.SUCCESS));
             });
         }
     }
@@ -109,13 +109,13 @@ final class Play {
     }
 
     private double secondsSinceFault() {
-        return simulation.nanoTime() / 1e9 - faultStart;
+        return simulation.seconds() - faultStart;
     }
 
     private void tick(LoadBalancer balancer) {
         balancer.tick();
         if (secondsSinceFault() < situation.endSeconds) {
-            fleet.schedule(TICK_SECONDS, () -> tick(balancer));
+            simulation.scheduleSeconds(TICK_SECONDS, () -> tick(balancer));
         }
     }
 
@@ -123,7 +123,8 @@ final class Play {
         if (secondsSinceFault() < situation.endSeconds) {
             new Call(caller, random.nextDouble() < situation.otherPathShare).start();
             if (!situation.oneAtATime) {
-                fleet.schedule(-Math.log(1 - random.nextDouble()) / situation.rate, () -> onArrival(caller));
+                simulation.scheduleSeconds(
+                        -Math.log(1 - random.nextDouble()) / situation.rate, () -> onArrival(caller));
             }
         }
     }
@@ -164,7 +165,7 @@ final class Play {
 
         private void onResult(OptionalInt status) {
             if (situation.oneAtATime) {
-                fleet.schedule(1 / situation.rate, () -> onArrival(caller));
+                simulation.scheduleSeconds(1 / situation.rate, () -> onArrival(caller));
             }
             if (measured) {
                 recordResult(status.equals(OptionalInt.of(200)));

@@ -69,7 +69,7 @@ final class Situations {
                                 5,
                                 10,
                                 status(2, 500).and(delay(ALL_SERVERS, 2).when(r -> r.seconds() > 100)))
-                        .expectFailures(15),
+                        .expectFailures(8),
                 of("1 returns 500, 600 open streams", 3, 10, status(1, 500))
                         .with(row -> row.streams = 600)
                         .expectFailures(2),

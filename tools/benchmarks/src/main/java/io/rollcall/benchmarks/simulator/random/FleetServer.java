@@ -1,15 +1,14 @@
 package io.rollcall.benchmarks.simulator.random;
 
+import io.rollcall.benchmarks.simulator.engine.Server;
 import io.rollcall.benchmarks.simulator.engine.Simulation;
 import io.rollcall.benchmarks.simulator.engine.Transport;
 import io.rollcall.benchmarks.simulator.random.InjectedFault.Kind;
 import io.rollcall.benchmarks.simulator.random.RandomScenario.Hardware;
 import io.rollcall.model.ServiceInstance;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.SplittableRandom;
 
-/** An instance with workers, a queue and faults. It also works on requests whose callers have given up. */
+/** Applies the hardware and the faults of a random scenario to a {@link Server}. */
 final class FleetServer {
     static final String SERVICE = "service";
     static final int FIRST_PORT = 1000;
@@ -21,7 +20,7 @@ final class FleetServer {
     private final SplittableRandom random;
     private final Processor processor;
     private final double startSeconds;
-    private final Queue<Runnable> queue = new ArrayDeque<>();
+    private final Server server;
     private boolean wasCalled;
     private int servedRequests;
 
@@ -31,16 +30,16 @@ final class FleetServer {
         this.simulation = simulation;
         this.random = random;
         this.processor = new Processor(simulation, scenario.size().cores());
-        this.startSeconds = now();
+        this.startSeconds = simulation.seconds();
         this.instance = ServiceInstance.named(SERVICE)
                 .id("i" + number)
                 .host("127.0.0.1")
                 .port(FIRST_PORT + number)
                 .build();
+        this.server = new Server(simulation, instance, scenario.size().workers(), random);
         scheduleStalls();
         if (scenario.hardware().gcInterval() > 0) {
-            simulation.schedule(
-                    Trial.nanos(random.nextDouble() * scenario.hardware().gcInterval()), this::collectGarbage);
+            simulation.scheduleSeconds(random.nextDouble() * scenario.hardware().gcInterval(), this::collectGarbage);
         }
     }
 
@@ -48,8 +47,8 @@ final class FleetServer {
         for (InjectedFault fault : scenario.faults()) {
             if (fault.kind() == Kind.STALL
                     && fault.affects(number, scenario.size().instances(), fault.from())) {
-                simulation.schedule(
-                        Trial.nanos(fault.from() - now()),
+                simulation.scheduleSeconds(
+                        fault.from() - simulation.seconds(),
                         () -> processor.limitSpeed(fault.amount(), fault.until() - fault.from()));
             }
         }
@@ -58,8 +57,8 @@ final class FleetServer {
     private void collectGarbage() {
         Hardware hardware = scenario.hardware();
         processor.limitSpeed(0, hardware.gcPause());
-        if (now() < scenario.size().seconds()) {
-            simulation.schedule(Trial.nanos(hardware.gcInterval()), this::collectGarbage);
+        if (simulation.seconds() < scenario.size().seconds()) {
+            simulation.scheduleSeconds(hardware.gcInterval(), this::collectGarbage);
         }
     }
 
@@ -78,7 +77,7 @@ final class FleetServer {
                     return;
                 }
                 case DOWN -> {
-                    simulation.schedule(Trial.nanos(0.001), reply::refuseConnection);
+                    simulation.scheduleSeconds(0.001, reply::refuseConnection);
                     return;
                 }
                 case SLOW, STALL -> {} // See slowdown() and scheduleStalls().
@@ -102,22 +101,15 @@ final class FleetServer {
             processor.limitSpeed(0, firstCallPause);
         }
         wasCalled = true;
-        queue.add(() -> processor.startJob(serviceTime * slowdown(), () -> {
+        server.enqueue(releaseWorker -> processor.startJob(serviceTime * slowdown(), () -> {
             servedRequests++;
             respond(delay, status, reply);
-            startNext();
+            releaseWorker.run();
         }));
-        startNext();
-    }
-
-    private void startNext() {
-        if (processor.runningJobs() < scenario.size().workers() && !queue.isEmpty()) {
-            queue.remove().run();
-        }
     }
 
     private void respond(double delay, int status, Transport.Reply reply) {
-        simulation.schedule(Trial.nanos(delay), () -> reply.respond(status));
+        simulation.scheduleSeconds(delay, () -> reply.respond(status));
     }
 
     boolean acceptsConnections() {
@@ -131,7 +123,7 @@ final class FleetServer {
     double expectedCost() {
         double mean = scenario.size().mean();
         int cores = scenario.size().cores();
-        double requestsAhead = Math.max(0, processor.runningJobs() + queue.size() + 1 - cores);
+        double requestsAhead = Math.max(0, server.load() + 1 - cores);
         double cost = mean * slowdown() * (1 + requestsAhead / cores) + (processor.isPaused() ? 1 : 0);
         for (InjectedFault fault : scenario.faults()) {
             if (isAffectedBy(fault) && !fault.kind().isSlow()) {
@@ -143,17 +135,17 @@ final class FleetServer {
 
     private boolean isFull() {
         int max = scenario.requests().maxQueue();
-        return max > 0 && queue.size() >= max;
+        return max > 0 && server.queueLength() >= max;
     }
 
     private boolean isAffectedBy(InjectedFault fault) {
-        return fault.affects(number, scenario.size().instances(), now());
+        return fault.affects(number, scenario.size().instances(), simulation.seconds());
     }
 
     private double slowdown() {
         double slowdown = scenario.hardware().slowdown(number % scenario.size().instances());
         if (isNew()) {
-            slowdown *= scenario.rollout().warmUp().slowdownAfter(servedRequests, now() - startSeconds);
+            slowdown *= scenario.rollout().warmUp().slowdownAfter(servedRequests, simulation.seconds() - startSeconds);
         }
         for (InjectedFault fault : scenario.faults()) {
             if (fault.kind() == Kind.SLOW && isAffectedBy(fault)) {
@@ -165,9 +157,5 @@ final class FleetServer {
 
     private boolean isNew() {
         return number >= scenario.size().instances();
-    }
-
-    private double now() {
-        return simulation.nanoTime() / 1e9;
     }
 }

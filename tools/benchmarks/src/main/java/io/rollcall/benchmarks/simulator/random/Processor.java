@@ -28,10 +28,6 @@ final class Processor {
         this.cores = cores;
     }
 
-    int runningJobs() {
-        return jobs.size();
-    }
-
     boolean isPaused() {
         return speed == 0;
     }
@@ -46,7 +42,7 @@ final class Processor {
     /** Runs all jobs at a fraction of the normal speed for a while. A fraction of 0 pauses them. */
     void limitSpeed(double fraction, double seconds) {
         setSpeed(fraction);
-        simulation.schedule(Trial.nanos(seconds), () -> setSpeed(1));
+        simulation.scheduleSeconds(seconds, () -> setSpeed(1));
     }
 
     private void setSpeed(double newSpeed) {
@@ -69,7 +65,7 @@ final class Processor {
         if (jobs.isEmpty() || isPaused()) {
             return;
         }
-        simulation.schedule(Trial.nanos((jobs.element().endProgress - progress) / speedPerJob()), () -> {
+        simulation.scheduleSeconds((jobs.element().endProgress - progress) / speedPerJob(), () -> {
             if (changeCount == expectedCount) {
                 updateProgress();
                 Job job = jobs.remove();

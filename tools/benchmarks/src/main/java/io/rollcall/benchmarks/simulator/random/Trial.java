@@ -72,7 +72,7 @@ final class Trial {
         return new Trial(scenario, contender, seed).run();
     }
 
-    static long nanos(double seconds) {
+    private static long nanos(double seconds) {
         return (long) (seconds * 1e9);
     }
 
@@ -82,7 +82,7 @@ final class Trial {
             startCaller();
         }
         for (FleetChange change : scenario.rollout().changes()) {
-            schedule(change.time(), () -> changeFleet(change));
+            simulation.scheduleSeconds(change.time(), () -> changeFleet(change));
         }
         scheduleBatches(scenario.requests().batchJob());
         onArrival();
@@ -107,9 +107,10 @@ final class Trial {
         callers.add(caller);
         updateInstances(caller);
         for (int i = 0; i < scenario.requests().streams(); i++) {
-            schedule(fleetRandom.nextDouble() * size.seconds() * WARM_UP_SHARE / 2, () -> openStream(caller));
+            simulation.scheduleSeconds(
+                    fleetRandom.nextDouble() * size.seconds() * WARM_UP_SHARE / 2, () -> openStream(caller));
         }
-        schedule(fleetRandom.nextDouble() / 4, () -> tick(caller));
+        simulation.scheduleSeconds(fleetRandom.nextDouble() / 4, () -> tick(caller));
     }
 
     private ServicePolicy createPolicy() {
@@ -143,8 +144,8 @@ final class Trial {
         // With many idle callers, four ticks per second would take most of the simulation's CPU time.
         // The other contenders need ticks only for the suppression of hedges.
         boolean isExpensive = size.rate() < 0.5 && size.seconds() * size.callers() * (size.instances() + 10) > 60_000;
-        if (now() < size.seconds() + 10) {
-            schedule(isExpensive || contender != Contender.DEFAULT ? 1 : 0.25, () -> tick(caller));
+        if (simulation.seconds() < size.seconds() + 10) {
+            simulation.scheduleSeconds(isExpensive || contender != Contender.DEFAULT ? 1 : 0.25, () -> tick(caller));
         }
     }
 
@@ -152,7 +153,7 @@ final class Trial {
         double firstStart = WARM_UP_SHARE * size.seconds() + job.interval();
         for (double start = firstStart; job.calls() > 0 && start < size.seconds(); start += job.interval()) {
             for (int i = 0; i < job.calls(); i++) {
-                schedule(start + job.seconds() * i / job.calls(), () -> startCall(0));
+                simulation.scheduleSeconds(start + job.seconds() * i / job.calls(), () -> startCall(0));
             }
         }
     }
@@ -161,7 +162,8 @@ final class Trial {
         startServers(change.addedCount());
         registeredServers.subList(0, change.removedCount()).clear();
         for (Caller caller : callers) {
-            schedule(fleetRandom.nextDouble() * scenario.rollout().discoveryLag(), () -> updateInstances(caller));
+            simulation.scheduleSeconds(
+                    fleetRandom.nextDouble() * scenario.rollout().discoveryLag(), () -> updateInstances(caller));
         }
     }
 
@@ -174,7 +176,7 @@ final class Trial {
             if (!registeredServers.contains(serverOf(stream.instance()))) {
                 streamsOf(caller).remove(stream);
                 stream.succeeded();
-                schedule(fleetRandom.nextDouble(), () -> openStream(caller));
+                simulation.scheduleSeconds(fleetRandom.nextDouble(), () -> openStream(caller));
             }
         }
     }
@@ -182,7 +184,7 @@ final class Trial {
     private void openStream(Caller caller) {
         Selection stream = caller.balancer().select(GET.context());
         streamsOf(caller).add(stream);
-        schedule(size.mean(), () -> stream.responded(Outcome.SUCCESS));
+        simulation.scheduleSeconds(size.mean(), () -> stream.responded(Outcome.SUCCESS));
     }
 
     private List<Selection> streamsOf(Caller caller) {
@@ -190,7 +192,7 @@ final class Trial {
     }
 
     private void onArrival() {
-        if (now() >= size.seconds()) {
+        if (simulation.seconds() >= size.seconds()) {
             return;
         }
         int caller = arrivalRandom.nextInt(callers.size());
@@ -198,14 +200,14 @@ final class Trial {
         for (int i = 0; i < burst; i++) {
             startCall(caller);
         }
-        double rate = size.rate() * size.callers() * scenario.rollout().ramp().factorAt(now());
-        schedule(arrivalRandom.nextExponential() * burst / rate, this::onArrival);
+        double rate = size.rate() * size.callers() * scenario.rollout().ramp().factorAt(simulation.seconds());
+        simulation.scheduleSeconds(arrivalRandom.nextExponential() * burst / rate, this::onArrival);
     }
 
     private void startCall(int caller) {
         TimeLimit limit = scenario.limit();
         Call call = drawCall(caller);
-        double start = now();
+        double start = simulation.seconds();
         boolean isAbandoned = call.pollTime() > 0 && arrivalRandom.nextDouble() < limit.abandonedShare();
         boolean isMeasured = !isAbandoned && start >= WARM_UP_SHARE * size.seconds();
         calls += isMeasured ? 1 : 0;
@@ -213,26 +215,27 @@ final class Trial {
         Transport transport = (instance, reply) -> sendAttempt(call, instance, reply);
         Future<?> future = callers.get(caller).call(request, transport, status -> {
             if (isMeasured) {
-                recordResult(call, status, now() - start);
+                recordResult(call, status, simulation.seconds() - start);
             }
         });
         if (isAbandoned) {
-            schedule(call.pollTime() * arrivalRandom.nextDouble(), () -> future.cancel(true));
+            simulation.scheduleSeconds(call.pollTime() * arrivalRandom.nextDouble(), () -> future.cancel(true));
         }
         if (limit.isEnforcedBy(Timer.CANCELLATION)) {
-            schedule(limit.seconds(), () -> future.cancel(true));
+            simulation.scheduleSeconds(limit.seconds(), () -> future.cancel(true));
         }
     }
 
     private void sendAttempt(Call call, ServiceInstance instance, Transport.Reply reply) {
         serverOf(instance).handle(call, reply);
         if (scenario.limit().isEnforcedBy(Timer.READ_TIMEOUT)) {
-            schedule(scenario.limit().seconds(), reply::timeOut);
+            simulation.scheduleSeconds(scenario.limit().seconds(), reply::timeOut);
         }
     }
 
     private void recordResult(Call call, OptionalInt status, double latency) {
-        boolean succeeded = status.equals(OptionalInt.of(call.status())) && now() < size.seconds() + GRACE_SECONDS;
+        boolean succeeded =
+                status.equals(OptionalInt.of(call.status())) && simulation.seconds() < size.seconds() + GRACE_SECONDS;
         successes += succeeded ? 1 : 0;
         if (call.pollTime() == 0) {
             (succeeded ? latencies : failureLatencies).add(latency);
@@ -250,13 +253,5 @@ final class Trial {
         boolean isPoll = arrivalRandom.nextDouble() < work.pollShare();
         double pollTime = isPoll ? work.pollTime() * Math.min(1, 2 * arrivalRandom.nextDouble()) : 0;
         return new Call(caller, status, serviceTime, pollTime);
-    }
-
-    private double now() {
-        return simulation.nanoTime() / 1e9;
-    }
-
-    private void schedule(double seconds, Runnable action) {
-        simulation.schedule(nanos(seconds), action);
     }
 }

@@ -58,6 +58,16 @@ class CallerTest {
         assertThat(sentAtMillis).hasSize(attempts);
     }
 
+    /** Three timeouts of one call start the throttle. */
+    @Test
+    void reportsTimeoutOfHedgeToThrottle() {
+        policy.hedging(Hedging.after(Duration.ofMillis(100))).attemptTimeout(Duration.ofSeconds(1));
+        policy.retry(retry -> retry.attempts(5));
+
+        assertThat(call("GET", HANGING, HANGING, HANGING, HANGING, HANGING)).isEmpty();
+        assertThat(sentAtMillis).containsExactly(0L, 100L, 1_000L);
+    }
+
     @Test
     void stopsSimulationIfServerCodeThrows() {
         Transport faultyServer = (instance, reply) -> {

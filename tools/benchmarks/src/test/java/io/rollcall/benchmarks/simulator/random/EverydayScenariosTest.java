@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Runs a few scenarios of {@code simulate --random}. This is the module's only test in {@code mvn verify}. */
+/** Runs a few scenarios of {@code simulate --random}. */
 class EverydayScenariosTest {
     private static final long SEED = 1;
 

@@ -1,33 +1,33 @@
-package io.rollcall.loadbalancer.invariants;
+package io.rollcall.benchmarks.simulator.invariants;
 
-import io.rollcall.Fleet;
+import io.rollcall.benchmarks.simulator.engine.Caller;
+import io.rollcall.benchmarks.simulator.engine.Cluster;
+import io.rollcall.benchmarks.simulator.engine.Server;
+import io.rollcall.benchmarks.simulator.engine.Simulation;
+import io.rollcall.benchmarks.simulator.engine.Transport;
+import io.rollcall.benchmarks.simulator.invariants.PoolSetup.Pool;
+import io.rollcall.benchmarks.simulator.invariants.PoolSetup.WarmUp;
+import io.rollcall.call.CallRequest;
 import io.rollcall.loadbalancer.LoadBalancer;
-import io.rollcall.loadbalancer.Selection;
-import io.rollcall.loadbalancer.invariants.PoolSetup.Pool;
-import io.rollcall.loadbalancer.invariants.PoolSetup.WarmUp;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
-import io.rollcall.model.Outcome;
-import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
-import io.rollcall.time.EventQueue;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /**
- * Runs the pools of a {@link PoolSetup} on virtual time. A server has workers and a queue, and a call has one attempt.
- * A pool's requests, and the random numbers for their picks, are the same whether it runs alone or with other pools.
+ * Runs the pools of a {@link PoolSetup} on virtual time. A call has one attempt. A pool's requests, and the random
+ * numbers for their picks, are the same whether it runs alone or with other pools.
  */
 final class PoolSimulation {
     private static final int WORKERS = 4;
-    private static final double TIMEOUT_SECONDS = 1;
+    private static final int TIMEOUT_SECONDS = 1;
     private static final double FIRST_CHANGE_SECONDS = 20;
     private static final double TOTAL_SECONDS = 120;
     /** Keeps a run short. Large, fast pools therefore stay below their nominal load. */
@@ -36,9 +36,9 @@ final class PoolSimulation {
     /** The calls for one pool since the first change. */
     record Result(double p99Seconds, long timeouts, int calls) {}
 
-    private final EventQueue events = new EventQueue();
-    private final List<LoadBalancer> callers = new ArrayList<>();
-    private final Map<String, Server> servers = new LinkedHashMap<>();
+    private final Simulation simulation = new Simulation(0);
+    private final List<Caller> callers = new ArrayList<>();
+    private final Map<String, Member> servers = new LinkedHashMap<>();
     private final Map<Pool, DoubleStream.Builder> latencies = new HashMap<>();
     private SplittableRandom pickRandom = new SplittableRandom(0);
 
@@ -47,19 +47,15 @@ final class PoolSimulation {
     }
 
     static PoolSimulation runAlone(PoolSetup setup, Pool pool) {
-        ServicePolicy policy =
-                ServicePolicy.builder().strategy(setup.strategy()).build();
+        ServicePolicy.Builder policy = Cluster.policy(setup.strategy());
         return new PoolSimulation(setup, policy, List.of(pool)).run();
     }
 
-    private PoolSimulation(PoolSetup setup, ServicePolicy policy, List<Pool> pools) {
+    private PoolSimulation(PoolSetup setup, ServicePolicy.Builder policy, List<Pool> pools) {
+        policy.timeout(Duration.ofSeconds(TIMEOUT_SECONDS)).retry(retry -> retry.attempts(1));
         for (int i = 0; i < setup.callers(); i++) {
-            callers.add(LoadBalancer.builder(Fleet.SERVICE)
-                    .policy(policy)
-                    .clock(events.clock())
-                    .randomness(() -> pickRandom.nextLong())
-                    .warningLog(line -> {})
-                    .build());
+            LoadBalancer.Builder balancer = LoadBalancer.builder("service").policy(policy.build());
+            callers.add(new Caller(simulation, balancer.warningLog(line -> {}), () -> pickRandom.nextLong()));
         }
         for (Pool pool : pools) {
             for (int number = 0; number < pool.size(); number++) {
@@ -80,9 +76,9 @@ final class PoolSimulation {
     }
 
     private PoolSimulation run() {
-        while (events.now() < TOTAL_SECONDS) {
-            events.advanceTime(0.25);
-            callers.forEach(LoadBalancer::tick);
+        while (simulation.seconds() < TOTAL_SECONDS) {
+            simulation.runFor(Duration.ofMillis(250));
+            callers.forEach(caller -> caller.balancer().tick());
         }
         return this;
     }
@@ -96,11 +92,12 @@ final class PoolSimulation {
     }
 
     /** A sticky split hashes the header, so the pool's name may lead to another pool. */
-    private RequestContext findRequestFor(Pool pool) {
+    private CallRequest findRequestFor(Pool pool) {
         return Stream.iterate(pool.name(), value -> value + "x")
                 .limit(1000)
-                .map(value -> RequestContext.of(PoolSetup.HEADER, value))
-                .filter(request -> pool.subset().contains(callers.get(0).choose(request)))
+                .map(value -> CallRequest.idempotent("read").and(PoolSetup.HEADER, value))
+                .filter(request ->
+                        pool.subset().contains(callers.get(0).balancer().choose(request.context())))
                 .findFirst()
                 .orElseThrow();
     }
@@ -108,7 +105,7 @@ final class PoolSimulation {
     private void scheduleChanges(Pool pool) {
         for (int i = 0; i < pool.size(); i++) {
             int step = i;
-            events.schedule(FIRST_CHANGE_SECONDS + step * pool.stepSeconds(), () -> {
+            simulation.scheduleSeconds(FIRST_CHANGE_SECONDS + step * pool.stepSeconds(), () -> {
                 applyChange(pool, step);
                 updateCallers();
             });
@@ -125,7 +122,7 @@ final class PoolSimulation {
             }
             case SURGE_UPDATE -> {
                 startServer(pool, pool.size() + step);
-                events.schedule(pool.stepSeconds(), () -> {
+                simulation.scheduleSeconds(pool.stepSeconds(), () -> {
                     servers.remove(pool.name() + step);
                     updateCallers();
                 });
@@ -135,65 +132,62 @@ final class PoolSimulation {
     }
 
     private void startServer(Pool pool, int number) {
-        Server server = new Server(pool, number);
-        servers.put(server.instance.id(), server);
+        servers.put(pool.name() + number, new Member(pool, number));
     }
 
     private void updateCallers() {
-        List<ServiceInstance> instances =
-                servers.values().stream().map(server -> server.instance).toList();
-        callers.forEach(caller -> caller.update(instances));
+        List<ServiceInstance> instances = servers.values().stream()
+                .map(member -> member.server.instance())
+                .toList();
+        callers.forEach(caller -> caller.balancer().update(instances));
     }
 
-    private void scheduleCall(Pool pool, RequestContext request, SplittableRandom random) {
+    private void scheduleCall(Pool pool, CallRequest request, SplittableRandom random) {
         double callsPerSecond =
                 Math.min(MAX_CALLS_PER_SECOND, pool.load() * pool.size() * WORKERS * 1000 / pool.millis());
-        events.schedule(random.nextExponential() / callsPerSecond, () -> {
+        simulation.scheduleSeconds(random.nextExponential() / callsPerSecond, () -> {
             pickRandom = random.split();
-            Selection selection = callers.get(random.nextInt(callers.size())).select(request);
-            double seconds = servers.get(selection.instance().id()).serve(random.nextDouble(0.7, 1.3));
-            if (events.now() >= FIRST_CHANGE_SECONDS) {
-                latencies.get(pool).add(seconds);
-            }
-            events.schedule(
-                    seconds, () -> selection.complete(seconds < TIMEOUT_SECONDS ? Outcome.SUCCESS : Outcome.TIMEOUT));
+            Caller caller = callers.get(random.nextInt(callers.size()));
+            double cost = random.nextDouble(0.7, 1.3);
+            long startNanos = simulation.nanoTime();
+            caller.call(request, (instance, reply) -> servers.get(instance.id()).serve(cost, reply), status -> {
+                if (startNanos / 1e9 >= FIRST_CHANGE_SECONDS) {
+                    latencies.get(pool).add((simulation.nanoTime() - startNanos) / 1e9);
+                }
+            });
             scheduleCall(pool, request, random);
         });
     }
 
-    private final class Server {
-        private final ServiceInstance instance;
+    /** Decides how long the requests of a server take. */
+    private final class Member {
+        private final Server server;
         private final double warmSeconds;
         private final WarmUp warmUp;
-        private final double startTime = events.now();
-        private final PriorityQueue<Double> workerFreeTimes = new PriorityQueue<>(Collections.nCopies(WORKERS, 0.0));
+        private final double startTime = simulation.seconds();
         private double slowdown = 1;
         private int servedCalls;
 
-        Server(Pool pool, int number) {
-            this.instance = Fleet.instance(pool.name() + number)
+        Member(Pool pool, int number) {
+            ServiceInstance instance = ServiceInstance.named("service")
+                    .id(pool.name() + number)
+                    .host(pool.name())
+                    .port(1 + number)
                     .metadata(PoolSetup.KEY, pool.name())
                     .build();
+            this.server = new Server(simulation, instance, WORKERS, simulation.random());
             this.warmSeconds = pool.millis() / 1000.0;
             this.warmUp = number < pool.size() ? WarmUp.NONE : pool.warmUp();
         }
 
-        /** Returns how long the caller waits. The server drops a queued request whose caller has given up. */
-        double serve(double relativeCost) {
-            double now = events.now();
-            if (workerFreeTimes.element() >= now + TIMEOUT_SECONDS) {
-                return TIMEOUT_SECONDS;
-            }
+        void serve(double relativeCost, Transport.Reply reply) {
             double coldness = switch (warmUp) {
                 case NONE -> 0;
-                case BY_TIME -> Math.exp((startTime - now) / 20);
+                case BY_TIME -> Math.exp((startTime - simulation.seconds()) / 20);
                 case BY_CALLS -> Math.exp(-servedCalls / 500.0);
             };
-            double workSeconds = relativeCost * warmSeconds * slowdown * (1 + 2 * coldness);
-            double endTime = Math.max(now, workerFreeTimes.remove()) + workSeconds;
-            workerFreeTimes.add(endTime);
             servedCalls++;
-            return Math.min(TIMEOUT_SECONDS, endTime - now);
+            server.enqueue(relativeCost * warmSeconds * slowdown * (1 + 2 * coldness), () -> reply.respond(200));
         }
     }
 }

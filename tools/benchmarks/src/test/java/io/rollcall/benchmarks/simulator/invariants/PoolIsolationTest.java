@@ -1,24 +1,24 @@
-package io.rollcall.loadbalancer.invariants;
+package io.rollcall.benchmarks.simulator.invariants;
 
 import static java.util.Comparator.comparingDouble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.rollcall.loadbalancer.invariants.PoolSetup.Change;
-import io.rollcall.loadbalancer.invariants.PoolSetup.Pool;
-import io.rollcall.loadbalancer.invariants.PoolSetup.Separation;
-import io.rollcall.loadbalancer.invariants.PoolSetup.WarmUp;
-import io.rollcall.loadbalancer.invariants.PoolSimulation.Result;
+import io.rollcall.benchmarks.simulator.invariants.PoolSetup.Change;
+import io.rollcall.benchmarks.simulator.invariants.PoolSetup.Pool;
+import io.rollcall.benchmarks.simulator.invariants.PoolSetup.Separation;
+import io.rollcall.benchmarks.simulator.invariants.PoolSetup.WarmUp;
+import io.rollcall.benchmarks.simulator.invariants.PoolSimulation.Result;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each pool of a service is balanced as well as a separate service with the same requests. */
 class PoolIsolationTest {
@@ -38,20 +38,24 @@ class PoolIsolationTest {
         }
     }
 
-    /** Returns a rolling update for each separation, and seeds that fail if all pools are compared with each other. */
-    static Stream<PoolSetup> setups() {
+    @ParameterizedTest
+    @EnumSource
+    void balancesEachPoolLikeASeparateService(Separation separation) {
         List<Pool> pools = List.of(
                 new Pool("a", 4, 30, 0.5, Change.ROLLING_UPDATE, 15, WarmUp.BY_CALLS),
                 new Pool("b", 9, 100, 0.2, Change.SCALE_UP, 30, WarmUp.NONE));
-        return Stream.concat(
-                Stream.of(Separation.values())
-                        .map(separation -> new PoolSetup(1, separation, "least-request", 1, pools)),
-                LongStream.of(44, 55, 135, 143, 168).mapToObj(PoolSetup::draw));
+        assertPoolsAreIsolated(new PoolSetup(1, separation, "least-request", 1, pools));
     }
 
+    /** These seeds fail if all pools are compared with each other. */
     @ParameterizedTest
-    @MethodSource("setups")
-    void balancesEachPoolLikeASeparateService(PoolSetup setup) {
+    @Tag("extended")
+    @ValueSource(longs = {44, 55, 135, 143, 168})
+    void balancesRandomPoolsLikeSeparateServices(long seed) {
+        assertPoolsAreIsolated(PoolSetup.draw(seed));
+    }
+
+    private static void assertPoolsAreIsolated(PoolSetup setup) {
         assertThat(compare(setup))
                 .allMatch(comparison -> comparison.p99Ratio() <= MAX_RATIO, "has a similar p99")
                 .allMatch(comparison -> comparison.timeoutRatio() <= MAX_RATIO, "has hardly any timeouts");

@@ -1,4 +1,4 @@
-package io.rollcall.loadbalancer.invariants;
+package io.rollcall.benchmarks.simulator.invariants;
 
 import static java.util.Comparator.comparing;
 
@@ -79,7 +79,7 @@ record PoolSetup(long seed, Separation separation, String strategy, int callers,
         return separation == Separation.PREFERENCE || separation == Separation.RANKS ? pools.subList(0, 1) : pools;
     }
 
-    ServicePolicy policy() {
+    ServicePolicy.Builder policy() {
         ServicePolicy.Builder policy = ServicePolicy.builder().strategy(strategy);
         Subset firstPool = pools.get(0).subset();
         switch (separation) {
@@ -103,6 +103,6 @@ record PoolSetup(long seed, Separation separation, String strategy, int callers,
             case SAME_AS_ROUTE ->
                 policy.route(Route.to(Subset.metadata(KEY).sameAs(HEADER)).orElse(firstPool));
         }
-        return policy.build();
+        return policy;
     }
 }

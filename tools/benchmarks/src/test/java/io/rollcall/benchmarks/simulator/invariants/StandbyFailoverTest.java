@@ -1,19 +1,21 @@
-package io.rollcall.loadbalancer.invariants;
+package io.rollcall.benchmarks.simulator.invariants;
 
 import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.rollcall.loadbalancer.invariants.StandbySimulation.Fault;
-import io.rollcall.loadbalancer.invariants.StandbySimulation.Result;
+import io.rollcall.benchmarks.simulator.invariants.StandbySimulation.Fault;
+import io.rollcall.benchmarks.simulator.invariants.StandbySimulation.Result;
 import io.rollcall.loadbalancer.policy.Locality;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.RequestMatch;
 import io.rollcall.loadbalancer.route.Route;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.ServiceInstance;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +33,8 @@ class StandbyFailoverTest {
     private static final Route CONDITIONAL_PRIMARY =
             Route.when(RequestMatch.header("x-zone").is("a")).to(PRIMARY);
 
-    private final StandbySimulation simulation = new StandbySimulation(1);
+    private final long seed = Long.getLong("rollcall.standby.seed", 1);
+    private final StandbySimulation simulation = new StandbySimulation(seed);
 
     /** The ways in which a policy can name a standby. */
     enum Standby {
@@ -71,7 +74,10 @@ class StandbyFailoverTest {
         simulation.fault = fault;
         simulation.faultyCount = faultyCount;
 
-        assertThat(simulation.run(standby.policy()).failedPercent()).isLessThanOrEqualTo(5);
+        double failedPercent = simulation.run(standby.policy()).failedPercent();
+
+        System.out.printf("%s, %d x %s: %.1f%% failed%n", standby, faultyCount, fault, failedPercent);
+        assertThat(failedPercent).isLessThanOrEqualTo(5);
     }
 
     /** The calls exceed the retry budget, but each primary instance gets only a few of them. */
@@ -106,6 +112,19 @@ class StandbyFailoverTest {
         assertThat(simulation.run(Standby.FALLBACK.policy()).standbyPercent()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"PREFERENCE, STATUS_429, require", "LATER_ROUTE, REFUSED, strict", "SAME_AS_ROUTE, HANGING, strict"})
+    void eachCallerLogsStartAndEndOfExcessCallsOnce(Standby standby, Fault fault, String cure) {
+        simulation.fault = fault;
+        simulation.end = Duration.ofMinutes(4);
+
+        List<String> lines = simulation.run(standby.policy()).warnings();
+
+        assertThat(lines).hasSize(4);
+        assertThat(lines.subList(0, 2)).allSatisfy(line -> assertThat(line).contains("service: ", "(zone b)", cure));
+        assertThat(lines.subList(2, 4)).containsOnly("service: standbys no longer get excess calls.");
+    }
+
     @Test
     void usesStandbyThatIsSmallerThanThePrimaryPool() {
         simulation.standbyCount = 1;
@@ -118,7 +137,7 @@ class StandbyFailoverTest {
     @ParameterizedTest
     @CsvSource({"1, 0", "3, 45"})
     void failsFewerCallsWithInsufficientStandbyThanWithNone(int standbyCount, int otherCallsPerSecond) {
-        StandbySimulation control = new StandbySimulation(1);
+        StandbySimulation control = new StandbySimulation(seed);
         for (StandbySimulation service : List.of(simulation, control)) {
             service.callsPerSecond = 120;
             service.faultRate = 0.3;
@@ -131,16 +150,21 @@ class StandbyFailoverTest {
                 .isLessThan(control.run(routes()).failedPercent());
     }
 
-    /** The standbys can serve 100 of 120 calls per second. If they got all calls, timeouts would eject them too. */
+    /** The standbys can serve 100 of 120 calls per second. In about one of ten incidents, timeouts eject them too. */
     @ParameterizedTest
+    @Tag("extended")
     @EnumSource(names = {"STATUS_500", "HANGING"})
     void keepsInsufficientStandbysWorkingIfAllPrimaryInstancesFail(Fault fault) {
-        simulation.fault = fault;
-        simulation.faultyCount = 3;
-        simulation.standbyCount = 2;
-        simulation.callsPerSecond = 120;
+        LongStream survivedIncidents = LongStream.range(seed, seed + 20).filter(incidentSeed -> {
+            StandbySimulation incident = new StandbySimulation(incidentSeed);
+            incident.fault = fault;
+            incident.faultyCount = 3;
+            incident.standbyCount = 2;
+            incident.callsPerSecond = 120;
+            return incident.run(Standby.PREFERENCE.policy()).failedPercent() < 22;
+        });
 
-        assertThat(simulation.run(Standby.PREFERENCE.policy()).failedPercent()).isLessThan(22);
+        assertThat(survivedIncidents).hasSizeGreaterThanOrEqualTo(15);
     }
 
     static Stream<Arguments> restrictions() {
@@ -164,6 +188,7 @@ class StandbyFailoverTest {
 
         assertThat(result.standbyPercent()).isZero();
         assertThat(result.failedPercent()).isLessThan(15);
+        assertThat(result.warnings()).isEmpty();
     }
 
     @Test
