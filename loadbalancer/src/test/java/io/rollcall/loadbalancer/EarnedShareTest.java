@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.rollcall.Balancers;
 import io.rollcall.Fleet;
-import io.rollcall.loadbalancer.strategy.Strategies;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
-import io.rollcall.time.VirtualTime;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -20,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EarnedShareTest {
     private static final long NORMAL_MILLIS = 10;
 
-    private final VirtualTime time = new VirtualTime();
-    private final LoadBalancer balancer = Balancers.of(Strategies.roundRobin(), Fleet.of(10), time);
+    private final SimulatedService service = new SimulatedService(10, "round-robin");
+    private final LoadBalancer balancer = service.balancer;
 
     @Test
     void limitsCallsToColdInstanceUntilItIsFast() {
@@ -90,8 +87,7 @@ class EarnedShareTest {
                 balancer.update(Fleet.of(11));
             }
             callsPerSecond.add(Balancers.shares(balancer, 1_100).getOrDefault("i10", 0));
-            time.advance(Duration.ofSeconds(1));
-            balancer.tick();
+            service.advanceTime(1);
         }
 
         assertThat(callsPerSecond.subList(10, 12)).allMatch(calls -> calls < 10);
@@ -104,20 +100,15 @@ class EarnedShareTest {
 
     /** Makes sequential calls with the latency from {@code millis}, and returns the new instance's share. */
     private double makeCalls(int seconds, ToLongFunction<ServiceInstance> millis) {
-        long endNanos = time.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-        long lastTickNanos = time.nanoTime();
+        double endSeconds = service.now() + seconds;
         int calls = 0;
         int newInstanceCalls = 0;
-        while (time.nanoTime() - endNanos < 0) {
+        while (service.now() < endSeconds) {
             Selection selection = balancer.select(RequestContext.empty());
             calls++;
             newInstanceCalls += isNewInstance(selection.instance()) ? 1 : 0;
-            time.advance(Duration.ofMillis(millis.applyAsLong(selection.instance())));
+            service.advanceTime(millis.applyAsLong(selection.instance()) / 1e3);
             selection.succeeded();
-            if (time.nanoTime() - lastTickNanos >= Duration.ofMillis(250).toNanos()) {
-                lastTickNanos = time.nanoTime();
-                balancer.tick();
-            }
         }
         return (double) newInstanceCalls / calls;
     }

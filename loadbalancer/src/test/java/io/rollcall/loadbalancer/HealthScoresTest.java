@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.Balancers;
 import io.rollcall.Fleet;
 import io.rollcall.loadbalancer.event.InstanceHealthChangedEvent;
-import io.rollcall.loadbalancer.event.LoadBalancerListener;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
-import io.rollcall.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,15 +29,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code i0}.
  */
 class HealthScoresTest {
-    private static final Duration TICK_INTERVAL = Duration.ofMillis(250);
-
-    private final VirtualTime time = new VirtualTime();
     private final Randomness random = Randomness.seeded(3);
-    private final List<InstanceHealthChangedEvent> events = new ArrayList<>();
     private ToIntFunction<String> latencyMillis = id -> 20;
     private Function<String, Outcome> outcome = id -> Outcome.SUCCESS;
     private int failures;
-    private long nextTickNanos = time.nanoTime();
+    private SimulatedService service;
 
     @ParameterizedTest
     @ValueSource(strings = {"least-request", "peak-ewma"})
@@ -80,7 +74,9 @@ class HealthScoresTest {
 
         latencyMillis = id -> 20;
         makeCalls(balancer, 5_000);
-        assertThat(events).extracting(InstanceHealthChangedEvent::degraded).containsExactly(true, false);
+        assertThat(service.healthEvents)
+                .extracting(InstanceHealthChangedEvent::degraded)
+                .containsExactly(true, false);
     }
 
     @Test
@@ -147,12 +143,12 @@ class HealthScoresTest {
         makeCalls(balancer, 300);
 
         for (Selection poll : polls.get(0)) {
-            time.advance(Duration.ofSeconds(10));
+            service.advanceTime(10);
             poll.succeeded();
         }
 
         assertThat(balancer.explain(RequestContext.empty()).toString()).doesNotContain("slow");
-        assertThat(events).isEmpty();
+        assertThat(service.healthEvents).isEmpty();
     }
 
     @ParameterizedTest
@@ -280,8 +276,7 @@ class HealthScoresTest {
             } else {
                 selection.succeeded();
             }
-            time.advance(Duration.ofMillis(250));
-            balancer.tick();
+            service.advanceTime(0.25);
             assertThat(hangingCalls).hasSizeLessThan(4);
         }
 
@@ -309,24 +304,13 @@ class HealthScoresTest {
     }
 
     private LoadBalancer balancer(int instances, ServicePolicy.Builder policy) {
-        LoadBalancer balancer = LoadBalancer.builder(Fleet.SERVICE)
-                .policy(policy.build())
-                .clock(time)
-                .randomness(Randomness.seeded(1))
-                .listener(new LoadBalancerListener() {
-                    @Override
-                    public void onInstanceHealthChanged(InstanceHealthChangedEvent event) {
-                        events.add(event);
-                    }
-                })
-                .build();
-        balancer.update(Fleet.of(instances));
-        return balancer;
+        service = new SimulatedService(instances, policy);
+        return service.balancer;
     }
 
     private void callFor(LoadBalancer balancer, Duration duration) {
-        long endNanos = time.nanoTime() + duration.toNanos();
-        while (time.nanoTime() - endNanos < 0) {
+        double endSeconds = service.now() + duration.toSeconds();
+        while (service.now() < endSeconds) {
             makeCalls(balancer, 10);
         }
     }
@@ -338,15 +322,11 @@ class HealthScoresTest {
             String key = "k" + random.nextInt(5_000);
             Selection selection = balancer.select(RequestContext.keyed(key));
             String id = selection.instance().id();
-            time.advance(Duration.ofMillis(latencyMillis.applyAsInt(id)));
+            service.advanceTime(latencyMillis.applyAsInt(id) / 1e3);
             Outcome result = outcome.apply(id);
             selection.complete(result);
             failures += result.isFailure() ? 1 : 0;
             firstInstanceCalls += id.equals("i0") ? 1 : 0;
-            while (time.nanoTime() - nextTickNanos >= 0) {
-                balancer.tick();
-                nextTickNanos += TICK_INTERVAL.toNanos();
-            }
         }
         return (double) firstInstanceCalls / calls;
     }

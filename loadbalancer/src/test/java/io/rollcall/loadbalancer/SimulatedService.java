@@ -136,6 +136,10 @@ final class SimulatedService implements LoadBalancerListener {
         return end - events.now();
     }
 
+    double now() {
+        return events.now();
+    }
+
     void advanceTime(double seconds) {
         events.advanceTime(seconds);
     }

@@ -1,7 +1,6 @@
 package io.rollcall.server;
 
 import io.rollcall.time.TimeSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -21,10 +20,9 @@ import java.util.function.Function;
 final class SimulatedServer implements TimeSource {
     private final Random random = new Random(7);
     private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparingDouble(Event::time));
-    private final Queue<Job> queue = new ArrayDeque<>();
+    private final Queue<Double> workerFreeTimes;
     private final double capacity;
     private Function<Random, RequestCost> requests;
-    private int idleWorkers;
     private double now;
     private Result result = new Result(1);
 
@@ -44,7 +42,7 @@ final class SimulatedServer implements TimeSource {
 
     /** Creates a server whose {@code capacity} is given in requests per second. */
     SimulatedServer(int workers, double capacity, Function<Random, RequestCost> requests) {
-        this.idleWorkers = workers;
+        this.workerFreeTimes = new PriorityQueue<>(Collections.nCopies(workers, 0.0));
         this.capacity = capacity;
         this.requests = requests;
     }
@@ -139,23 +137,13 @@ final class SimulatedServer implements TimeSource {
     private void dispatchJob(Job job) {
         if (job.cost.work == 0) {
             completeJob(job);
-        } else if (idleWorkers == 0) {
-            queue.add(job);
-        } else {
-            idleWorkers--;
-            runJob(job);
+            return;
         }
-    }
-
-    private void runJob(Job job) {
-        events.add(new Event(now + job.cost.work, () -> {
+        double end = Math.max(now, workerFreeTimes.remove()) + job.cost.work;
+        workerFreeTimes.add(end);
+        events.add(new Event(end, () -> {
             result.workerLatencies.add(now - job.arrivalTime - job.cost.waitSeconds);
             completeJob(job);
-            idleWorkers++;
-            if (!queue.isEmpty()) {
-                idleWorkers--;
-                runJob(queue.remove());
-            }
         }));
     }
 

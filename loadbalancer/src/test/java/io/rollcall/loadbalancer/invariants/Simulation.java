@@ -11,13 +11,11 @@ import io.rollcall.model.Outcome;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.random.Randomness;
-import io.rollcall.time.TimeSource;
+import io.rollcall.time.EventQueue;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -25,16 +23,13 @@ import org.jspecify.annotations.Nullable;
  * One caller that makes 200 calls per second of virtual time. The incident starts after five seconds. The random
  * numbers depend only on the number of a call, so two runs can be compared call by call.
  */
-final class Simulation implements TimeSource, Randomness, LoadBalancerListener {
-    private static final long NANOS_PER_MILLI = 1_000_000;
+final class Simulation implements Randomness, LoadBalancerListener {
     private static final int CALLS_PER_SECOND = 200;
     private static final int INCIDENT_SECOND = 5;
 
     /** An attempt at {@code instance}. The first attempt of its call went to {@code firstInstance}. */
     record Attempt(
             int call, RequestContext request, ServiceInstance instance, ServiceInstance firstInstance, int number) {}
-
-    private record PendingAttempt(long endNanos, int order, Attempt attempt, Selection selection) {}
 
     final LoadBalancer balancer;
     final List<Attempt> attempts = new ArrayList<>();
@@ -51,10 +46,8 @@ final class Simulation implements TimeSource, Randomness, LoadBalancerListener {
     private final int caller;
     private final List<ServiceInstance> fleet;
     private final List<ServiceInstance> extraInstances;
-    private final PriorityQueue<PendingAttempt> pendingAttempts = new PriorityQueue<>(
-            Comparator.comparingLong(PendingAttempt::endNanos).thenComparingInt(PendingAttempt::order));
+    private final EventQueue events = new EventQueue();
     private @Nullable SplittableRandom pickRandom;
-    private long now;
 
     Simulation(Setup setup, List<ServiceInstance> extraInstances) {
         this(setup, extraInstances, 0, Setup.callers(3));
@@ -66,7 +59,7 @@ final class Simulation implements TimeSource, Randomness, LoadBalancerListener {
         this.extraInstances = extraInstances;
         this.fleet = setup.fleet();
         balancer = LoadBalancer.builder(Fleet.SERVICE)
-                .clock(this)
+                .clock(events.clock())
                 .randomness(this)
                 .listener(this)
                 .policy(setup.policy(caller))
@@ -77,11 +70,7 @@ final class Simulation implements TimeSource, Randomness, LoadBalancerListener {
 
     Simulation runFor(int seconds) {
         for (int call = 0; call < seconds * CALLS_PER_SECOND; call++) {
-            long startNanos = call * 1000 * NANOS_PER_MILLI / CALLS_PER_SECOND;
-            while (!pendingAttempts.isEmpty() && pendingAttempts.element().endNanos() <= startNanos) {
-                complete(pendingAttempts.remove());
-            }
-            now = startNanos;
+            events.advanceTime(call == 0 ? 0 : 1.0 / CALLS_PER_SECOND);
             if (call % (CALLS_PER_SECOND / 4) == 0) {
                 balancer.tick();
             }
@@ -125,8 +114,8 @@ final class Simulation implements TimeSource, Randomness, LoadBalancerListener {
         trace.add(attempt.instance().id());
         boolean isSlow =
                 attempt.instance().id().startsWith("fresh") || (setup.slowCanary && Setup.isCanary(attempt.instance()));
-        long latency = random(attempt.call(), 2).nextInt(15, 26) * NANOS_PER_MILLI * (isSlow ? 4 : 1);
-        pendingAttempts.add(new PendingAttempt(now + latency, attempts.size(), attempt, selection));
+        int millis = random(attempt.call(), 2).nextInt(15, 26) * (isSlow ? 4 : 1);
+        events.schedule(millis / 1e3, () -> complete(attempt, selection));
     }
 
     private void startNextAttempt(Attempt lastAttempt, Selection selection) {
@@ -144,14 +133,11 @@ final class Simulation implements TimeSource, Randomness, LoadBalancerListener {
         pickRandom = null;
     }
 
-    private void complete(PendingAttempt call) {
-        now = call.endNanos();
-        Outcome outcome = secondOfIncident() < 0 ? Outcome.SUCCESS : outcomeInIncident(call.attempt());
-        call.selection().complete(outcome);
-        if (outcome != Outcome.SUCCESS
-                && outcome != Outcome.SERVER_ERROR
-                && call.attempt().number() < 3) {
-            startNextAttempt(call.attempt(), call.selection());
+    private void complete(Attempt attempt, Selection selection) {
+        Outcome outcome = secondOfIncident() < 0 ? Outcome.SUCCESS : outcomeInIncident(attempt);
+        selection.complete(outcome);
+        if (outcome != Outcome.SUCCESS && outcome != Outcome.SERVER_ERROR && attempt.number() < 3) {
+            startNextAttempt(attempt, selection);
         }
     }
 
@@ -184,7 +170,7 @@ final class Simulation implements TimeSource, Randomness, LoadBalancerListener {
     }
 
     private int secondOfIncident() {
-        return (int) (currentTimeMillis() / 1000) - INCIDENT_SECOND;
+        return (int) events.now() - INCIDENT_SECOND;
     }
 
     private SplittableRandom random(int call, int purpose) {
@@ -194,16 +180,6 @@ final class Simulation implements TimeSource, Randomness, LoadBalancerListener {
     @Override
     public long nextLong() {
         return (pickRandom != null ? pickRandom : random(0, 10)).nextLong();
-    }
-
-    @Override
-    public long nanoTime() {
-        return now;
-    }
-
-    @Override
-    public long currentTimeMillis() {
-        return now / NANOS_PER_MILLI;
     }
 
     @Override
