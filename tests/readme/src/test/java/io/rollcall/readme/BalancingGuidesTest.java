@@ -1,0 +1,82 @@
+package io.rollcall.readme;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.DiscoveredService;
+import io.rollcall.Rollcall;
+import io.rollcall.loadbalancer.LoadBalancer;
+import io.rollcall.loadbalancer.Selection;
+import io.rollcall.model.RequestContext;
+import io.rollcall.model.ServiceInstance;
+import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+
+/** Starts an application with the properties of the guides to routing and load balancing. */
+@Tag("extended")
+class BalancingGuidesTest {
+    private static final String REGISTRY = "static:user-service=127.0.0.1:1?version=1.4.0,127.0.0.1:2?version=2.0.0";
+
+    @ParameterizedTest
+    @ValueSource(strings = {"### Roll back", "## Route by header"})
+    void canaryGetsNoCallOrRetryWhileStableVersionFails(String heading) throws IOException {
+        createRunner("routing.md", heading).run(context -> {
+            DiscoveredService users = context.getBean(Rollcall.class).service("user-service");
+            for (int i = 0; i < 100; i++) {
+                Selection selection = users.select(RequestContext.empty());
+                selection.failed();
+                selection.eject("broken");
+
+                assertThat(selection.instance().version()).isEqualTo("1.4.0");
+                assertThat(selection.next()).isEmpty();
+            }
+        });
+    }
+
+    @Test
+    void callersAgreeOnSessionsWithUnequalZonesAndNewInstance() throws IOException {
+        ServiceInstance.Builder user = ServiceInstance.named("users").host("10.0.0.1");
+        List<ServiceInstance> fleet = IntStream.rangeClosed(1, 6)
+                .mapToObj(i -> user.id("u" + i).port(i).zone(i == 1 ? "a" : "b").build())
+                .toList();
+        createRunner("load-balancing.md", "For sessions").run(context -> {
+            DiscoveredService users = context.getBean(Rollcall.class).service("user-service");
+            LoadBalancer.Builder builder = LoadBalancer.builder("users").policy(users.policy());
+            LoadBalancer oldCaller = builder.build();
+            LoadBalancer newCaller = builder.build();
+            oldCaller.update(fleet.subList(0, 5));
+            oldCaller.update(fleet);
+            newCaller.update(fleet);
+
+            assertThat(IntStream.range(0, 200).mapToObj(i -> RequestContext.of("user-id", "user-" + i)))
+                    .allMatch(request -> oldCaller.choose(request).equals(newCaller.choose(request)));
+        });
+    }
+
+    private static ApplicationContextRunner createRunner(String guide, String marker) throws IOException {
+        String section = Files.readString(Path.of("../../docs/guides", guide)).split(marker)[1];
+        String yaml = section.split("```(yaml)?")[1];
+        PropertySource<?> properties = new YamlPropertySourceLoader()
+                .load("guide", new ByteArrayResource(yaml.getBytes(UTF_8)))
+                .get(0);
+        return new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(RollcallAutoConfiguration.class))
+                .withInitializer(
+                        context -> context.getEnvironment().getPropertySources().addFirst(properties))
+                .withPropertyValues("rollcall.registry=" + REGISTRY, "rollcall.discovery.lookup-timeout=1m")
+                .withPropertyValues("rollcall.defaults.locality.zone=a", "rollcall.defaults.slow-start.window=1h");
+    }
+}
