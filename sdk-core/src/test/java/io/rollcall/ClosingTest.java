@@ -117,10 +117,10 @@ class ClosingTest {
         Rollcall rollcall = connect(AWAIT_TIMEOUT);
         rollcall.prepareToClose();
         CompletableFuture<String> call = supplyAsync(() -> Client.JDK.get(rollcall), NEW_THREAD);
-        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
+        await().until(() -> slowInstance.requests().size() == 1);
 
         CompletableFuture<Void> closeFuture = runAsync(rollcall::close, NEW_THREAD);
-        await().during(Duration.ofMillis(300)).atMost(AWAIT_TIMEOUT).until(() -> !closeFuture.isDone());
+        await().during(Duration.ofMillis(300)).until(() -> !closeFuture.isDone());
         responsePermits.release();
 
         assertThat(call).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("s-1");
@@ -136,9 +136,9 @@ class ClosingTest {
                 .clock(time)
                 .build();
         CompletableFuture<String> call = supplyAsync(() -> Client.JDK.get(rollcall), NEW_THREAD);
-        await().atMost(AWAIT_TIMEOUT).until(() -> slowInstance.requests().size() == 1);
+        await().until(() -> slowInstance.requests().size() == 1);
         CompletableFuture<Void> preparation = runAsync(rollcall::prepareToClose, NEW_THREAD);
-        await().atMost(AWAIT_TIMEOUT).until(() -> {
+        await().until(() -> {
             time.advance(Duration.ofHours(1));
             return preparation.isDone();
         });

@@ -1,5 +1,6 @@
 package io.rollcall.internal.okhttp;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -67,7 +68,7 @@ class CallDrainOnSocketsTest {
         Response response = call.execute();
         assertThat(blocksShutdown()).as("not read").isFalse();
         TestedService.NEW_THREAD.execute(new FutureTask<>(response.body()::string));
-        await().atMost(AWAIT_TIMEOUT).until(this::blocksShutdown);
+        await().until(this::blocksShutdown);
         call.cancel();
         assertThat(blocksShutdown()).as("cancelled").isFalse();
     }
@@ -89,7 +90,7 @@ class CallDrainOnSocketsTest {
                 .body();
         assertThat(blocksShutdown()).isTrue();
         body.close();
-        await().atMost(AWAIT_TIMEOUT).until(() -> !blocksShutdown());
+        await().until(() -> !blocksShutdown());
     }
 
     @Test

@@ -113,8 +113,7 @@ class DeferredCloserTest {
                 .withBean(SmartInitializingSingleton.class, () -> lastStep)
                 .run(context -> assertThat(context.getStartupFailure() != null).isEqualTo(startupFails)));
 
-        await().atMost(AWAIT_TIMEOUT)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(threads.namesStartingWith("rollcall")).isEmpty());
     }
 
