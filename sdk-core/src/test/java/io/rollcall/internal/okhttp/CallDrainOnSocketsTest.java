@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpExchange;
 import io.rollcall.internal.call.shared.CallDrain;
 import io.rollcall.internal.jdkclient.BalancedHttpClient;
+import io.rollcall.internal.okhttp.request.JdkRules;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
@@ -21,13 +22,14 @@ import mockwebserver3.MockWebServer;
 import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
+import okhttp3.Request;
 import okhttp3.Response;
 import okhttp3.WebSocket;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which open responses shutdown waits for. */
 class CallDrainOnSocketsTest {
@@ -50,8 +52,8 @@ class CallDrainOnSocketsTest {
 
     @ParameterizedTest
     @Tag("F62")
-    @EnumSource(names = {"HTTP_1_1", "H2_PRIOR_KNOWLEDGE"})
-    void waitsForRequestedBodyBeforeItsFirstByte(Protocol protocol) throws IOException {
+    @CsvSource({"HTTP_1_1, false", "HTTP_1_1, true", "H2_PRIOR_KNOWLEDGE, false", "H2_PRIOR_KNOWLEDGE, true"})
+    void waitsForRequestedBodyBeforeItsFirstByte(Protocol protocol, boolean followsJdkRules) throws IOException {
         MockWebServer server = new MockWebServer();
         server.setProtocols(List.of(protocol));
         server.enqueue(new MockResponse.Builder()
@@ -63,7 +65,8 @@ class CallDrainOnSocketsTest {
                 .protocols(List.of(protocol))
                 .readTimeout(AWAIT_TIMEOUT)
                 .build());
-        Call call = client.newCall(TestedService.request().build());
+        Request.Builder request = TestedService.request();
+        Call call = client.newCall(followsJdkRules ? JdkRules.buildTaggedRequest(request) : request.build());
 
         Response response = call.execute();
         assertThat(blocksShutdown()).as("not read").isFalse();
@@ -88,7 +91,7 @@ class CallDrainOnSocketsTest {
         InputStream body = BalancedHttpClient.wrap(users.client())
                 .send(request, BodyHandlers.ofInputStream())
                 .body();
-        assertThat(blocksShutdown()).isTrue();
+        await().atMost(AWAIT_TIMEOUT).until(this::blocksShutdown);
         body.close();
         await().until(() -> !blocksShutdown());
     }

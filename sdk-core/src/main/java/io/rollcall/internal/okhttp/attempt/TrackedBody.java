@@ -1,24 +1,34 @@
 package io.rollcall.internal.okhttp.attempt;
 
 import io.rollcall.internal.call.shared.OpenResponses;
+import java.io.IOException;
 import okhttp3.MediaType;
 import okhttp3.ResponseBody;
+import okio.Buffer;
 import okio.BufferedSource;
+import okio.ForwardingSource;
+import okio.Okio;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that the caller has asked for a response body, so that shutdown waits for the body. OkHttp's
+ * Records that the caller has started to read a response body, so that shutdown waits for the body. OkHttp's
  * {@code responseBodyStart} event is too late, because it comes only after the first byte has arrived.
  *
  * <p><em>Concurrency:</em> one thread at a time reads the body.
  */
 final class TrackedBody extends ResponseBody {
     private final ResponseBody delegate;
-    private final OpenResponses.Entry entry;
+    private final BufferedSource source;
 
     TrackedBody(ResponseBody delegate, OpenResponses.Entry entry) {
         this.delegate = delegate;
-        this.entry = entry;
+        this.source = Okio.buffer(new ForwardingSource(delegate.source()) {
+            @Override
+            public long read(Buffer sink, long byteCount) throws IOException {
+                entry.markBeingRead();
+                return super.read(sink, byteCount);
+            }
+        });
     }
 
     @Override
@@ -33,12 +43,6 @@ final class TrackedBody extends ResponseBody {
 
     @Override
     public BufferedSource source() {
-        entry.markBeingRead();
-        return delegate.source();
-    }
-
-    @Override
-    public void close() {
-        delegate.close();
+        return source;
     }
 }
