@@ -17,6 +17,7 @@ import io.rollcall.testing.StartedThreads;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import okhttp3.Request;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
 
 class DeferredCloserTest {
     private final MockRegistry registry = Fleet.registry();
@@ -64,6 +66,18 @@ class DeferredCloserTest {
                 .run(context -> runInOldestBean(newCall(context.getBean(Rollcall.class))));
 
         assertThat(lastAction.get()).isEqualTo("u-1");
+    }
+
+    @Test
+    void keepsRollcallOpenForRefreshScopedBean() {
+        AtomicReference<Rollcall> rollcall = new AtomicReference<>();
+        FutureTask<Object> call = new FutureTask<>(() -> newCall(rollcall.get()).call());
+
+        app.withBean(RefreshScope.class)
+                .withBean("scopedBean", DisposableBean.class, () -> call::run, bean -> bean.setScope("refresh"))
+                .run(context -> rollcall.set(context.getBean(Rollcall.class)));
+
+        assertThat(call).succeedsWithin(AWAIT_TIMEOUT).isEqualTo("u-1");
     }
 
     @Test
