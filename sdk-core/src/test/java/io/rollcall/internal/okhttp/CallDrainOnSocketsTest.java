@@ -91,7 +91,7 @@ class CallDrainOnSocketsTest {
         InputStream body = BalancedHttpClient.wrap(users.client())
                 .send(request, BodyHandlers.ofInputStream())
                 .body();
-        await().atMost(AWAIT_TIMEOUT).until(this::blocksShutdown);
+        await().until(this::blocksShutdown);
         body.close();
         await().until(() -> !blocksShutdown());
     }

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Concurrency:</em> one thread at a time reads the body.
  */
-final class TrackedBody extends ResponseBody {
+final class TrackedResponseBody extends ResponseBody {
     private final ResponseBody delegate;
     private final BufferedSource source;
 
-    TrackedBody(ResponseBody delegate, OpenResponses.Entry entry) {
+    TrackedResponseBody(ResponseBody delegate, OpenResponses.Entry entry) {
         this.delegate = delegate;
         this.source = Okio.buffer(new ForwardingSource(delegate.source()) {
             @Override
