@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import okhttp3.OkHttp;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -214,9 +215,14 @@ class RedirectTest {
                     .url("http://" + redirector.instance().build().authority())
                     .build();
             try (Response plainResponse = plainClient.newCall(plainRequest).execute()) {
+                // OkHttp 5.4 still turns a QUERY into a GET. Rollcall follows the newer rule with every version.
+                boolean losesQuery = OkHttp.VERSION.startsWith("5.4.") && method.equals("QUERY") && status < 303;
                 assertThat(fetchBody(request))
                         .as(method)
-                        .isEqualTo(plainResponse.body().string());
+                        .isEqualTo(
+                                losesQuery
+                                        ? "QUERY order"
+                                        : plainResponse.body().string());
             }
         }
     }
