@@ -211,18 +211,32 @@ class ProcessFaultsTest {
     }
 
     @Test
-    void thousandRegistrationsTakeEightThreadsAndCloseConcurrently() {
+    void thousandRegistrationsTakeEightThreads() {
         try (MockRegistry longTtlRegistry = MockRegistry.start();
                 ChildProcess child = ChildProcess.start(
                         ManyInstancesMain.class, longTtlRegistry.uri().toString(), "1000")) {
             String threads = child.awaitLine("threads ");
-            assertThat(threads.split(", ")).as(threads).hasSizeLessThanOrEqualTo(8);
 
+            // The number of idle threads in OkHttp's shared pool depends on timing.
+            assertThat(threads.split(", "))
+                    .as(threads)
+                    .filteredOn(name -> !name.contains("OkHttp TaskRunner"))
+                    .hasSizeLessThanOrEqualTo(8);
+            assertThat(child.awaitExit()).isZero();
+        }
+    }
+
+    /** A busy machine cannot remove 1,000 instances in the 5 s that deregistration may take. */
+    @Test
+    void registrationsCloseConcurrently() {
+        try (MockRegistry longTtlRegistry = MockRegistry.start();
+                ChildProcess child = ChildProcess.start(
+                        ManyInstancesMain.class, longTtlRegistry.uri().toString(), "100")) {
             String closeLine = child.awaitLine("closed ");
 
-            Matcher matcher = Pattern.compile("closed (\\d+) \\{CLOSED=1000}").matcher(closeLine);
+            Matcher matcher = Pattern.compile("closed (\\d+) \\{CLOSED=100}").matcher(closeLine);
             assertThat(matcher.matches()).as(closeLine).isTrue();
-            // Closing the registrations one by one would take 1,000 drain delays.
+            // Closing the registrations one by one would take 100 drain delays of 1 s.
             assertThat(Long.parseLong(matcher.group(1))).isLessThan(AWAIT_TIMEOUT.toMillis());
             assertThat(longTtlRegistry.instances()).isEmpty();
             assertThat(child.awaitExit()).isZero();
