@@ -4,6 +4,7 @@ import io.rollcall.loadbalancer.internal.concurrent.ScheduledTask;
 import io.rollcall.loadbalancer.internal.concurrent.Tasks;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -12,8 +13,10 @@ import java.util.concurrent.TimeoutException;
 /**
  * Waits for outgoing calls to complete during shutdown. The wait ends only after 200 ms without any running call. A
  * shorter gap is not enough, because the handler of an incoming request may make several calls in sequence. If no call
- * has run since shutdown started, there is no wait. The exception is an unread response, whose caller gets 200 ms to
- * ask for the body.
+ * has run since shutdown started, there is no wait.
+ *
+ * <p>A response that is already open when the wait starts may be forgotten, so its caller gets only 200 ms to ask for
+ * the body. A response that arrives during the wait counts as running until it has been read or closed.
  *
  * <p><em>Concurrency:</em> one thread creates and starts this object. The checks then run on the scheduler, without
  * blocking a thread.
@@ -24,6 +27,7 @@ public final class CallDrain {
 
     private final CallEnvironment environment;
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private Set<OpenResponses.Entry> earlierResponses = Set.of();
     private boolean hasSeenCall;
     private long callCount;
     private long quietStartNanos;
@@ -52,7 +56,8 @@ public final class CallDrain {
      * {@code timeout}.
      */
     public CompletableFuture<Boolean> whenDrained(Duration timeout) {
-        if (!hasSeenCall && isQuiet() && !environment.openResponses().isAnyOpen()) {
+        earlierResponses = environment.openResponses().snapshot();
+        if (!hasSeenCall && isQuiet() && earlierResponses.isEmpty()) {
             result.complete(true);
         } else {
             quietStartNanos = time().nanoTime();
@@ -85,7 +90,8 @@ public final class CallDrain {
 
     /** Returns true if no call is running and no call has started since the previous check. */
     private boolean isQuiet() {
-        boolean running = environment.outgoingCalls().isAnyRunning();
+        boolean running = environment.outgoingCalls().isAnyRunning()
+                || !earlierResponses.containsAll(environment.openResponses().snapshot());
         long previousCount = callCount;
         callCount = environment.outgoingCalls().startedCount();
         boolean quiet = !running && callCount == previousCount;

@@ -7,6 +7,7 @@ import java.lang.ref.ReferenceQueue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,9 +65,9 @@ public final class OpenResponses {
         return entries.stream().anyMatch(Entry::isBeingRead);
     }
 
-    /** Returns whether any response is open, even if unread. Event streams and upgraded connections do not count. */
-    boolean isAnyOpen() {
-        return entries.stream().anyMatch(entry -> entry.finite);
+    /** Returns the open responses, even if unread, except for event streams and upgraded connections. */
+    Set<Entry> snapshot() {
+        return entries.stream().filter(entry -> entry.finite).collect(Collectors.toSet());
     }
 
     public void closeLeaked() {

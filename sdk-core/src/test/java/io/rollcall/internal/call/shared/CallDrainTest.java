@@ -81,6 +81,21 @@ class CallDrainTest {
     }
 
     @Test
+    void waitsForUnreadResponseThatArrivesDuringDrain() {
+        outgoing.recordStart();
+        CompletableFuture<Boolean> drainResult = new CallDrain(calls).whenDrained(ofSeconds(10));
+
+        OpenResponses.Entry response = trackUnreadResponse();
+        outgoing.recordEnd();
+        time.advance(ofSeconds(3));
+        assertThat(drainResult).isNotDone();
+
+        calls.openResponses().untrack(response);
+        time.advance(ofMillis(200));
+        assertThat(drainResult).isCompletedWithValue(true);
+    }
+
+    @Test
     void stopsWaitingForResponseThatNobodyReads() {
         trackUnreadResponse();
         CompletableFuture<Boolean> drainResult = new CallDrain(calls).whenDrained(ofSeconds(10));
