@@ -10,11 +10,15 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadPendingException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import okio.Buffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PublishedBodyTest {
     private static final int BUFFERS = 40;
+    private static final int LARGE_BUFFER_SIZE = 100_000;
 
     @ParameterizedTest(name = "buffers of {0} bytes")
     @CsvSource({"8000, 1, 5", "20000, 40, 42"})
@@ -65,6 +70,48 @@ class PublishedBodyTest {
         requireNonNull(PublishedBody.of(request, executor)).writeTo(sink);
 
         assertThat(sink.readByteArray()).isEqualTo(content);
+    }
+
+    @Test
+    void readsNothingAheadOfLargeBuffer() throws IOException {
+        Random random = new Random(1);
+        Buffer content = new Buffer();
+        Buffer sink = new Buffer();
+        List<Long> unsentBytes = new ArrayList<>();
+        Iterator<byte[]> parts = Stream.generate(() -> {
+                    unsentBytes.add(content.size() - sink.size());
+                    byte[] part = new byte[random.nextBoolean() ? 10 : LARGE_BUFFER_SIZE];
+                    random.nextBytes(part);
+                    content.write(part);
+                    return part;
+                })
+                .limit(BUFFERS)
+                .iterator();
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://users/"))
+                .POST(BodyPublishers.fromPublisher(
+                        subscriber -> subscriber.onSubscribe(new IteratingSubscription(subscriber, parts))))
+                .build();
+
+        requireNonNull(PublishedBody.of(request, Runnable::run)).writeTo(sink);
+
+        assertThat(sink).isEqualTo(content);
+        assertThat(unsentBytes).hasSize(BUFFERS).allMatch(bytes -> bytes < LARGE_BUFFER_SIZE);
+    }
+
+    /** Publishes one part for each request. The JDK's publishers would split a large part. */
+    private record IteratingSubscription(Flow.Subscriber<? super ByteBuffer> subscriber, Iterator<byte[]> parts)
+            implements Flow.Subscription {
+        @Override
+        public void request(long count) {
+            if (parts.hasNext()) {
+                subscriber.onNext(ByteBuffer.wrap(parts.next()));
+            } else {
+                subscriber.onComplete();
+            }
+        }
+
+        @Override
+        public void cancel() {}
     }
 
     /** Responds to a request later. Like an asynchronous socket, it allows only one pending read. */
