@@ -3,6 +3,8 @@ package io.rollcall.spring.actuate;
 import io.rollcall.Rollcall;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.internal.config.PolicyManager;
+import io.rollcall.spring.internal.registration.RegistryCheck;
+import io.rollcall.spring.internal.registration.RegistryCheckConfiguration;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -13,6 +15,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 
 /**
  * Configures the {@code /actuator/rollcall} endpoint and adds registration details to {@code /actuator/info}. Set
@@ -21,6 +24,7 @@ import org.springframework.context.annotation.Bean;
 @AutoConfiguration(after = RollcallAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
 @ConditionalOnSingleCandidate(Rollcall.class)
+@Import(RegistryCheckConfiguration.class)
 final class RollcallEndpointAutoConfiguration {
     /**
      * Matches a {@code key=value} string that contains a secret. Either the key names a credential, or the value is a
@@ -47,7 +51,7 @@ final class RollcallEndpointAutoConfiguration {
 
     @Bean
     @ConditionalOnEnabledInfoContributor("rollcall")
-    RollcallInfoContributor rollcallInfoContributor(Rollcall rollcall) {
-        return new RollcallInfoContributor(rollcall);
+    RollcallInfoContributor rollcallInfoContributor(Rollcall rollcall, RegistryCheck registryCheck) {
+        return new RollcallInfoContributor(rollcall, registryCheck);
     }
 }
