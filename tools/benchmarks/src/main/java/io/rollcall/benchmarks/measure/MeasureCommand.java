@@ -26,7 +26,7 @@ public final class MeasureCommand extends ExperimentsCommand {
 
     static {
         EXPERIMENTS.put("clients", new SpringClientCosts().andThen(new SpringClients()));
-        EXPERIMENTS.put("calls", new BalancedCalls(false));
+        EXPERIMENTS.put("calls", new BalancedCalls(false).andThen(new LargeServices()));
         EXPERIMENTS.put("latency", new CallLatency());
         EXPERIMENTS.put("propagation", new Propagation());
         EXPERIMENTS.put("heap", new HeapPerInstance());
