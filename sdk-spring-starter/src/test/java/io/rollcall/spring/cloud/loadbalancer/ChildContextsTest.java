@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.gateway.route.RouteRefreshListener;
@@ -28,6 +29,7 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.cloud.loadbalancer.support.ServiceInstanceListSuppliers;
 import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.annotation.Bean;
 import reactor.core.publisher.Mono;
 
 /** Tests which services get a child context. */
@@ -113,6 +115,34 @@ class ChildContextsTest {
 
                     assertThat(selections).containsExactly(instance);
                 });
+    }
+
+    @ParameterizedTest(name = "primary supplier: {0}")
+    @ValueSource(booleans = {false, true})
+    void prefersSupplierOfServiceToScannedSuppliers(boolean primary) {
+        withSpecification("users", UsersSupplier.class)
+                .withUserConfiguration(UsersSupplier.class)
+                .withBean(
+                        "billingSupplier",
+                        ServiceInstanceListSupplier.class,
+                        () -> createSupplier("billing"),
+                        definition -> definition.setPrimary(primary))
+                .run(context -> assertThat(context.getBean(LoadBalancerClient.class)
+                                .choose("users")
+                                .getHost())
+                        .isEqualTo("users.example"));
+    }
+
+    static class UsersSupplier {
+        @Bean
+        ServiceInstanceListSupplier usersSupplier() {
+            return createSupplier("users");
+        }
+    }
+
+    private static ServiceInstanceListSupplier createSupplier(String service) {
+        return ServiceInstanceListSuppliers.from(
+                service, new DefaultServiceInstance("1", service, service + ".example", 80, false));
     }
 
     private static ApplicationContextRunner withSpecification(String name, Class<?>... configurations) {
