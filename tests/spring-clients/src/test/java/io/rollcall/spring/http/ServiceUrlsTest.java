@@ -3,7 +3,10 @@ package io.rollcall.spring.http;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
 import io.rollcall.Rollcall;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.spring.OwnEventLoops;
@@ -13,6 +16,8 @@ import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,11 +28,14 @@ import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.autoconfigure.HttpClientAutoConfiguration;
 import org.springframework.boot.http.client.autoconfigure.reactive.ReactiveHttpClientAutoConfiguration;
 import org.springframework.boot.http.client.autoconfigure.service.HttpServiceClientPropertiesAutoConfiguration;
+import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
 import org.springframework.boot.restclient.autoconfigure.RestClientAutoConfiguration;
+import org.springframework.boot.restclient.autoconfigure.RestClientObservationAutoConfiguration;
 import org.springframework.boot.restclient.autoconfigure.service.HttpServiceClientAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.webclient.autoconfigure.WebClientAutoConfiguration;
+import org.springframework.boot.webclient.autoconfigure.WebClientObservationAutoConfiguration;
 import org.springframework.boot.webclient.autoconfigure.service.ReactiveHttpServiceClientAutoConfiguration;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
@@ -236,6 +244,41 @@ class ServiceUrlsTest {
                 .withBean(UrlConfigurer.class, () -> new UrlConfigurer(url, configurerOrder))
                 .run(context ->
                         assertThat(context.getBean(RelativeApi.class).find()).isEqualTo("u-1"));
+    }
+
+    /** The rows with an ordinary URL are the control. */
+    @ParameterizedTest
+    @CsvSource({
+        "${instance}, /",
+        "lb://user-service, /",
+        "${instance}/api/v1, /api/v1/",
+        "lb://user-service/api/v1, /api/v1/"
+    })
+    void observesGroupWithSameUriTagAsOrdinaryUrl(String baseUrl, String expectedTag) {
+        for (Class<?> group : List.of(NamedGroup.class, ReactiveNamedGroup.class)) {
+            appWithoutPackage("org.springframework.cloud")
+                    .withConfiguration(AutoConfigurations.of(
+                            ObservationAutoConfiguration.class,
+                            RestClientObservationAutoConfiguration.class,
+                            WebClientObservationAutoConfiguration.class))
+                    .withUserConfiguration(group)
+                    .withPropertyValues("spring.http.serviceclient.elsewhere.base-url=" + baseUrl)
+                    .run(context -> {
+                        List<Observation.Context> observations = new CopyOnWriteArrayList<>();
+                        context.getBean(ObservationRegistry.class)
+                                .observationConfig()
+                                .observationHandler(observations::add);
+
+                        context.getBean(RelativeApi.class).find();
+
+                        await().untilAsserted(() -> assertThat(observations)
+                                .filteredOn(observation -> "http.client.requests".equals(observation.getName()))
+                                .map(observation -> observation
+                                        .getLowCardinalityKeyValue("uri")
+                                        .getValue())
+                                .containsExactly(expectedTag));
+                    });
+        }
     }
 
     record UrlConfigurer(String url, int order) implements RestClientHttpServiceGroupConfigurer {
