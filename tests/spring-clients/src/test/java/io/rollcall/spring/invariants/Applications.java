@@ -57,9 +57,10 @@ final class Applications implements AutoCloseable {
     private final List<Client> clients = new ArrayList<>();
 
     /** Starts the applications with the given registry URL. */
-    Applications(String registry, RollcallListener listener) {
+    Applications(String registry, RollcallListener listener, String... callerProperties) {
         caller = builder(Caller.class, registry, listener)
                 .web(WebApplicationType.NONE)
+                .properties(callerProperties)
                 .properties("spring.http.clients.redirects=follow") // The MVC gateway's jar changes the default.
                 .run();
         mvc = builder(Mvc.class, registry, listener)

@@ -33,6 +33,11 @@ record Client(String name, Family family, Sender plain, Sender balanced, Rollcal
         }
     }
 
+    /** Returns whether an application without Rollcall would balance this client with Spring Cloud LoadBalancer. */
+    boolean isSpringCloudClient() {
+        return family == Family.FEIGN || name.startsWith("@LoadBalanced");
+    }
+
     @Override
     public String toString() {
         return name;

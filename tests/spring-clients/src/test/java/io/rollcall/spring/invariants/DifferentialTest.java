@@ -36,6 +36,9 @@ class DifferentialTest {
     /** A service with the default policy, and a service whose timeouts and hedging make calls take other code paths. */
     private static final List<String> SERVICES = List.of("defaults", "timed");
 
+    /** Spring's balancer serves this service, because its instance is in Spring Cloud's properties. */
+    private static final String SPRING_SERVICE = "spring";
+
     private final Set<AllowedDifference> seenDifferences = EnumSet.noneOf(AllowedDifference.class);
 
     /** The first example of each unexpected difference, by client and aspect. */
@@ -72,7 +75,10 @@ class DifferentialTest {
     private void compare(List<Request> requests) throws IOException {
         try (RecordingServer server = new RecordingServer();
                 Applications apps = new Applications(
-                        "static:defaults=%1$s;timed=%1$s".formatted(server.authority()), new RollcallListener() {})) {
+                        "static:defaults=%1$s;timed=%1$s".formatted(server.authority()),
+                        new RollcallListener() {},
+                        "spring.cloud.discovery.client.simple.instances.%s[0].uri=http://%s"
+                                .formatted(SPRING_SERVICE, server.authority()))) {
             for (Client client : apps.clients()) {
                 client.rollcall()
                         .service("timed")
@@ -105,6 +111,11 @@ class DifferentialTest {
 
     private void compare(Client client, Request request, String service, RecordingServer server) {
         Map<String, String> plain = observe(client.plain(), new Exchange(server.authority(), request), server);
+        if (client.isSpringCloudClient() && request.target().contains("//")) {
+            // The control for such a path is Spring's balancer. It is no control for queries, which it rewrites.
+            Map<String, String> spring = observe(client.balanced(), new Exchange(SPRING_SERVICE, request), server);
+            plain.computeIfPresent("target", (aspect, plainTarget) -> spring.get(aspect));
+        }
         Map<String, String> balanced = observe(client.balanced(), new Exchange(service, request), server);
         for (Difference difference : differences(client, request, plain, balanced)) {
             Stream.of(AllowedDifference.values())
