@@ -56,7 +56,8 @@ public record Explanation(
      * @param name a description of the stage's condition
      * @param instancesIn the number of instances before this stage
      * @param instancesOut the number of instances after this stage
-     * @param exclusions the excluded instances and the reasons for their exclusion
+     * @param exclusions the excluded instances and the reasons for their exclusion. An instance that a later stage adds
+     *     as a standby is not listed.
      * @since 0.1
      */
     public record Stage(String name, int instancesIn, int instancesOut, List<Exclusion> exclusions) {

@@ -4,16 +4,19 @@ import static io.rollcall.loadbalancer.invariants.Setup.isCanary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.rollcall.loadbalancer.Explanation;
 import io.rollcall.loadbalancer.LoadBalancer;
 import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks the promises of the routing guide with random policies, fleets and incidents. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RoutingInvariantsTest {
+    private static final long SEED_WITH_STANDBYS = 240;
+    private static final String STANDBY_STAGE = "standbys take the calls of failing instances: ";
 
     /** Returns one setup for each kind of incident. */
     Stream<Setup> setups() {
@@ -163,6 +168,32 @@ class RoutingInvariantsTest {
     @ParameterizedTest
     @MethodSource("setups")
     void callsOnlyCandidatesThatExplainLists(Setup setup) {
+        assertExplanationsMatchCalls(setup);
+    }
+
+    @Test
+    void explainsStandbysAsAddedAndNotAsExcluded() {
+        List<Explanation> explanations = assertExplanationsMatchCalls(new Setup(SEED_WITH_STANDBYS)).stream()
+                .filter(explanation -> explanation.toString().contains(STANDBY_STAGE))
+                .toList();
+
+        assertThat(explanations).isNotEmpty().allSatisfy(explanation -> {
+            List<String> standbys = explanation.stages().stream()
+                    .filter(stage -> stage.name().startsWith(STANDBY_STAGE))
+                    .flatMap(stage -> Stream.of(
+                            stage.name().substring(STANDBY_STAGE.length()).split(", ")))
+                    .toList();
+            assertThat(explanation.candidates())
+                    .map(Explanation.CandidateStats::instance)
+                    .containsAll(standbys);
+            assertThat(explanation.stages())
+                    .flatMap(Explanation.Stage::exclusions)
+                    .noneMatch(exclusion -> standbys.contains(exclusion.instance()));
+        });
+    }
+
+    /** Returns the explanations that were checked. */
+    private static Collection<Explanation> assertExplanationsMatchCalls(Setup setup) {
         Simulation simulation = new Simulation(setup, Setup.concat(setup.staging(), setup.previews()));
         simulation.sendsLaneHeader = true;
         simulation.explainsCalls = true;
@@ -176,5 +207,6 @@ class RoutingInvariantsTest {
             assertThat(explanation.stages().stream().flatMap(stage -> stage.exclusions().stream()))
                     .noneMatch(exclusion -> exclusion.instance().equals(id));
         });
+        return simulation.explanations.values();
     }
 }
