@@ -25,7 +25,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        jdk: [17, 25]
+        jdk: [17, 21, 25]
     env:
       HOME: /root # Makes the shell and Java use the same home directory.
     defaults:
