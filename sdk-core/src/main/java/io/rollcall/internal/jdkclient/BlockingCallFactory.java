@@ -3,6 +3,8 @@ package io.rollcall.internal.jdkclient;
 import io.rollcall.internal.okhttp.socket.LazyTls;
 import io.rollcall.internal.okhttp.socket.SecureProtocol;
 import io.rollcall.internal.runtime.VirtualThreads;
+import java.security.Provider;
+import java.security.Security;
 import java.util.List;
 import okhttp3.Call;
 import okhttp3.ConnectionSpec;
@@ -31,7 +33,7 @@ public final class BlockingCallFactory implements Call.Factory {
 
     @Override
     public Call newCall(Request request) {
-        if (!VirtualThreads.isCurrentThreadPinnedByMonitors() || hasCustomProtocols()) {
+        if (!VirtualThreads.isCurrentThreadPinnedByMonitors() || hasCustomProtocols() || !usesJdkTlsProvider()) {
             return client.newCall(request);
         }
         OkHttpClient copy = http1Client;
@@ -46,6 +48,19 @@ public final class BlockingCallFactory implements Call.Factory {
     @SuppressWarnings("ReferenceEquality")
     private boolean hasCustomProtocols() {
         return client.protocols() != Defaults.PROTOCOLS;
+    }
+
+    /**
+     * HTTP/1.1 would be worse with another provider. Conscrypt pins a thread in each read, and its sockets and those of
+     * Bouncy Castle hide that the server has closed an idle connection.
+     */
+    private static boolean usesJdkTlsProvider() {
+        for (Provider provider : Security.getProviders()) {
+            if (provider.getService("SSLContext", "TLS") != null) {
+                return provider.getName().equals("SunJSSE");
+            }
+        }
+        return false;
     }
 
     private static final class Defaults {

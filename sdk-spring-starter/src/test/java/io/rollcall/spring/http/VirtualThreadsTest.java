@@ -21,6 +21,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
+import java.security.Provider;
+import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,6 +177,22 @@ class VirtualThreadsTest {
         assertThat(defaultProtocol).isEqualTo(Runtime.version().feature() < 24 ? "HTTP/1.1" : "HTTP/2.0");
         assertThat(otherProtocols).containsOnly("HTTP/2.0");
         assertThat(fetchProtocol(client, request)).as("on a platform thread").isEqualTo("HTTP/2.0");
+    }
+
+    @Test
+    void keepsHttp2WithOtherTlsProvider() throws Exception {
+        HttpClient client = rollcall.javaHttpClient(newBaseClient().build());
+        Provider provider = new Provider("OtherTls", "1", "Is listed, but never used") {};
+        provider.put("SSLContext.TLS", "unused");
+        Security.insertProviderAt(provider, 1);
+        try {
+            assertThat(virtualThreads
+                            .submit(() -> fetchProtocol(client, HttpRequest.newBuilder(SERVICE)))
+                            .get())
+                    .isEqualTo("HTTP/2.0");
+        } finally {
+            Security.removeProvider(provider.getName());
+        }
     }
 
     /** Reads the carriers' stacks, because {@code jdk.tracePinnedThreads} does not report {@code Object.wait}. */
