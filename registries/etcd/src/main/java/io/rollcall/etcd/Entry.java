@@ -16,12 +16,14 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads and writes the etcd value of an instance. The format is that of etcd's gRPC naming package, so etcd's gRPC
- * resolver can find the instance. {@code Metadata} holds all fields of the instance in Rollcall's wire format:
+ * resolver can find the instance. {@code Rollcall} holds all fields of the instance in Rollcall's wire format:
  *
- * <pre>{"Op":0,"Addr":"10.0.0.1:8443","Metadata":{"serviceName":"order-service","instanceId":"o-1",…}}</pre>
+ * <pre>{"Op":0,"Addr":"10.0.0.1:8443","Metadata":null,"Rollcall":{"serviceName":"order-service",…}}</pre>
  *
- * Third-party entries may use this format with any metadata, or may be a plain {@code host:port} string. An address may
- * start with a scheme, and {@code https} marks the instance as secure.
+ * {@code Metadata} is null, as in the entry of a Go server, because Go clients use that field to compare addresses.
+ *
+ * <p>Third-party entries may use this format with any metadata, or may be a plain {@code host:port} string. An address
+ * may start with a scheme, and {@code https} marks the instance as secure.
  */
 final class Entry {
     private static final Pattern ADDRESS = Pattern.compile("(?:[a-z]+://)?(?:\\[(.+)]|([^:/]+)):([0-9]{1,5})/?");
@@ -30,7 +32,7 @@ final class Entry {
 
     static byte[] write(ServiceInstance instance) {
         ObjectNode json = Json.newObject().put("Op", 0).put("Addr", instance.authority());
-        json.set("Metadata", InstanceJson.write(instance));
+        json.putNull("Metadata").set("Rollcall", InstanceJson.write(instance));
         return Json.write(json);
     }
 
@@ -51,18 +53,17 @@ final class Entry {
         } catch (UnreadableException e) {
             throw new IllegalArgumentException("value: " + e.getMessage(), e);
         }
-        JsonNode metadata = json.path("Metadata");
-        if (metadata.path("serviceName").isString()
-                && metadata.path("instanceId").isString()) {
-            if (!metadata.path("instanceId").stringValue().equals(id)) {
+        JsonNode fields = json.path("Rollcall");
+        if (fields.path("serviceName").isString() && fields.path("instanceId").isString()) {
+            if (!fields.path("instanceId").stringValue().equals(id)) {
                 throw new IllegalArgumentException("instanceId: the id differs from the last segment of the key");
             }
-            return InstanceJson.read(service, metadata);
+            return InstanceJson.read(service, fields);
         }
         ServiceInstance.Builder builder =
                 parseForeignEntry(service, id, json.path("Addr").stringValue(""));
         Map<String, String> entries = new LinkedHashMap<>();
-        metadata.properties().stream()
+        json.path("Metadata").properties().stream()
                 .filter(entry -> entry.getValue().isValueNode())
                 .forEach(entry -> entries.put(entry.getKey(), entry.getValue().asString("")));
         ForeignInstance.addMetadata(entries, builder);
@@ -72,7 +73,7 @@ final class Entry {
     /** Returns the generation in {@code value}, or {@link Long#MIN_VALUE} for a third-party entry. */
     static long generation(byte[] value) {
         try {
-            return Json.object(value).path("Metadata").path("generation").longValue(Long.MIN_VALUE);
+            return Json.object(value).path("Rollcall").path("generation").longValue(Long.MIN_VALUE);
         } catch (UnreadableException e) {
             return Long.MIN_VALUE;
         }

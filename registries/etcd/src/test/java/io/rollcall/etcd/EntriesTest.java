@@ -2,6 +2,7 @@ package io.rollcall.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.model.InstanceStatus;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
@@ -13,8 +14,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import tools.jackson.databind.JsonNode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tests that Rollcall and third-party tools can read each other's entries. */
 @Tag("process")
@@ -34,25 +37,34 @@ class EntriesTest {
         return backend.fetch("users", null).orElseThrow();
     }
 
-    @Test
-    void writesEntryInGrpcNamingFormat() {
-        backend.register(ServiceInstance.named("users")
+    @ParameterizedTest
+    @CsvSource({"UP, 100", "UP, 0", "DRAINING, 50", "DOWN, 100"})
+    void writesFieldsOfGoServerAndOneOwnField(InstanceStatus status, int weight) {
+        ServiceInstance instance = ServiceInstance.named("users")
                 .id("u-1")
                 .host("2001:db8::7")
                 .port(9090)
-                .build());
+                .secure(true)
+                .status(status)
+                .weight(weight)
+                .build();
+        backend.register(instance);
 
-        JsonNode entry = new JsonMapper().readTree(ETCD.get("/shop/users/u-1"));
+        ObjectNode entry = (ObjectNode) new JsonMapper().readTree(ETCD.get("/shop/users/u-1"));
+        entry.remove("Rollcall");
 
-        assertThat(entry.path("Op").intValue()).isZero();
-        assertThat(entry.path("Addr").stringValue()).isEqualTo("[2001:db8::7]:9090");
-        assertThat(entry.path("Metadata").isObject()).isTrue();
+        assertThat(entry.toString()).isEqualTo("{\"Op\":0,\"Addr\":\"[2001:db8::7]:9090\",\"Metadata\":null}");
+        assertThat(users().instances())
+                .singleElement()
+                .extracting(ServiceInstance::status, ServiceInstance::weight, ServiceInstance::secure)
+                .containsExactly(status, weight, true);
     }
 
     @Test
     void readsThirdPartyEntries() {
         ETCD.put(
                 "/shop/users/10.0.0.1:80", "{\"Op\":0,\"Addr\":\"10.0.0.1:80\",\"Metadata\":{\"zone\":\"a\",\"n\":7}}");
+        ETCD.put("/shop/users/go", "{\"Op\":0,\"Addr\":\"10.0.0.3:83\",\"Metadata\":null}");
         ETCD.put("/shop/users/plain", "http://10.0.0.2:81/");
         ETCD.put("/shop/users/six", "[2001:db8::7]:82");
 
@@ -60,7 +72,7 @@ class EntriesTest {
 
         assertThat(view.instances())
                 .extracting(ServiceInstance::authority)
-                .containsExactlyInAnyOrder("10.0.0.1:80", "10.0.0.2:81", "[2001:db8::7]:82");
+                .containsExactlyInAnyOrder("10.0.0.1:80", "10.0.0.2:81", "[2001:db8::7]:82", "10.0.0.3:83");
         assertThat(view.instances())
                 .filteredOn(instance -> instance.port() == 80)
                 .singleElement()
