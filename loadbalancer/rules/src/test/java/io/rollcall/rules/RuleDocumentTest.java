@@ -176,6 +176,14 @@ class RuleDocumentTest {
                 .hasSeconds(20);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"", "{require: }", "{require: {env: }}", "{<<: {timeout: 1s}}", "{require: {<<: {env: prod}}}"})
+    void rejectsBlankValueAndMergeKeyInsteadOfDroppingRestriction(String policy) {
+        assertThatThrownBy(() -> RuleDocument.parse("services:\n  a: " + policy, "x"))
+                .hasMessageStartingWith("x:2:");
+    }
+
     @Test
     void substitutesZoneAndNameOfCaller() {
         ServicePolicy policy = Examples.policy(

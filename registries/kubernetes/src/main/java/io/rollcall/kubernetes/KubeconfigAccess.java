@@ -44,7 +44,8 @@ record KubeconfigAccess(Entry cluster, Entry user, @Nullable String namespace) {
 
     private static void rejectUnsupported(Entry entry, List<String> unsupportedFields) {
         for (String field : unsupportedFields) {
-            if (!entry.content().path(field).isMissingNode() && !"false".equals(entry.text(field))) {
+            String text = entry.text(field);
+            if (entry.content().path(field).isContainer() || (text != null && !text.equals("false"))) {
                 throw Kubeconfig.invalidConfig("kubeconfig", field + " is not supported", Kubeconfig.PROXY_ADVICE);
             }
         }

@@ -113,6 +113,17 @@ class KubeconfigTest {
     }
 
     @Test
+    void ignoresBlankFieldsAndAppliesMergeKey() throws IOException {
+        serve(false);
+        server.authenticate("secret");
+        configure(
+                "<<: {certificate-authority: ca.crt}, proxy-url: , insecure-skip-tls-verify: ",
+                "token: secret, <<: {token: outdated}, tokenFile: , auth-provider: ");
+
+        assertFindsOrders();
+    }
+
+    @Test
     void usesTokenAndResolvesRelativePaths() throws IOException {
         serve(false);
         server.authenticate("secret");

@@ -23,6 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a services file that users or platforms modify while Rollcall reads it. */
 class ServicesFileTest {
@@ -130,6 +133,51 @@ class ServicesFileTest {
                         third -> assertThat(third).startsWith("status: AWAY (expected: one of"),
                         fourth -> assertThat(fourth).contains("is listed twice"));
         assertThat(registry.services()).containsExactly("order-service", "user-service");
+    }
+
+    @Test
+    void emptiesOnlyServiceWhoseLastInstanceIsCommentedOut() throws IOException {
+        write(TWO_INSTANCES);
+        users();
+
+        write("""
+                services:
+                  user-service:
+                  # - 10.0.0.1:8080
+                  order-service: [10.0.0.3:8080]
+                """);
+
+        assertThat(readAfterSettling().instances()).isEmpty();
+        assertThat(addresses(registry.fetch("order-service", null).orElseThrow()))
+                .containsExactly("10.0.0.3:8080");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"secure: ", "status: ", "instanceId: ", "metadata: {weight: }", "<<: ", "<<: no-alias"})
+    void skipsOnlyEntryWithBlankFieldOrInvalidMerge(String field) throws IOException {
+        write(TWO_INSTANCES + "    - {ip: 10.0.0.3, port: 8080, " + field + "}");
+
+        assertThat(addresses(users())).containsExactly("10.0.0.1:8080", "10.0.0.2:8080");
+        assertThat(users().invalidEntries()).hasSize(1);
+    }
+
+    @Test
+    void prefersOwnKeysAndThenFirstMergedMap() throws IOException {
+        write("""
+                base: &base {env: prod, zone: a}
+                small: &small {<<: *base, weight: 10}
+                other: &other {env: test, weight: 20, version: 1.10}
+                tls: &tls {port: 8443, secure: true}
+                services:
+                  user-service:
+                    - {<<: *tls, ip: 10.0.0.1, metadata: {zone: b, <<: [*small, *other]}}
+                """);
+
+        assertThat(users().instances()).singleElement().satisfies(instance -> {
+            assertThat(instance.secure()).isTrue();
+            assertThat(instance.metadata())
+                    .isEqualTo(Map.of("env", "prod", "zone", "b", "weight", "10", "version", "1.10"));
+        });
     }
 
     @Test
