@@ -136,6 +136,21 @@ class FallbackTest {
     }
 
     @Test
+    void usesDeregisteredAddressIfFallbackConfirmsItLater() {
+        registry.setView(
+                "x", 7, up("a"), instance("b").status(InstanceStatus.DRAINING).build());
+        fallback.setView("y", 3, up("a"), up("b"));
+        CachedService users = watchService();
+        registry.setAndPush("x", 8, up("a"));
+        time.advance(ofMinutes(1));
+
+        registry.startOutage();
+        time.advance(ofSeconds(10));
+
+        assertThat(ids(users)).containsExactly("a", "b");
+    }
+
+    @Test
     void doesNotQueryRegistryThatPushesSameUpdate() {
         registry.setView("x", 7, up("a"));
         fallback.setView("y", 3, up("a"));
