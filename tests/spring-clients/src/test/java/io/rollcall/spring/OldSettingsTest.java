@@ -65,6 +65,21 @@ class OldSettingsTest {
     }
 
     @Test
+    void offlineEurekaClientNeedsNoValidUrl() {
+        try (ConfigurableApplicationContext app = minimalApp()
+                .properties(
+                        "eureka.client.service-url.defaultZone=${missing}",
+                        "eureka.client.register-with-eureka=false",
+                        "eureka.client.fetch-registry=false",
+                        "rollcall.username=shop",
+                        "rollcall.password=secret")
+                .run()) {
+            assertThat(app.getBean(Rollcall.class).service("payments").instances())
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void failsWithAnUnsupportedKeyUnlessItIsIgnored() {
         String unsupportedKey = "spring.cloud.consul.discovery.prefer-agent-address";
         assertThatThrownBy(

@@ -1,5 +1,6 @@
 package io.rollcall.spring.internal.startup;
 
+import io.rollcall.spring.internal.migration.OldSettingsPropertySource;
 import io.rollcall.spring.internal.startup.RemoteImportSkipper.Scope;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
@@ -59,6 +60,7 @@ final class EarlyConfiguration {
     private ConfigurableEnvironment loadWithout(Scope skippedImports, ConfigurableBootstrapContext context) {
         StandardEnvironment copy = new StandardEnvironment();
         environment.getPropertySources().forEach(copy.getPropertySources()::addLast);
+        copy.getPropertySources().remove(OldSettingsPropertySource.NAME); // The lookup has its own translation.
         copy.setActiveProfiles(environment.getActiveProfiles());
         RemoteImportSkipper.enableIn(copy, skippedImports);
         ConfigurationPropertySources.attach(copy);

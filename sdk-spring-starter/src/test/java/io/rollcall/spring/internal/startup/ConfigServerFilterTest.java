@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
@@ -48,6 +49,10 @@ class ConfigServerFilterTest {
             defaults.require.env=prod enabled=false                          | qa prod      | qa prod | 0
             defaults.require.version=2.x defaults.require.env.same-as=x-env  | qa none      | qa none | 0
             services.config-server.require.env=${remote}                     | qa prod      | qa prod | 0
+            services.config-server.require.env=${remote:}                    | qa prod      | qa prod | 0
+            defaults.require.env=                                            | qa prod      | qa prod | 0
+            defaults.require.env.present=${remote:}                          | qa none      | qa none | 0
+            defaults.require.env=prod enabled=${remote}                      | qa prod      | prod    | 0
             """)
     void selectsServersAndWarnsOnce(String settings, String listedServers, String selectedServers, int warningCount) {
         ConfigServerFilter filter = filter(settings);
@@ -66,6 +71,35 @@ class ConfigServerFilterTest {
 
         assertThatThrownBy(() -> filter.selectServers(servers("qa none")))
                 .hasMessageContainingAll("rollcall.services.config-server.require", "env prod", "Next:");
+    }
+
+    /** The application would start with this value, and would then keep another environment's configuration. */
+    @Test
+    void validBlankRestrictionStaysStrict() {
+        ConfigServerFilter filter = filter("services.config-server.require.env.in=${missing:}");
+
+        assertThatThrownBy(() -> filter.selectServers(servers("qa"))).hasMessageContaining("No instance");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            10.0.0.0/8            | 192.0.2.1 10.0.0.1 | 10.0.0.1
+            10.0.0.0/8            | localhost 10.0.0.1 | 10.0.0.1
+            127.0.0.0/8           | localhost 10.0.0.1 | localhost
+            10.0.0.0/8,${remote}  | 192.0.2.1          | 192.0.2.1
+            """)
+    void skipsServersOutsideKnownNetworksAndWarnsOnce(String networks, String hosts, String selectedHost) {
+        ConfigServerFilter filter = filter("allowed-networks=" + networks);
+        List<ServiceInstance> servers = Stream.of(hosts.split(" "))
+                .<ServiceInstance>map(host -> new DefaultServiceInstance(host, "config-server", host, 8888, false))
+                .toList();
+
+        filter.selectServers(servers);
+
+        assertThat(filter.selectServers(servers))
+                .extracting(ServiceInstance::getHost)
+                .containsExactly(selectedHost);
+        assertThat(warnings).singleElement().asString().contains("rollcall.allowed-networks");
     }
 
     /** The base file requires dev, and the config client makes its first lookup before the profile is active. */
@@ -138,7 +172,7 @@ class ConfigServerFilterTest {
         MockEnvironment environment = new MockEnvironment();
         TestPropertyValues.of(Stream.of(settings.split(" ")).map("rollcall."::concat))
                 .applyTo(environment);
-        return new ConfigServerFilter("config-server", Binder.get(environment), new NoOpLog() {
+        return new ConfigServerFilter("config-server", Binder.get(environment), BindHandler.DEFAULT, new NoOpLog() {
             @Override
             public void warn(Object message) {
                 warnings.add(message.toString());
