@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class ServiceCatalog {
     private final List<DiscoverySource> sources;
     private final Map<RegistryBackend, List<String>> lastNames = new ConcurrentHashMap<>();
+    private volatile boolean anyFailed;
 
     /**
      * Creates a catalog for {@code sources}, which starts with the primary registry and ends with the fallback, if any.
@@ -43,9 +44,15 @@ public final class ServiceCatalog {
                 names.addAll(lastNames.getOrDefault(source.registry(), List.of()));
             }
         }
+        anyFailed = !failures.isEmpty();
         if (failures.size() == sources.size()) {
             throw failures.get(0);
         }
         return List.copyOf(names);
+    }
+
+    /** Returns whether a registry failed during the last {@link #fetchNames()}. */
+    public boolean hasFailedRegistry() {
+        return anyFailed;
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
+import io.rollcall.event.InstrumentationListener;
+import io.rollcall.event.RegistryCallEvent;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.instance.RegistrationRequest;
@@ -13,6 +15,7 @@ import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.LongTimeouts;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -169,6 +172,42 @@ class RollcallDiscoveryClientTest {
                     .hasSize(1);
             reactiveClient.reactiveProbe().block(AWAIT_TIMEOUT);
         });
+    }
+
+    @Test
+    void leavesRequestsToPollingWhileFallbackCoversOutage() {
+        List<RegistryCallEvent> requests = new CopyOnWriteArrayList<>();
+        InstrumentationListener listener = new InstrumentationListener() {
+            @Override
+            public void onRegistryCall(RegistryCallEvent event) {
+                requests.add(event);
+            }
+        };
+        try (Rollcall rollcall = LongTimeouts.builder(registry.uri())
+                .fallbackRegistry("static:billing=127.0.0.1:7001")
+                .listener(listener)
+                .build()) {
+            CloudCatalog catalog = new CloudCatalog(rollcall, true);
+            catalog.refresh();
+            registry.stop();
+            catalog.refresh();
+            requests.clear();
+
+            assertThat(catalog.names()).containsExactly("billing", "user-service");
+            assertThat(catalog.version())
+                    .as("the fallback's names are published")
+                    .isEqualTo(2);
+            assertThat(requests).isEmpty();
+
+            registry.restart();
+            await().untilAsserted(() -> {
+                catalog.refresh();
+                assertThat(catalog.names()).containsExactly("user-service");
+            });
+            registry.add("orders", "http://127.0.0.1:7002");
+
+            assertThat(catalog.names()).containsExactly("orders", "user-service");
+        }
     }
 
     @Test
