@@ -50,7 +50,15 @@ public final class AutoLocality {
     }
 
     private static boolean extendsAuto(Locality locality, ConfigurationPropertyName name, Binder binder) {
-        return RuleTree.hasOptions(locality) && (isSetToAuto(name, binder) || isSetToAuto(DEFAULT_NAME, binder));
+        return RuleTree.hasOptions(locality) && (isSetToAuto(name, binder) || isDefaultAuto(binder));
+    }
+
+    /** Returns whether the default is {@code auto}, and no higher source disables it. */
+    private static boolean isDefaultAuto(Binder binder) {
+        ConfigurationPropertyName enabledName = DEFAULT_NAME.append("enabled");
+        return isSetToAuto(DEFAULT_NAME, binder)
+                && (binder.bind(enabledName, Bindable.of(Boolean.class)).orElseGet(() -> true)
+                        || !PropertyPrecedence.of(binder).overridesShorthand(enabledName, DEFAULT_NAME));
     }
 
     private static boolean isSetToAuto(ConfigurationPropertyName name, Binder binder) {
