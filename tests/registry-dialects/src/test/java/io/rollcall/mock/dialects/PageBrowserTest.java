@@ -25,6 +25,9 @@ import org.openqa.selenium.Keys;
 class PageBrowserTest {
     private static final Duration SHORT_TTL = Duration.ofSeconds(3);
 
+    /** The instances send no heartbeats, and a slow browser can outlast the default lease. */
+    private static final Duration LONG_TTL = Duration.ofMinutes(10);
+
     private static final String ORDERS =
             "{\"serviceName\":\"orders\",\"instanceId\":\"o-1\",\"ip\":\"10.0.0.1\",\"port\":8080}";
     private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -32,7 +35,7 @@ class PageBrowserTest {
     private static Browser browser;
 
     @AutoClose
-    private final MockRegistry registry = MockRegistry.start();
+    private final MockRegistry registry = MockRegistry.builder().ttl(LONG_TTL).start();
 
     @BeforeAll
     static void startBrowser() throws IOException {
