@@ -5,7 +5,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
 /** Checks the routing invariants in more setups. {@code -Drollcall.fuzz.seed=N} draws other setups. */
-@Tag("slow")
+@Tag("extended")
+@Tag("daily-seed")
 class ManyRoutingInvariantsTest extends RoutingInvariantsTest {
     private static final int SETUPS = 180;
 
