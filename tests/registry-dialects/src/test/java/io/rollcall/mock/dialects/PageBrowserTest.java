@@ -87,7 +87,15 @@ class PageBrowserTest {
                 .singleElement()
                 .asString()
                 .contains(
-                        "o-1", "10.0.0.1:8080", "UP", "1.4.0", "prod", "70", "team=checkout", " s left", "heartbeat "));
+                        "o-1",
+                        "10.0.0.1:8080",
+                        "UP",
+                        "1.4.0",
+                        "prod",
+                        "70",
+                        "team=checkout",
+                        " min left",
+                        "heartbeat "));
         assertThat(browser.texts("h2")).contains("orders");
         assertThat(browser.find("#none").isDisplayed()).isFalse();
         assertThat(browser.texts("#log li")).singleElement().asString().endsWith("orders: o-1 joined");
