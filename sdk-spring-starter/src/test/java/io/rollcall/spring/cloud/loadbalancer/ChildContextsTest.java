@@ -18,7 +18,10 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.DefaultRequest;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.gateway.route.RouteRefreshListener;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientSpecification;
 import org.springframework.cloud.loadbalancer.config.BlockingLoadBalancerClientAutoConfiguration;
@@ -30,6 +33,8 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.cloud.loadbalancer.support.ServiceInstanceListSuppliers;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.annotation.Bean;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
 import reactor.core.publisher.Mono;
 
 /** Tests which services get a child context. */
@@ -131,6 +136,18 @@ class ChildContextsTest {
                                 .choose("users")
                                 .getHost())
                         .isEqualTo("users.example"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"users", "billing"})
+    void choosesForRequestWithoutUrlWithOrWithoutContext(String customizedService) {
+        RequestData data = new RequestData(HttpMethod.GET, null, new HttpHeaders(), null, Map.of());
+
+        withSpecification(customizedService, RecordedLifecycle.class)
+                .run(context -> assertThat(context.getBean(LoadBalancerClient.class)
+                                .choose("users", new DefaultRequest<>(new RequestDataContext(data)))
+                                .getPort())
+                        .isEqualTo(9));
     }
 
     static class UsersSupplier {
