@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -60,16 +62,20 @@ class SiteBrowserTest {
 
     /** The theme replaces a diagram's source with a {@code div} only if Mermaid has drawn the diagram. */
     @Test
-    void drawsAllDiagrams() {
+    void drawsAllDiagrams() throws IOException {
+        List<String> source = Files.readAllLines(Path.of("../../docs/project/architecture.md"));
+        int diagrams = Collections.frequency(source, "```mermaid");
+        assertThat(diagrams).isPositive();
+
         browser.open(home + "project/architecture/");
 
-        awaitAssertion(() -> assertThat(browser.texts("div.mermaid")).hasSize(5));
+        awaitAssertion(() -> assertThat(browser.texts("div.mermaid")).hasSize(diagrams));
     }
 
     @Test
     void menuLeadsToJavadoc() {
         browser.open(home);
-        browser.open(browser.find("nav a[href*='api/']").getDomProperty("href"));
+        browser.open(browser.find("nav a[href='api/']").getDomProperty("href"));
         browser.find("a[href='io/rollcall/package-summary.html']").click();
         browser.find("a[href='Rollcall.html']").click();
 
