@@ -33,7 +33,7 @@ jobs:
         shell: bash
     steps:
       - name: Tools
-        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git maven procps
+        run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git maven npm procps
       - uses: actions/checkout@v6
       - uses: actions/setup-java@v5
         with:

@@ -1,8 +1,8 @@
 package io.rollcall.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.rollcall.testing.process.Prerequisite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,9 +41,10 @@ class WasmPageTest {
         Files.writeString(
                 clone.resolve("loadbalancer/wasm/samples/turns.ts"),
                 blocks("ts").get(0));
-        assumeTrue(
-                run(install[0]).endsWith("exit 0\n"),
-                "npm ci in loadbalancer/wasm/samples does not work. Next: install Node.js 20, and go online once");
+        String installOutput = run(install[0]);
+        Prerequisite.requireFile(
+                clone.resolve("loadbalancer/wasm/samples/node_modules/.bin/asc"),
+                "install Node.js 20, and go online once. npm printed: " + installOutput);
 
         String actualOutput = run(install[1] + blocks.get(2));
 
