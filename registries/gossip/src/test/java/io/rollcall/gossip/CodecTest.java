@@ -262,12 +262,6 @@ class CodecTest {
 
     @Test
     @Tag("extended")
-    void rejectsMoreCorruptPacketsCleanly() {
-        rejectsCorruptPacketsCleanly(100_000);
-    }
-
-    @Test
-    @Tag("slow")
     void rejectsMillionCorruptPacketsCleanly() {
         rejectsCorruptPacketsCleanly(1_000_000);
     }
