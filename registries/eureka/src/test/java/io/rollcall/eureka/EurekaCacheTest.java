@@ -1,5 +1,6 @@
 package io.rollcall.eureka;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.model.ServiceInstance;
@@ -7,7 +8,6 @@ import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.testing.process.EurekaProcess;
 import io.rollcall.time.TimeSource;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -27,8 +27,8 @@ class EurekaCacheTest {
     private static final int ROUNDS = 50;
 
     private final ExecutorService executor = Executors.newFixedThreadPool(4);
-    private final RegistryBackend backend = new EurekaRegistryProvider()
-            .create(EUREKA.uri(), BackendContext.of(TimeSource.system(), Duration.ofSeconds(5)));
+    private final RegistryBackend backend =
+            new EurekaRegistryProvider().create(EUREKA.uri(), BackendContext.of(TimeSource.system(), AWAIT_TIMEOUT));
 
     @AfterEach
     void close() {
