@@ -1,5 +1,6 @@
 package io.rollcall.registry.test;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.registry.RegistryException;
@@ -66,9 +67,13 @@ public class RecordingListener implements WatchListener {
 
     /** Waits for a view that matches the predicate, and returns the first such view. */
     public ServiceView awaitView(Predicate<ServiceView> condition) {
-        return await().atMost(AWAIT_TIMEOUT)
-                .until(() -> views.stream().filter(condition).findFirst(), java.util.Optional::isPresent)
-                .orElseThrow();
+        await().atMost(AWAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(views.stream().anyMatch(condition))
+                        .withFailMessage(
+                                "None of %d views matches. Failures: %s. End of the watch: %s",
+                                views.size(), failures, ends)
+                        .isTrue());
+        return views.stream().filter(condition).findFirst().orElseThrow();
     }
 
     /**
