@@ -104,9 +104,11 @@ public final class Fleet implements AutoCloseable {
                 () -> {
                     calls.incrementAndGet();
                     try (Response response = http.newCall(request).execute()) {
-                        failures.addAndGet(response.isSuccessful() ? 0 : 1);
+                        if (!response.isSuccessful()) {
+                            recordFailure(response.toString());
+                        }
                     } catch (IOException | RuntimeException e) {
-                        failures.incrementAndGet();
+                        recordFailure(e.toString());
                     }
                     knownInstances.set(caller.service(service).instances().size());
                     minKnownInstances.accumulateAndGet(knownInstances.get(), Math::min);
@@ -114,6 +116,11 @@ public final class Fleet implements AutoCloseable {
                 0,
                 CALL_INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
+    }
+
+    private void recordFailure(String reason) {
+        failures.incrementAndGet();
+        System.out.println("Call " + calls() + " to " + service + " failed: " + reason);
     }
 
     /** Returns whether every SDK considers its instance registered. */
