@@ -2,8 +2,8 @@ package io.rollcall.mock.dialects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.rollcall.testing.process.Prerequisite;
 import io.undertow.Handlers;
 import io.undertow.Undertow;
 import io.undertow.server.handlers.resource.PathResourceManager;
@@ -38,10 +38,7 @@ class SiteBrowserTest {
 
     @BeforeAll
     static void start() throws IOException {
-        Path index = SITE.resolve("index.html");
-        assumeTrue(
-                Files.exists(index) || System.getenv("CI") != null, "The site is missing. Next: run tools/site/build");
-        assertThat(index).exists();
+        Prerequisite.requireFile(SITE.resolve("index.html"), "tools/site/build");
         server = Undertow.builder()
                 .addHttpListener(0, "127.0.0.1", Handlers.resource(new PathResourceManager(SITE)))
                 .build();
