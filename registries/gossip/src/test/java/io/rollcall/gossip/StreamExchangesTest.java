@@ -1,6 +1,7 @@
 package io.rollcall.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Timeout.ThreadMode.SAME_THREAD;
 
 import io.rollcall.gossip.Messages.Ack;
 import io.rollcall.gossip.Messages.Nack;
@@ -21,8 +22,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests unauthenticated inbound streams on real sockets. */
-@Timeout(60)
+/**
+ * Tests unauthenticated inbound streams on real sockets. As in {@link Sockets}, each test is confined to one thread.
+ */
+@Timeout(value = 60, threadMode = SAME_THREAD)
 class StreamExchangesTest {
     private static final int MAX_BYTES = 80 << 10;
 
@@ -36,6 +39,7 @@ class StreamExchangesTest {
     StreamExchangesTest() throws IOException {}
 
     @AfterEach
+    @Timeout(value = 60, threadMode = SAME_THREAD)
     void close() throws IOException {
         for (SocketChannel client : clients) {
             client.close();
@@ -58,6 +62,7 @@ class StreamExchangesTest {
         ByteBuffer buffer = ByteBuffer.allocate(1);
         int count = client.read(buffer);
         while (count == 0) {
+            assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
             selector.select(key -> ((Exchange) key.attachment()).proceed(), 10);
             count = client.read(buffer);
         }
