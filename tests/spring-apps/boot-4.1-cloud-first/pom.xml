@@ -14,6 +14,11 @@
     the class path.
   </description>
 
+  <properties>
+    <!-- Maven 3.10 sets a timestamp by default. Spring Boot would then sort the jars by name, with OkHttp 4.12 first. -->
+    <project.build.outputTimestamp/>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <dependency>
