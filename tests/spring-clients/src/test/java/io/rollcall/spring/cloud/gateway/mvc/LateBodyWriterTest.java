@@ -11,10 +11,13 @@ import io.rollcall.testing.HttpInstance;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,8 +27,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.cloud.gateway.server.mvc.filter.LoadBalancerFilterFunctions;
 import org.springframework.cloud.gateway.server.mvc.handler.GatewayRouterFunctions;
 import org.springframework.cloud.gateway.server.mvc.handler.HandlerFunctions;
@@ -37,6 +42,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.mock.web.DelegatingServletInputStream;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.ServerResponse;
 import org.springframework.web.util.ContentCachingRequestWrapper;
@@ -88,6 +94,26 @@ class LateBodyWriterTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"PT0.1S", "PT1H"})
+    void requestWaitsUpToOneSecondForRunningRead(Duration readTime) throws Exception {
+        try (MockRegistry registry = Fleet.registry();
+                Fleet users = Fleet.start(registry, "users");
+                ConfigurableApplicationContext gateway = startGateway(registry, SlowRead.class, "retry.attempts=1")) {
+            SlowRead read = gateway.getBean(SlowRead.class);
+            read.callEndNanos.thenRun(() -> read.end.completeOnTimeout(-1, readTime.toMillis(), TimeUnit.MILLISECONDS));
+            users.add("1.0.0", exchange -> {
+                read.start.join();
+                HttpInstance.dropConnection(exchange);
+            });
+            gateway.getBean(Rollcall.class).service("users").awaitInstances(1, Duration.ofMinutes(1));
+
+            assertThat(put(gateway)).isEqualTo(502);
+
+            assertThat(read.wasAwaited.join()).isTrue();
+        }
+    }
+
     private static int put(ConfigurableApplicationContext gateway) throws Exception {
         HttpRequest put = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + TestApplication.port(gateway) + "/users"))
@@ -126,6 +152,50 @@ class LateBodyWriterTest {
                         return response;
                     })
                     .build();
+        }
+    }
+
+    /** Replaces the container's stream with a stream whose read outlasts the call. */
+    @Configuration(proxyBeanMethods = false)
+    static class SlowRead extends InputStream {
+        private final CompletableFuture<Void> start = new CompletableFuture<>();
+        private final CompletableFuture<Integer> end = new CompletableFuture<>();
+        private final CompletableFuture<Long> callEndNanos = new CompletableFuture<>();
+        private final CompletableFuture<Boolean> wasAwaited = new CompletableFuture<>();
+
+        @Override
+        public int read() {
+            start.complete(null);
+            return end.join();
+        }
+
+        @Bean
+        FilterRegistrationBean<Filter> outerFilter() {
+            FilterRegistrationBean<Filter> registration = new FilterRegistrationBean<>((request, response, chain) -> {
+                chain.doFilter(replaceBody((HttpServletRequest) request), response);
+                Duration waitTime = Duration.ofNanos(System.nanoTime() - callEndNanos.join());
+                wasAwaited.complete(end.isDone() || waitTime.toSeconds() >= 1);
+                end.complete(-1);
+            });
+            registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
+            return registration;
+        }
+
+        @Bean
+        Filter innerFilter() {
+            return (request, response, chain) -> {
+                chain.doFilter(request, response);
+                callEndNanos.complete(System.nanoTime());
+            };
+        }
+
+        private HttpServletRequest replaceBody(HttpServletRequest request) {
+            return new HttpServletRequestWrapper(request) {
+                @Override
+                public ServletInputStream getInputStream() {
+                    return new DelegatingServletInputStream(SlowRead.this);
+                }
+            };
         }
     }
 
