@@ -96,7 +96,7 @@ class LateBodyWriterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PT0.1S", "PT1H"})
-    void requestWaitsUpToOneSecondForRunningRead(Duration readTime) throws Exception {
+    void requestWaitsForRunningReadButNotForever(Duration readTime) throws Exception {
         try (MockRegistry registry = Fleet.registry();
                 Fleet users = Fleet.start(registry, "users");
                 ConfigurableApplicationContext gateway = startGateway(registry, SlowRead.class, "retry.attempts=1")) {
@@ -110,7 +110,7 @@ class LateBodyWriterTest {
 
             assertThat(put(gateway)).isEqualTo(502);
 
-            assertThat(read.wasAwaited.join()).isTrue();
+            assertThat(read.wasAwaited).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(true);
         }
     }
 
@@ -172,10 +172,13 @@ class LateBodyWriterTest {
         @Bean
         FilterRegistrationBean<Filter> outerFilter() {
             FilterRegistrationBean<Filter> registration = new FilterRegistrationBean<>((request, response, chain) -> {
-                chain.doFilter(replaceBody((HttpServletRequest) request), response);
-                Duration waitTime = Duration.ofNanos(System.nanoTime() - callEndNanos.join());
-                wasAwaited.complete(end.isDone() || waitTime.toSeconds() >= 1);
-                end.complete(-1);
+                try {
+                    chain.doFilter(replaceBody((HttpServletRequest) request), response);
+                    Duration waitTime = Duration.ofNanos(System.nanoTime() - callEndNanos.join());
+                    wasAwaited.complete(end.isDone() || waitTime.toSeconds() >= 1);
+                } finally {
+                    end.complete(-1);
+                }
             });
             registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
             return registration;
