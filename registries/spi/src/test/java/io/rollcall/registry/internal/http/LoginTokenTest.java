@@ -15,6 +15,7 @@ import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -129,6 +130,31 @@ class LoginTokenTest {
         token.await(slowLogin);
         assertThat(header(token)).isEqualTo("t1");
         assertThat(logins).hasValue(1);
+    }
+
+    @Test
+    void sharesLoginThatEndsWhileRequestReadsCredentials() {
+        AtomicReference<Runnable> onPasswordRead = new AtomicReference<>(() -> {});
+        Credentials credentials = Credentials.basic(() -> "ann", () -> {
+            onPasswordRead.getAndSet(() -> {}).run();
+            return "s3cret";
+        });
+        LoginToken token = token(credentials, "", Duration.ZERO);
+        CountDownLatch requestLatch = new CountDownLatch(1);
+        CountDownLatch responseLatch = new CountDownLatch(1);
+        CompletableFuture<?> firstRequest = CompletableFuture.runAsync(() -> token.await(login -> {
+            requestLatch.countDown();
+            awaitQuietly(responseLatch);
+            token.storeToken("t1", TTL);
+        }));
+        awaitQuietly(requestLatch);
+        onPasswordRead.set(() -> {
+            responseLatch.countDown();
+            firstRequest.join();
+        });
+
+        assertThat(logIn(token, "t2")).isNull();
+        assertThat(header(token)).isEqualTo("t1");
     }
 
     @Test
