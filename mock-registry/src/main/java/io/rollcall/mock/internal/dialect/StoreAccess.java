@@ -12,6 +12,7 @@ import io.rollcall.mock.internal.store.Origin;
 import io.rollcall.mock.internal.store.Snapshot;
 import io.rollcall.mock.internal.store.UpdateResult;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,14 @@ public record StoreAccess(
 
     public RegisteredInstance register(RegistrationRequest request) {
         return isIgnored() ? request.instance() : store.register(request, origin);
+    }
+
+    /** See {@link InstanceStore#mergeRegistration}. */
+    public void mergeRegistration(
+            String service, String id, Function<@Nullable RegisteredInstance, RegistrationRequest> requestFactory) {
+        if (!isIgnored()) {
+            store.mergeRegistration(service, id, requestFactory, origin);
+        }
     }
 
     /** Renews the lease of an instance, even if the instance is in its grace period. */

@@ -9,9 +9,16 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.instance.RegisteredInstance;
 import io.rollcall.mock.instance.RegisteredStatus;
 import io.rollcall.mock.request.RequestPattern;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,6 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DialectsTest {
     @AutoClose
     private final MockRegistry registry = MockRegistry.start();
+
+    @AutoClose("shutdown")
+    private final ExecutorService executor = Executors.newCachedThreadPool();
 
     private final Client client = new Client(registry);
 
@@ -80,6 +90,28 @@ class DialectsTest {
         assertThat(registry.instances("orders"))
                 .extracting(RegisteredInstance::status)
                 .containsExactly(RegisteredStatus.DRAINING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "EUREKA, /eureka/apps/ORDERS/o-1/status?value=OUT_OF_SERVICE",
+        "CONSUL, /v1/agent/service/maintenance/o-1?enable=true"
+    })
+    void overrideSurvivesConcurrentRegistration(Protocol protocol, String overridePath) throws InterruptedException {
+        List<Callable<Integer>> requests = new ArrayList<>(Collections.nCopies(5, () -> protocol.register(client)));
+        requests.add(() -> client.put(overridePath).status());
+        for (int round = 0; round < 100; round++) {
+            protocol.register(client);
+
+            executor.invokeAll(requests);
+
+            assertThat(registry.instances("orders"))
+                    .as("round %s", round)
+                    .extracting(RegisteredInstance::status)
+                    .containsExactly(RegisteredStatus.DRAINING);
+            assertThat(client.send("DELETE", "/eureka/apps/ORDERS/o-1", "").status())
+                    .isEqualTo(200);
+        }
     }
 
     @ParameterizedTest

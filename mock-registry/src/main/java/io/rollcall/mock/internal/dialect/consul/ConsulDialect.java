@@ -167,8 +167,7 @@ public final class ConsulDialect implements Dialect {
             byId.findCached(definition.id())
                     .filter(oldInstance -> !oldInstance.serviceName().equals(definition.name()))
                     .ifPresent(oldInstance -> access.deregister(oldInstance.serviceName(), oldInstance.id()));
-            access.register(
-                    definition.toRequest(store.find(definition.name(), id).orElse(null)));
+            access.mergeRegistration(definition.name(), id, definition::toRequest);
             byId.addToCache(definition.id(), definition.name(), id);
             return Reply.empty(200);
         });

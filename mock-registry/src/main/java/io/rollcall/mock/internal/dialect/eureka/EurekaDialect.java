@@ -113,7 +113,7 @@ public final class EurekaDialect implements Dialect {
             if (existing != null && registration.isOlderThan(existing)) {
                 access.renew(registration.service(), id);
             } else {
-                access.register(registration.toRequest(existing));
+                access.mergeRegistration(registration.service(), id, registration::toRequest);
             }
             return Reply.empty(204);
         });
