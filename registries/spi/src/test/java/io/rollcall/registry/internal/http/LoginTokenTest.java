@@ -31,12 +31,14 @@ class LoginTokenTest {
     private static final Credentials ANN = Credentials.basic("ann", "s3cret");
     private static final Duration TTL = Duration.ofMinutes(5);
 
+    private final AtomicReference<Runnable> onClockRead = new AtomicReference<>(() -> {});
     private long nanos;
     private Duration maxLoginJitter = Duration.ZERO;
 
     private final class FakeClock implements TimeSource {
         @Override
         public long nanoTime() {
+            onClockRead.getAndSet(() -> {}).run();
             return nanos;
         }
 
@@ -155,6 +157,17 @@ class LoginTokenTest {
 
         assertThat(logIn(token, "t2")).isNull();
         assertThat(header(token)).isEqualTo("t1");
+    }
+
+    @Test
+    void keepsTokenThatArrivesWhileOldTokenIsRejected() {
+        LoginToken token = token(ANN, "", Duration.ZERO);
+        token.storeToken("t1", TTL);
+        Request rejectedRequest = token.addTo(REQUEST);
+        onClockRead.set(() -> token.storeToken("t2", TTL));
+
+        assertThat(token.isRenewedAfter(rejectedRequest)).isTrue();
+        assertThat(header(token)).isEqualTo("t2");
     }
 
     @Test
