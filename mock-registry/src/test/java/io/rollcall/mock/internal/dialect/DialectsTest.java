@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,13 +98,15 @@ class DialectsTest {
         "EUREKA, /eureka/apps/ORDERS/o-1/status?value=OUT_OF_SERVICE",
         "CONSUL, /v1/agent/service/maintenance/o-1?enable=true"
     })
-    void overrideSurvivesConcurrentRegistration(Protocol protocol, String overridePath) throws InterruptedException {
+    void overrideSurvivesConcurrentRegistration(Protocol protocol, String overridePath) throws Exception {
         List<Callable<Integer>> requests = new ArrayList<>(Collections.nCopies(5, () -> protocol.register(client)));
         requests.add(() -> client.put(overridePath).status());
         for (int round = 0; round < 100; round++) {
             protocol.register(client);
 
-            executor.invokeAll(requests);
+            for (Future<Integer> status : executor.invokeAll(requests)) {
+                assertThat(status.get()).isBetween(200, 204);
+            }
 
             assertThat(registry.instances("orders"))
                     .as("round %s", round)
