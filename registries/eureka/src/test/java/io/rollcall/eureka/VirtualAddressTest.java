@@ -39,6 +39,9 @@ class VirtualAddressTest extends EurekaListsFixture {
         assertThat(formatPorts(watchedView)).isEqualTo(ports);
         assertThat(formatPorts(lists.fetch("orders", watchedView))).isEqualTo(ports);
         assertThat(formatPorts(lists.fetch("orders", null))).isEqualTo(ports);
+        assertThat(formatPorts(newEndpoint().fetch("orders", watchedView)))
+                .as("after a failover")
+                .isEqualTo(ports);
     }
 
     @Test
@@ -53,6 +56,17 @@ class VirtualAddressTest extends EurekaListsFixture {
         assertThat(ids(watch.latest("orders"))).containsExactly("a");
         assertThat(proxy.count(ORDERS)).isOne();
         assertThat(proxy.count("/vips/orders")).isZero();
+    }
+
+    @Test
+    void doesNotReviveAliasAfterReturningToFirstEndpoint() throws IOException {
+        registerEntries("ORDERS/a/orders/- BLUE/b/orders/-");
+        lists.services();
+
+        removeBlue();
+        ServiceView watchedView = new ManualWatch(newEndpoint(), "orders").latest("orders");
+
+        assertThat(ids(lists.fetch("orders", watchedView))).containsExactly("a");
     }
 
     @ParameterizedTest
