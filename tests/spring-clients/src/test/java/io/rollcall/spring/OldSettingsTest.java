@@ -210,6 +210,22 @@ class OldSettingsTest {
         }
     }
 
+    @Test
+    void keepsConfigPathTagOfUrlThatIsSetInCode() {
+        try (MockRegistry registry = MockRegistry.start()) {
+            RollcallBuilderCustomizer customizer =
+                    builder -> builder.registry("consul://127.0.0.1:" + registry.port() + "?tag=configPath=/proxy");
+            try (ConfigurableApplicationContext app = webApp().initializers(
+                            context -> context.getBeanFactory().registerSingleton("registryUrl", customizer))
+                    .run("--spring.cloud.config.server.prefix=/config")) {
+                DiscoveredService service = app.getBean(Rollcall.class).service("orders");
+                service.awaitInstances(1, TestTimeouts.AWAIT_TIMEOUT);
+
+                assertThat(service.choose().metadata("configPath")).isEqualTo("/proxy");
+            }
+        }
+    }
+
     /** Settings translated in the bootstrap context would also apply to the application context. */
     @Test
     void ignoresTheBootstrapContext() {
@@ -246,10 +262,14 @@ class OldSettingsTest {
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource(key, Map.of(key, value)));
     }
 
-    private static ConfigurableApplicationContext start(String... settings) {
+    private static SpringApplicationBuilder webApp() {
         return new SpringApplicationBuilder(TestApplication.class)
                 .properties("spring.application.name=orders", "server.port=0", "server.address=127.0.0.1")
-                .properties("rollcall.drain-delay=0s")
-                .run(Arrays.stream(settings).map(setting -> "--" + setting).toArray(String[]::new));
+                .properties("rollcall.drain-delay=0s");
+    }
+
+    private static ConfigurableApplicationContext start(String... settings) {
+        return webApp().run(
+                        Arrays.stream(settings).map(setting -> "--" + setting).toArray(String[]::new));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.spring.RollcallProperties;
 import io.rollcall.spring.internal.migration.OldClientDefaults;
 import io.rollcall.spring.internal.migration.OldSettings;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,7 @@ class ApplicationInstanceTest {
                 false,
                 Map.of());
 
-        assertThat(application.buildInstance(hasConfiguredHost).authority()).isEqualTo(authority);
+        assertThat(application.buildInstance(hasConfiguredHost, List.of()).authority())
+                .isEqualTo(authority);
     }
 }
