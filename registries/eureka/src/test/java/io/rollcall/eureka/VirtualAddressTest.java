@@ -1,8 +1,10 @@
 package io.rollcall.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.ServiceView;
 import java.io.IOException;
 import java.util.stream.Collectors;
@@ -79,6 +81,35 @@ class VirtualAddressTest extends EurekaListsFixture {
         clocks.advanceSeconds(ageSeconds);
 
         assertThat(ids(lists.fetch("orders", null))).containsExactly("a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ORDERS, false", "ORDERS, true", "BLUE, false", "BLUE, true"})
+    void reportsRestartOnlyIfInstanceIsLostInOutage(String application, boolean failsOver) throws IOException {
+        registerEntries("ORDERS/a/orders/- %1$s/b/orders/- %1$s/c/orders/-".formatted(application));
+        ServiceView initialView = new ManualWatch(lists, "orders").latest("orders");
+        EurekaLists endpoint = failsOver ? newEndpoint() : lists;
+
+        failUpdate();
+        assertThat(ids(endpoint.fetch("orders", initialView))).containsExactly("a", "b", "c");
+        ManualWatch watch = new ManualWatch(endpoint, "orders");
+        sendRequest(application + "/c", new Request.Builder().delete());
+        watch.poll();
+        assertThat(ids(watch.latest("orders"))).containsExactly("a", "b");
+        assertThat(watch.latest("orders").incarnation()).isEqualTo(initialView.incarnation());
+
+        failUpdate();
+        sendRequest(application + "/b", new Request.Builder().delete());
+        endpoint.fetch("orders", watch.latest("orders"));
+        watch.poll();
+        assertThat(ids(watch.latest("orders"))).containsExactly("a");
+        assertThat(watch.latest("orders").incarnation()).isNotEqualTo(initialView.incarnation());
+    }
+
+    private void failUpdate() {
+        proxy.reject(DELTA, 503);
+        assertThatThrownBy(lists::services).isInstanceOf(RegistryException.class);
+        proxy.heal();
     }
 
     private void registerEntries(String entries) throws IOException {
