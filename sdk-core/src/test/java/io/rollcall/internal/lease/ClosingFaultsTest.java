@@ -107,11 +107,14 @@ class ClosingFaultsTest extends RegistrarFixture {
         assertThat(registry.requestKinds()).containsExactly(REGISTER);
     }
 
-    @Test
-    void removesInstanceIfAnyEndpointMayHaveReceivedIt() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void removesInstanceIfAnyEndpointMayHaveReceivedIt(boolean otherEndpointRejects) {
         registry.beforeRequest(request -> {
             if (request.kind() == REGISTER) {
-                RegistryException failure = unreachable(new ConnectException("Connection refused"));
+                RegistryException failure = otherEndpointRejects
+                        ? new RegistryException(Kind.UNAUTHORIZED, "status 401")
+                        : unreachable(new ConnectException("Connection refused"));
                 failure.addSuppressed(unreachable(new SocketTimeoutException("Read timed out")));
                 throw failure;
             }

@@ -2,6 +2,8 @@ package io.rollcall.internal.registry.guard;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.rollcall.registry.RegistryBackend;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,6 +37,15 @@ final class EndpointOrder {
 
     synchronized List<GuardedEndpoint> forReads() {
         return readOrder;
+    }
+
+    /** Returns the order for a new watch. A rejection opens no breaker, so this order skips a rejecting endpoint. */
+    synchronized List<GuardedEndpoint> forWatch() {
+        List<GuardedEndpoint> endpoints = new ArrayList<>(readOrder);
+        if (newestWatch != null && newestWatch.wasRejected()) {
+            Collections.rotate(endpoints, -(endpoints.indexOf(newestWatch.endpoint()) + 1));
+        }
+        return endpoints;
     }
 
     synchronized void onWatchOpening(WatchedEndpoint watch) {
