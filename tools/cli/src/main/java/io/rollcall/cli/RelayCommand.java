@@ -71,7 +71,7 @@ final class RelayCommand implements Runnable {
     }
 
     private Relay start() {
-        if (server.listensAt(upstream.toString())) {
+        if (server.listensAt(upstream.address())) {
             throw new IllegalArgumentException("--registry: " + upstream + " (expected: not the relay's own URL)."
                     + " Next: pass the upstream registry's URL with --registry");
         }

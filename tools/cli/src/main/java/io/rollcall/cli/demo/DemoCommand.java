@@ -65,7 +65,7 @@ public final class DemoCommand implements Callable<Integer> {
         DemoPolicy policy = rules == null ? DemoPolicy.standard() : DemoPolicy.from(rules);
         try (Termination termination = Termination.installHook()) {
             if (registry != null) {
-                requireReachable(registry);
+                output.message("registry " + requireReachable(registry));
                 return run(registry, policy, termination);
             }
             try (MockRegistry embeddedRegistry = MockRegistry.builder()
@@ -74,6 +74,7 @@ public final class DemoCommand implements Callable<Integer> {
                     .heartbeat(HEARTBEAT_INTERVAL)
                     .sweepInterval(SWEEP_INTERVAL)
                     .start()) {
+                output.message("registry " + embeddedRegistry.uri());
                 return run(embeddedRegistry.uri().toString(), policy, termination);
             }
         }
@@ -81,7 +82,6 @@ public final class DemoCommand implements Callable<Integer> {
 
     private int run(String url, DemoPolicy policy, Termination termination) {
         try (Demo demo = new Demo(url, requests, policy)) {
-            output.message("registry " + url);
             DemoReport report = demo.run(progressWriter(), EscapeCodes.mode().enabled(), termination);
             if (report == null) {
                 return INTERRUPTED_EXIT_CODE;
@@ -98,10 +98,13 @@ public final class DemoCommand implements Callable<Integer> {
     /**
      * Checks that the registry is reachable before the instances start. An outage then causes one error message instead
      * of one per instance.
+     *
+     * @return the registry's name, without credentials
      */
-    private static void requireReachable(String url) {
+    private static String requireReachable(String url) {
         try (Rollcall rollcall = Rollcall.connect(url)) {
             rollcall.services();
+            return rollcall.discoveryRegistries().get(0);
         }
     }
 
