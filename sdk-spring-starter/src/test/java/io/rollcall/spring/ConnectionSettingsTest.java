@@ -302,6 +302,17 @@ class ConnectionSettingsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"shop, 'very-secret\nline', rollcall.password", "shop:1, very-secret, rollcall.username"})
+    void namesInvalidCredentialWithoutItsValue(String user, String password, String property) {
+        appWithRegistry
+                .withPropertyValues("rollcall.username=" + user, "rollcall.password=" + password)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("InvalidSettingException: " + property + ": not shown")
+                        .hasMessageNotContaining("very-secret"));
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             rollcall.username=shop            | rollcall.password: not set. A user name and a password work only together.
             rollcall.password=very-secret     | rollcall.username: not set.

@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.model.Outcome;
+import io.rollcall.registry.RegistryException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -88,9 +89,10 @@ public final class ConnectionFailures {
                 : AttemptFailure.CANCELLED;
     }
 
-    /** Returns whether the client rejected the server's certificate, because of its authority, dates or names. */
+    /** Returns whether the client rejected an instance's certificate, because of its authority, dates or names. */
     public static boolean isCertificateError(Throwable thrown) {
         return ConnectErrors.causes(thrown)
+                .takeWhile(cause -> !(cause instanceof RegistryException))
                 .anyMatch(
                         cause -> cause instanceof CertificateException || cause instanceof SSLPeerUnverifiedException);
     }
