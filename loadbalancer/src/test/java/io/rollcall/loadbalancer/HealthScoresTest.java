@@ -104,15 +104,23 @@ class HealthScoresTest {
         "others become as fast as i0 once was, false, 300:200/200 60:2/200 60:200/200 600:200/2"
     })
     void judgesInstanceByItsUsualLatency(String history, boolean avoided, String phases) {
+        for (double tickInterval : List.of(0.25, 1.0)) {
+            assertThat(measureShareAfter(phases, tickInterval))
+                    .as("with a tick every %s s", tickInterval)
+                    .isBetween(avoided ? 0 : 0.28, avoided ? 0.02 : 0.38);
+        }
+    }
+
+    private double measureShareAfter(String phases, double tickInterval) {
         LoadBalancer balancer = balancer(3, ServicePolicy.builder());
+        service.tickInterval = tickInterval;
         for (String phase : phases.split(" ")) {
             int[] values =
                     Stream.of(phase.split("[:/]")).mapToInt(Integer::parseInt).toArray();
             latencyMillis = id -> id.equals("i0") ? values[1] : values[2];
             callFor(balancer, Duration.ofSeconds(values[0]));
         }
-
-        assertThat(makeCalls(balancer, 1_000)).isBetween(avoided ? 0 : 0.28, avoided ? 0.02 : 0.38);
+        return makeCalls(balancer, 1_000);
     }
 
     @Test

@@ -22,7 +22,7 @@ import java.util.function.IntUnaryOperator;
 
 /**
  * A balancer whose instances have workers and a queue. A test makes single calls, or sends concurrent traffic. Time is
- * virtual and given in seconds. The balancer ticks four times per second.
+ * virtual and given in seconds. The balancer ticks four times per second by default.
  */
 final class SimulatedService implements LoadBalancerListener {
     /** The status of an instance that never responds. */
@@ -40,6 +40,7 @@ final class SimulatedService implements LoadBalancerListener {
     IntUnaryOperator status = instance -> 200;
 
     IntToDoubleFunction serviceTime = instance -> 0.02;
+    double tickInterval = 0.25;
     int workers = 1000;
     double timeLimit = 10;
     Outcome timeLimitOutcome = Outcome.TIMEOUT;
@@ -166,6 +167,6 @@ final class SimulatedService implements LoadBalancerListener {
 
     private void tick() {
         balancer.tick();
-        events.schedule(0.25, this::tick);
+        events.schedule(tickInterval, this::tick);
     }
 }
