@@ -38,7 +38,7 @@ class RegistryUrlListTest {
     private final WatchState watch = new WatchState();
 
     static Stream<Arguments> protocolsFaultsAndOrders() {
-        return Stream.of("http://%s", "consul://%s", "eureka://%s?poll=1s", "nacos://%s?push=false")
+        return Stream.of("http://%s", "consul://%s", "eureka://%s?poll=1s", "nacos://%s?push=false&poll=1s")
                 .flatMap(url -> Stream.of("refuses", "hangs", "401", "403", "404", "503")
                         .flatMap(fault -> Stream.of(Arguments.of(url, fault, false), Arguments.of(url, fault, true))));
     }
@@ -67,6 +67,7 @@ class RegistryUrlListTest {
             awaitFailoverBeforeLongTimeout();
             users.awaitInstances(1, AWAIT_TIMEOUT);
             await("the watch").until(() -> watch.connected);
+            assertSeesNewInstance(users);
         }
     }
 
@@ -110,6 +111,7 @@ class RegistryUrlListTest {
                 .heartbeatInterval(Duration.ofMillis(500))
                 .drainDelay(Duration.ZERO)
                 .lookupTimeout(AWAIT_TIMEOUT)
+                .discoveryTtl(Duration.ofHours(1))
                 .listener(watch)
                 .build();
     }
@@ -125,6 +127,16 @@ class RegistryUrlListTest {
         await("the failover")
                 .atMost(FAILOVER_TIMEOUT)
                 .until(() -> !healthyNode.requests().isEmpty());
+    }
+
+    private void assertSeesNewInstance(DiscoveredService users) {
+        // The second change cannot be found by a fetch that was scheduled before the watch connected.
+        for (int count = 2; count <= 3; count++) {
+            healthyNode.add("users", "http://127.0.0.1:900" + count);
+            await("the new instance")
+                    .until(() -> users.instances().size()
+                            == healthyNode.instances("users").size());
+        }
     }
 
     private void assertListedUntilClosed(Registration registration) {

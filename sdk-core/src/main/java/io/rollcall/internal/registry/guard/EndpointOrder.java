@@ -5,7 +5,9 @@ import io.rollcall.registry.RegistryBackend;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,10 @@ final class EndpointOrder {
     /** The watch that was opened last, or null if that watch must not attract the reads. */
     @GuardedBy("this")
     private @Nullable WatchedEndpoint newestWatch;
+
+    /** The endpoints that have rejected all services since a watch last delivered a list. */
+    @GuardedBy("this")
+    private final Set<GuardedEndpoint> rejectingEndpoints = new HashSet<>();
 
     EndpointOrder(List<GuardedEndpoint> endpoints) {
         this.writeOrder = endpoints;
@@ -58,6 +64,16 @@ final class EndpointOrder {
                     .distinct()
                     .toList();
         }
+    }
+
+    synchronized void onWatchAcceptance() {
+        rejectingEndpoints.clear();
+    }
+
+    /** Returns false once all endpoints have rejected a watch, so that a wrong password causes no endless rotation. */
+    synchronized boolean recordRejectionAndCheckAlternative(GuardedEndpoint endpoint) {
+        rejectingEndpoints.add(endpoint);
+        return rejectingEndpoints.size() < readOrder.size();
     }
 
     /** Tries {@code node} last from now on, and moves the watch away from it. */

@@ -6,7 +6,7 @@ import io.rollcall.registry.WatchListener;
 import org.jspecify.annotations.Nullable;
 
 /** Ignores all events. */
-final class NoOpListener implements WatchListener {
+class NoOpListener implements WatchListener {
     @Override
     public void onChange(ServiceView view) {}
 
