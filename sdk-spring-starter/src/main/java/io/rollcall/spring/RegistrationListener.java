@@ -28,7 +28,10 @@ public interface RegistrationListener {
      */
     default void afterStart(Registration registration) {}
 
-    /** Called before this application drains and deregisters. */
+    /**
+     * Called once per registration, before the drain delay. If the context is closing, this method runs on the closing
+     * thread, without a timeout. An exception is logged, and the application still deregisters.
+     */
     default void beforeStop(Registration registration) {}
 
     /** Called after this application has deregistered. */

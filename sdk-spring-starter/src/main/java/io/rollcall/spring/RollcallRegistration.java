@@ -8,7 +8,8 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Manages the registration of this application. The application registers after the web server has started. The
  * application drains and deregisters before the web server stops. Clients therefore learn of the shutdown while their
- * requests still succeed.
+ * requests still succeed. When the context closes, the drain delay passes before Spring stops any scheduler or
+ * lifecycle bean. The registration accepts updates until it deregisters, but its status does not return to UP.
  *
  * <p>Inject this bean to update the registered instance at runtime:
  *
