@@ -105,6 +105,25 @@ class AgentRegistrationTest {
         assertThat(backend.isRegistered(ORDERS)).isTrue();
     }
 
+    /** The check remains if the agent has stored the status UP, and the next request has failed. */
+    @Test
+    void renewalRemovesLeftoverStatusCheckUnlessWeightIsZero() {
+        AGENT.stubAll(aResponse().withBody("{}"));
+        AGENT.server()
+                .stubFor(get(urlPathMatching("/v1/agent/health/service/id/.*"))
+                        .willReturn(aResponse().withStatus(503).withBody("""
+                {"Service":{"Meta":{"rollcall-status":"UP","rollcall-generation":"5"}},
+                 "Checks":[{"CheckID":"rollcall-lease:orders:o-1","Status":"passing"},
+                           {"CheckID":"rollcall-status:orders:o-1","Status":"critical"}]}""")));
+        String removalPath = "/v1/agent/check/deregister/rollcall-status:orders:o-1";
+
+        backend.renew(ORDERS.toBuilder().weight(0).build());
+        AGENT.server().verify(0, putRequestedFor(urlPathMatching(removalPath)));
+
+        backend.renew(ORDERS);
+        AGENT.server().verify(1, putRequestedFor(urlPathMatching(removalPath)));
+    }
+
     @Test
     void deregistrationSucceedsIfInstanceIsAlreadyGone() {
         stubRegistration(5, "passing");
