@@ -84,6 +84,36 @@ class NacosWatchTest {
     }
 
     @Test
+    void pollsAndReopensOnlyStreamAfterErrorInPush() throws IOException {
+        OnceFailingListener failingListener = new OnceFailingListener(1);
+        node.subscriptionResponse = service -> ScriptedNode.formatList(service, 2 + node.streams.get());
+        backend.watch(Set.of("orders"), failingListener);
+        failingListener.awaitInstances(3);
+        node.beforeStreamOpens = release::join;
+
+        node.pushList("orders", 1);
+
+        await().until(() -> node.streams.get() == 2);
+        node.httpInstanceCount = 1;
+        failingListener.awaitInstances(1);
+        release.complete(true);
+        failingListener.awaitInstances(4);
+        assertThat(failingListener.ends()).isZero();
+    }
+
+    @Test
+    void repeatsSubscriptionAfterErrorInItsResponse() {
+        OnceFailingListener failingListener = new OnceFailingListener(3);
+        node.subscriptionResponse = service -> ScriptedNode.formatList(service, 3);
+
+        backend.watch(Set.of("orders"), failingListener);
+
+        failingListener.awaitInstances(3);
+        assertThat(node.streams).hasValue(1);
+        assertThat(failingListener.ends()).isZero();
+    }
+
+    @Test
     void retriesOnlyRejectedSubscription() {
         node.subscriptionResponse =
                 service -> service.equals("users") && Collections.frequency(node.subscriptions, service) == 1

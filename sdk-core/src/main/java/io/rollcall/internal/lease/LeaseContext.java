@@ -1,10 +1,10 @@
 package io.rollcall.internal.lease;
 
-import io.rollcall.internal.NextStep;
 import io.rollcall.internal.SdkRuntime;
 import io.rollcall.internal.address.HostAddress;
 import io.rollcall.internal.event.Listeners;
 import io.rollcall.loadbalancer.internal.concurrent.Tasks;
+import io.rollcall.loadbalancer.internal.text.NextStep;
 import io.rollcall.registry.RegistryBackend;
 import io.rollcall.time.TimeSource;
 import java.util.concurrent.RejectedExecutionException;

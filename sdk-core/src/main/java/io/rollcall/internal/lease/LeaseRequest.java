@@ -1,6 +1,6 @@
 package io.rollcall.internal.lease;
 
-import io.rollcall.internal.NextStep;
+import io.rollcall.loadbalancer.internal.text.NextStep;
 import io.rollcall.loadbalancer.internal.text.QuotedMessage;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.Lease;

@@ -46,6 +46,8 @@ final class FaultyRegistry implements RegistryBackend {
         OUTAGE_IS_EMPTY_LIST,
         OUTAGE_THROWS_RAW_EXCEPTION,
         OUTAGE_BYPASSES_TIMED_VIEWS,
+        ERROR_STOPS_WATCH_SILENTLY,
+        ERROR_IS_RETRIED_WITHOUT_BACKOFF,
         WORKS_AFTER_CLOSE,
         DEFAULT_TO_STRING
     }
@@ -161,7 +163,35 @@ final class FaultyRegistry implements RegistryBackend {
 
     @Override
     public Watch watch(Set<String> services, WatchListener listener) {
-        return watches.startPolling(this, services, Duration.ofMillis(50), listener);
+        WatchListener faultyListener = switch (mistake) {
+            case ERROR_STOPS_WATCH_SILENTLY -> retryOnError(listener, 1);
+            case ERROR_IS_RETRIED_WITHOUT_BACKOFF -> retryOnError(listener, 100);
+            default -> listener;
+        };
+        return watches.startPolling(this, services, Duration.ofMillis(50), faultyListener);
+    }
+
+    private WatchListener retryOnError(WatchListener listener, int maxAttempts) {
+        return new RecordingListener() {
+            @Override
+            public void onChange(ServiceView view) {
+                try {
+                    listener.onChange(view);
+                } catch (StackOverflowError e) {
+                    if (maxAttempts == 1) {
+                        throw e;
+                    }
+                    retryOnError(listener, maxAttempts - 1).onChange(view);
+                }
+            }
+
+            @Override
+            public void onEnd(@Nullable RegistryException cause) {
+                if (mistake != Mistake.ERROR_STOPS_WATCH_SILENTLY) {
+                    listener.onEnd(cause);
+                }
+            }
+        };
     }
 
     @Override

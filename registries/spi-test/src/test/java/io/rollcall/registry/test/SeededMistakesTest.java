@@ -44,6 +44,9 @@ class SeededMistakesTest {
             case ONE_INVALID_ENTRY_FAILS_ALL -> check(RegistryBackendContract::invalidEntryDoesNotHideOtherInstances);
             case OUTAGE_IS_EMPTY_LIST, OUTAGE_THROWS_RAW_EXCEPTION ->
                 check(RegistryBackendContract::requestsFailTransientlyDuringAnOutage);
+            case ERROR_STOPS_WATCH_SILENTLY -> check(RegistryBackendContract::watchResumesAfterOneError);
+            case ERROR_IS_RETRIED_WITHOUT_BACKOFF ->
+                check(RegistryBackendContract::watchResumesWithBackoffAfterRepeatedErrors);
             case WORKS_AFTER_CLOSE -> check(RegistryBackendContract::closedBackendEndsItsWatchesAndRejectsCalls);
             case DEFAULT_TO_STRING -> check(RegistryBackendContract::toStringIsTheSameInEveryProcess);
             case RENEW_DOES_NOT_EXTEND_LEASE ->

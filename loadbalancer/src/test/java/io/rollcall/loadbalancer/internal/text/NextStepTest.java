@@ -1,4 +1,4 @@
-package io.rollcall.internal;
+package io.rollcall.loadbalancer.internal.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +15,12 @@ class NextStepTest {
 
     @Test
     void asksForBugReportForOtherErrors() {
-        assertThat(NextStep.forFailure(new IllegalStateException())).isEqualTo("report this");
+        assertThat(NextStep.forFailure(new IllegalStateException())).isEqualTo("report this as a bug");
+    }
+
+    @Test
+    void doesNotCallExhaustedMemoryABug() {
+        assertThat(NextStep.forFailure(new IllegalStateException(new OutOfMemoryError())))
+                .isEqualTo("check the process's limits for memory and threads");
     }
 }
