@@ -7,26 +7,67 @@ import io.rollcall.loadbalancer.policy.InternalPolicy;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
 import io.rollcall.loadbalancer.route.Subset;
 import io.rollcall.model.ServiceInstance;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests documents that modify existing policies, and documents that are given as maps and lists. */
 class DocumentsOverPoliciesTest {
     private static final ServicePolicy BASE = ServicePolicy.builder()
             .strategy("random")
             .require(Subset.env("prod"))
+            .laneHeader("x-lane")
             .timeout(Duration.ofSeconds(3))
             .attemptTimeout(Duration.ofSeconds(1))
             .bulkhead(bulkhead -> bulkhead.maxConcurrentCalls(5))
             .retry(retry -> retry.attempts(5).budget(0.1))
             .outlierDetection(detection -> detection.slowness(false).maxEjected(0.2))
             .build();
+
+    private static final Set<String> REPLACED_BY_ISTIO = Set.of(
+            "strategy",
+            "hashKey",
+            "routes",
+            "preferred",
+            "outlierDetection",
+            "drainingAsLastResort",
+            "slowStart",
+            "loadWeights",
+            "locality",
+            "instancesPerCaller",
+            "hedging");
+
+    /** Returns the accessors of the options. A new option counts as inherited until it is listed as replaced. */
+    static Stream<Method> inheritedOptions() {
+        return Stream.of(ServicePolicy.class.getDeclaredMethods())
+                .filter(method -> method.getModifiers() == Modifier.PUBLIC && method.getParameterCount() == 0)
+                .filter(method -> !Set.of("toBuilder", "hashCode", "toString").contains(method.getName()))
+                .filter(method -> !REPLACED_BY_ISTIO.contains(method.getName()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("inheritedOptions")
+    void istioDocumentInheritsEveryOptionThatItDoesNotReplace(Method option) throws ReflectiveOperationException {
+        ServicePolicy policy =
+                parseOverBase("{apiVersion: networking.istio.io/v1, kind: DestinationRule, spec: {host: users}}");
+
+        assertThat(option.invoke(BASE))
+                .as("Set %s in BASE, or add it to REPLACED_BY_ISTIO", option.getName())
+                .isNotEqualTo(option.invoke(ServicePolicy.defaults()));
+        assertThat(option.invoke(policy))
+                .as("Copy %s in Documents.addIstioService", option.getName())
+                .isEqualTo(option.invoke(BASE));
+    }
 
     @Test
     void overridesOnlyPolicyFieldsSetInDocument() {
