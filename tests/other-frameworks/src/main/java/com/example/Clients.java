@@ -85,8 +85,10 @@ final class Clients {
                 .build();
         DiscoveredService users = rollcall.service("user-service");
 
-        Callable<String> getUser = () -> users.call(CallRequest.http("GET", "/users/42"), attempt -> {
-            HttpGet request = new HttpGet("http://" + attempt.instance().authority() + "/users/42");
+        CallRequest callRequest = CallRequest.http("GET", "/users/42");
+        Callable<String> getUser = () -> users.call(callRequest, attempt -> {
+            HttpGet request =
+                    new HttpGet("http://" + attempt.instance().authority() + "/users/42");
             attempt.headers().forEach(request::setHeader);
             return client.execute(request, response -> {
                 attempt.responded(
@@ -103,14 +105,16 @@ final class Clients {
 
     static Callable<String> jersey(Rollcall rollcall) {
         // begin example
-        Apache5HttpClientBuilderConfigurator noRetries = HttpClientBuilder::disableAutomaticRetries;
+        Apache5HttpClientBuilderConfigurator noRetries =
+                HttpClientBuilder::disableAutomaticRetries;
         Client client = ClientBuilder.newClient(new ClientConfig()
                 .connectorProvider(new Apache5ConnectorProvider())
                 .register(noRetries)
                 .property(ClientProperties.FOLLOW_REDIRECTS, false));
         DiscoveredService users = rollcall.service("user-service");
 
-        Callable<String> getUser = () -> users.call(CallRequest.http("GET", "/users/42"), attempt -> {
+        CallRequest callRequest = CallRequest.http("GET", "/users/42");
+        Callable<String> getUser = () -> users.call(callRequest, attempt -> {
             String url = "http://" + attempt.instance().authority() + "/users/42";
             Invocation.Builder request = client.target(url).request();
             attempt.headers().forEach(request::header);

@@ -16,20 +16,24 @@ import java.util.List;
 
 // begin example
 @ServiceDiscoveryType("rollcall")
-public class RollcallDiscovery implements ServiceDiscoveryProvider<RollcallConfiguration> {
+public class RollcallDiscovery
+        implements ServiceDiscoveryProvider<RollcallConfiguration> {
     public static volatile Rollcall rollcall; // Set this field at startup.
 
     @Override
     public ServiceDiscovery createServiceDiscovery(
-            RollcallConfiguration config, String name, ServiceConfig service, StorkInfrastructure stork) {
+            RollcallConfiguration config, String name,
+            ServiceConfig service, StorkInfrastructure stork) {
         return () -> Uni.createFrom()
-                .item(() -> List.of(toStork(rollcall.service(name).select(RequestContext.empty()))));
+                .item(() -> List.of(
+                        toStork(rollcall.service(name).select(RequestContext.empty()))));
     }
 
     private static ServiceInstance toStork(Selection selection) {
         var instance = selection.instance();
         long id = instance.id().hashCode();
-        return new DefaultServiceInstance(id, instance.host(), instance.port(), instance.secure()) {
+        return new DefaultServiceInstance(
+                id, instance.host(), instance.port(), instance.secure()) {
             @Override
             public boolean gatherStatistics() {
                 return true;
@@ -37,7 +41,8 @@ public class RollcallDiscovery implements ServiceDiscoveryProvider<RollcallConfi
 
             @Override
             public void recordEnd(Throwable failure) {
-                selection.complete(failure == null ? Outcome.SUCCESS : Outcome.CONNECTION_ERROR);
+                selection.complete(
+                        failure == null ? Outcome.SUCCESS : Outcome.CONNECTION_ERROR);
             }
         };
     }

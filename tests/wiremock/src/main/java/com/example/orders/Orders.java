@@ -13,10 +13,12 @@ class Orders {
     }
 
     String buyer(String id) {
-        return http.get().uri("http://user-service/users/{id}", id).retrieve().body(String.class);
+        return http.get().uri("http://user-service/users/{id}", id)
+                .retrieve().body(String.class);
     }
 
     void reserve(String item) {
-        http.post().uri("http://stock-service/reservations").body(item).retrieve().toBodilessEntity();
+        http.post().uri("http://stock-service/reservations").body(item)
+                .retrieve().toBodilessEntity();
     }
 }

@@ -19,7 +19,8 @@ import org.wiremock.spring.InjectWireMock;
     "rollcall.services.user-service.routes[0].split[1].to.version=2.x"
 })
 @AutoConfigureMockRegistry
-@EnableWireMock({@ConfigureWireMock(name = "stable"), @ConfigureWireMock(name = "canary")})
+@EnableWireMock({
+        @ConfigureWireMock(name = "stable"), @ConfigureWireMock(name = "canary")})
 class CanaryTest {
     @InjectWireMock("stable") WireMockServer stable;
     @InjectWireMock("canary") WireMockServer canary;
@@ -28,8 +29,8 @@ class CanaryTest {
 
     @Test
     void sendsTenPercentToVersionTwo() {
-        registry.add("user-service", stable.baseUrl(), instance -> instance.version("1.4.0"));
-        registry.add("user-service", canary.baseUrl(), instance -> instance.version("2.0.0"));
+        registry.add("user-service", stable.baseUrl(), stub -> stub.version("1.4.0"));
+        registry.add("user-service", canary.baseUrl(), stub -> stub.version("2.0.0"));
         stable.stubFor(get("/users/42").willReturn(ok("Ada")));
         canary.stubFor(get("/users/42").willReturn(ok("Ada")));
 

@@ -18,7 +18,8 @@ import org.wiremock.spring.InjectWireMock;
 
 @SpringBootTest(properties = "rollcall.defaults.strategy=round-robin")
 @AutoConfigureMockRegistry
-@EnableWireMock({@ConfigureWireMock(name = "broken"), @ConfigureWireMock(name = "healthy")})
+@EnableWireMock({
+        @ConfigureWireMock(name = "broken"), @ConfigureWireMock(name = "healthy")})
 class FailoverTest {
     @InjectWireMock("broken") WireMockServer broken;
     @InjectWireMock("healthy") WireMockServer healthy;
@@ -31,7 +32,8 @@ class FailoverTest {
             registry.add(service, broken.baseUrl());
             registry.add(service, healthy.baseUrl());
         }
-        broken.stubFor(any(anyUrl()).willReturn(aResponse().withFault(Fault.EMPTY_RESPONSE)));
+        broken.stubFor(
+                any(anyUrl()).willReturn(aResponse().withFault(Fault.EMPTY_RESPONSE)));
         healthy.stubFor(any(anyUrl()).willReturn(ok("Ada")));
     }
 
@@ -52,7 +54,9 @@ class FailoverTest {
         });
 
         broken.verify(1, postRequestedFor(anyUrl()));
-        String failedItem = broken.getAllServeEvents().get(0).getRequest().getBodyAsString();
-        healthy.verify(0, postRequestedFor(anyUrl()).withRequestBody(equalTo(failedItem)));
+        String failedItem =
+                broken.getAllServeEvents().get(0).getRequest().getBodyAsString();
+        healthy.verify(0,
+                postRequestedFor(anyUrl()).withRequestBody(equalTo(failedItem)));
     }
 }

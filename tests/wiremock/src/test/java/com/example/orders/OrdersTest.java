@@ -42,6 +42,7 @@ class OrdersTest {
 
         orders.reserve("kettle");
 
-        stock.verify(1, postRequestedFor(urlEqualTo("/reservations")).withRequestBody(equalTo("kettle")));
+        stock.verify(1, postRequestedFor(urlEqualTo("/reservations"))
+                .withRequestBody(equalTo("kettle")));
     }
 }

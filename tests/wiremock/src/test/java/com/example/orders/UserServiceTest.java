@@ -20,7 +20,8 @@ class UserServiceTest {
         registry.add("user-service", users.getHttpBaseUrl());
         stubFor(get("/users/42").willReturn(okJson("{\"name\":\"Ada\"}")));
 
-        Request request = new Request.Builder().url("http://user-service/users/42").build();
+        Request request =
+                new Request.Builder().url("http://user-service/users/42").build();
         try (Rollcall rollcall = Rollcall.connect(registry.uri());
                 Response response = rollcall.httpClient().newCall(request).execute()) {
             assertThat(response.body().string()).contains("Ada");

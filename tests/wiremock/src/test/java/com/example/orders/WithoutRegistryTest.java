@@ -8,7 +8,8 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.wiremock.spring.EnableWireMock;
 
-@SpringBootTest(properties = "rollcall.registry=static:user-service=127.0.0.1:${wiremock.server.port}")
+@SpringBootTest(properties =
+        "rollcall.registry=static:user-service=127.0.0.1:${wiremock.server.port}")
 @EnableWireMock
 class WithoutRegistryTest {
     @Autowired Orders orders;

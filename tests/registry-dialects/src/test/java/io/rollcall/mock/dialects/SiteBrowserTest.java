@@ -70,6 +70,22 @@ class SiteBrowserTest {
     }
 
     @Test
+    void noSnippetScrollsSidewaysOnDesktop() {
+        browser.open(home);
+        List<?> pages = (List<?>) browser.run("""
+                return [...document.querySelectorAll('.md-nav--primary a.md-nav__link')]
+                    .filter(link => !link.hash).map(link => link.href)""");
+
+        assertThat(pages).isNotEmpty().allSatisfy(page -> {
+            browser.open(page.toString());
+            List<?> wideSnippets = (List<?>) browser.run("""
+                    return [...document.querySelectorAll('.highlight code')]
+                        .filter(code => code.scrollWidth > code.clientWidth).map(code => code.innerText)""");
+            assertThat(wideSnippets).isEmpty();
+        });
+    }
+
+    @Test
     void menuLeadsToJavadoc() {
         browser.open(home);
         browser.open(browser.find("nav a[href='api/']").getDomProperty("href"));
