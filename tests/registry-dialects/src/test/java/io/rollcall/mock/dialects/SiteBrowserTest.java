@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens the documentation site in Chromium. Run {@code tools/site/build} first. */
 @Tag("slow")
@@ -58,13 +59,14 @@ class SiteBrowserTest {
     }
 
     /** The theme replaces a diagram's source with a {@code div} only if Mermaid has drawn the diagram. */
-    @Test
-    void drawsAllDiagrams() throws IOException {
-        List<String> source = Files.readAllLines(Path.of("../../docs/project/architecture.md"));
+    @ParameterizedTest
+    @ValueSource(strings = {"getting-started/concepts", "project/architecture"})
+    void drawsAllDiagrams(String page) throws IOException {
+        List<String> source = Files.readAllLines(Path.of("../../docs", page + ".md"));
         int diagrams = Collections.frequency(source, "```mermaid");
         assertThat(diagrams).isPositive();
 
-        browser.open(home + "project/architecture/");
+        browser.open(home + page + "/");
 
         awaitAssertion(() -> assertThat(browser.texts("div.mermaid")).hasSize(diagrams));
     }
