@@ -11,6 +11,7 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** The load-balanced beans of docs/integrations/spring-clients.md. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class ClientRecipes {
     @Bean
     @LoadBalanced

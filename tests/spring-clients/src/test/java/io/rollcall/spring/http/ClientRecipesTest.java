@@ -30,6 +30,7 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** Checks that the documented clients keep what Spring Boot configures for its own builders. */
+@SuppressWarnings("removal") // Applications still use RestTemplate.
 class ClientRecipesTest {
     private static final String URL = "http://user-service/users";
     private static final Pattern RECIPE = Pattern.compile("(?s)```java\\s+(@Bean\\s+@LoadBalanced.*?)```");
@@ -49,7 +50,8 @@ class ClientRecipesTest {
         });
         app = new SpringApplicationBuilder(TracedApplication.class, ClientRecipes.class)
                 .properties(
-                        "rollcall.registry=static:user-service=" + users.instance().build().authority(),
+                        "rollcall.registry=static:user-service="
+                                + users.instance().build().authority(),
                         "rollcall.discovery.lookup-timeout=1m",
                         "spring.jackson.property-naming-strategy=SNAKE_CASE",
                         "server.address=127.0.0.1",
@@ -68,14 +70,20 @@ class ClientRecipesTest {
     void webClientKeepsTracingAndJsonSettings() {
         WebClient client = app.getBean(WebClient.Builder.class).build();
 
-        assertSendsTraceIdAndSnakeCase(() -> client.post().uri(URL).bodyValue(new User("Ada")).retrieve().bodyToMono(String.class).block(Duration.ofMinutes(1)));
+        assertSendsTraceIdAndSnakeCase(() -> client.post()
+                .uri(URL)
+                .bodyValue(new User("Ada"))
+                .retrieve()
+                .bodyToMono(String.class)
+                .block(Duration.ofMinutes(1)));
     }
 
     @Test
     void pageShowsTheTestedBeans() throws IOException {
         String page = Files.readString(Path.of("../../docs/integrations/spring-clients.md"));
         String source = Files.readString(Path.of("src/test/java/io/rollcall/spring/http/ClientRecipes.java"));
-        List<String> recipes = RECIPE.matcher(page).results().map(match -> match.group(1)).toList();
+        List<String> recipes =
+                RECIPE.matcher(page).results().map(match -> match.group(1)).toList();
 
         assertThat(recipes).hasSize(2).allSatisfy(recipe -> assertThat(source).containsIgnoringWhitespaces(recipe));
     }
