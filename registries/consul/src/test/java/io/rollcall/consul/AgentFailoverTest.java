@@ -114,6 +114,19 @@ class AgentFailoverTest {
     }
 
     @Test
+    void removesFormerEntryIfNextHeartbeatRepeatsRegistration() {
+        ServiceInstance instance = registerAtFormerAgent("rewritten");
+        network.refuse();
+        assertThatThrownBy(() -> formerBackend.renew(instance)).isInstanceOf(RegistryException.class);
+        nextBackend.register(instance);
+        network.heal();
+
+        nextBackend.register(instance);
+
+        assertThat(isAtFormerAgent(instance)).isFalse();
+    }
+
+    @Test
     void triesOnlyOnceIfFormerAgentIsUnreachable() {
         ServiceInstance instance = registerAtFormerAgent("stranded");
         network.refuse();
