@@ -27,6 +27,10 @@ public final class ConsulAgent implements RegistryServer {
     /** The token that has all permissions when ACLs are enabled. */
     private static final String MASTER_TOKEN = "5d40d6e6-5c4b-4d6e-9c3c-0d7c6a7f9b11";
 
+    /** The option that makes an agent reject all requests without an ACL token. */
+    public static final String ACL_OPTION = "-hcl=acl { enabled = true default_policy = \"deny\" tokens { master = \""
+            + MASTER_TOKEN + "\" agent = \"" + MASTER_TOKEN + "\" } }";
+
     private static final OkHttpClient HTTP = new OkHttpClient();
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -88,12 +92,7 @@ public final class ConsulAgent implements RegistryServer {
 
     /** Starts an agent that rejects all requests without an ACL token. */
     public static ConsulAgent withAcl() {
-        return new ConsulAgent(
-                        true,
-                        "-dev",
-                        "-hcl=acl { enabled = true default_policy = \"deny\" tokens { master = \"" + MASTER_TOKEN
-                                + "\" agent = \"" + MASTER_TOKEN + "\" } }")
-                .start();
+        return new ConsulAgent(true, "-dev", ACL_OPTION).start();
     }
 
     /**
@@ -159,7 +158,8 @@ public final class ConsulAgent implements RegistryServer {
         process.launch();
     }
 
-    private ConsulAgent awaitReady() {
+    /** Waits until the agent responds. If a leader is expected, also waits for the leader. */
+    public ConsulAgent awaitReady() {
         process.awaitReady(() -> expectsLeader
                 ? get("/v1/status/leader").asString("").contains(":")
                 : !get("/v1/agent/self").isEmpty());
@@ -180,8 +180,15 @@ public final class ConsulAgent implements RegistryServer {
     /** Restarts the agent with a new, empty data folder. */
     @Override
     public void restartEmpty() {
+        kill();
+        launchEmpty();
+        awaitReady();
+    }
+
+    /** Starts the agent with a new, empty data folder, without waiting. */
+    public void launchEmpty() {
         process.with("-data-dir=" + process.folder() + "/data" + ++dataFolderNumber);
-        restart();
+        launch();
     }
 
     /** Assumes that the agent was started by {@link #withData()}. */

@@ -34,6 +34,7 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
     private static final EurekaProcess SHARED = new EurekaProcess();
 
     private final int port = ServerProcess.freePort();
+    private final int securePort = ServerProcess.freePort();
     private final ServerProcess process;
 
     private EurekaProcess() {
@@ -72,12 +73,43 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         return startPeers(DEFAULT_SETTINGS);
     }
 
-    private static List<EurekaProcess> startPeers(String option) {
+    /**
+     * Creates two peers without the test settings, and does not start them. Each peer also has a {@link #securePort()},
+     * which serves TLS and requires a password.
+     */
+    public static List<EurekaProcess> createSecurePeers(Path certificate, Path key) {
+        List<EurekaProcess> peers = createPeers();
+        for (EurekaProcess peer : peers) {
+            peer.process.with(
+                    DEFAULT_SETTINGS,
+                    "--secure.port=" + peer.securePort,
+                    "--secure.certificate=" + certificate,
+                    "--secure.key=" + key,
+                    "--secure.accounts=" + peer.accountsFile());
+        }
+        return peers;
+    }
+
+    /** Returns the TLS port of a {@linkplain #createSecurePeers secure peer}. */
+    public int securePort() {
+        return securePort;
+    }
+
+    /** Returns the file with a line {@code user:password} per account, which a secure peer reads for each request. */
+    public Path accountsFile() {
+        return process.folder().resolve("accounts");
+    }
+
+    private static List<EurekaProcess> createPeers() {
         EurekaProcess first = new EurekaProcess();
         EurekaProcess second = new EurekaProcess();
         first.addPeer(second);
         second.addPeer(first);
-        List<EurekaProcess> peers = List.of(first, second);
+        return List.of(first, second);
+    }
+
+    private static List<EurekaProcess> startPeers(String option) {
+        List<EurekaProcess> peers = createPeers();
         for (EurekaProcess peer : peers) {
             peer.process.with(option);
             peer.restart();
@@ -122,9 +154,19 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
 
     @Override
     public void restart() {
+        kill();
+        launch();
+        awaitReady();
+    }
+
+    /** Starts the server without waiting. */
+    public void launch() {
         Prerequisite.requireFile(JAR, "mvn package -Pall -pl registries/eureka/test-server");
-        process.kill();
         process.launch();
+    }
+
+    /** Waits until the server responds. */
+    public void awaitReady() {
         process.awaitReady(() -> applications().has("applications"));
     }
 
@@ -210,7 +252,8 @@ public final class EurekaProcess implements RegistryServer, BeforeAllCallback, A
         }
     }
 
-    private JsonNode applications() {
+    /** Returns the whole registry, from the same cache as a client gets it. */
+    public JsonNode applications() {
         return call(request("").build());
     }
 

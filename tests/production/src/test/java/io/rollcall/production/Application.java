@@ -1,0 +1,141 @@
+package io.rollcall.production;
+
+import static io.rollcall.production.Waits.waitFor;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.testing.process.ChildProcess;
+import io.rollcall.testing.process.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A process of the test application. Thread-safe. */
+final class Application implements AutoCloseable {
+    static final Path MODULE = Path.of("../spring-apps/boot-4.1-production");
+
+    /** These options save CPU time at startup, by avoiding full collections and the verification of classes. */
+    private static final List<String> JVM_OPTIONS = List.of(
+            "-Xms128m", "-XX:MetaspaceSize=128m", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
+
+    /** This client never retries, so it neither hides a failure nor repeats a POST. */
+    private static final OkHttpClient HTTP = new OkHttpClient.Builder()
+            .retryOnConnectionFailure(false)
+            .readTimeout(Duration.ofMinutes(1))
+            .build();
+
+    private static final JsonMapper JSON = new JsonMapper();
+
+    /** An HTTP response. If the request failed, the status is 0 and the body describes the exception. */
+    record Reply(int status, String body) {}
+
+    private final int port = ServerProcess.freePort();
+    private final Path logFile;
+    private final ChildProcess process;
+    private volatile Instant killTime = Instant.MAX;
+
+    /** Starts the process without waiting. Its configuration and its log go to {@code folder}. */
+    Application(String service, String yaml, Path folder) {
+        Path configuration = TextFiles.write(folder.resolve("application.yaml"), yaml);
+        logFile = folder.resolve("log");
+        process = ChildProcess.startJar(
+                MODULE.resolve("target/app.jar"),
+                JVM_OPTIONS,
+                "--spring.config.location=file:" + configuration,
+                "--spring.application.name=" + service,
+                "--server.address=127.0.0.1",
+                "--server.port=" + port);
+    }
+
+    int port() {
+        return port;
+    }
+
+    void awaitWarmUp() {
+        waitFor("the startup")
+                .failFast("the process has exited", () -> !process.isAlive())
+                .until(() -> output().contains("warmed up"));
+    }
+
+    /** Lets the application finish its startup, and waits for its readiness probe. */
+    void finishStartup() {
+        process.writeLine("");
+        waitFor("the readiness probe").until(this::isReady);
+    }
+
+    boolean isReady() {
+        return get(ProductionPage.READINESS_PATH).status() == 200;
+    }
+
+    /** Applies the check that the page recommends for deployments. */
+    void awaitRegistration() {
+        waitFor("the registration")
+                .untilAsserted(() ->
+                        assertThat(get("/actuator/health/rollcall").body()).contains("\"UP\""));
+    }
+
+    /** Sends SIGTERM, and checks that the liveness probe does not report the drain as a failure. */
+    void terminate() {
+        killTime = Instant.now().plus(ProductionPage.GRACE_PERIOD);
+        process.terminate();
+        waitFor("the drain").until(() -> get("/actuator/health").status() != 200);
+        assertThat(get(ProductionPage.LIVENESS_PATH).status())
+                .as("liveness during the drain")
+                .isNotEqualTo(503);
+    }
+
+    void awaitExit() {
+        waitFor("the exit").until(() -> !process.isAlive() || Instant.now().isAfter(killTime));
+        assertThat(process.isAlive()).as("running after the grace period").isFalse();
+        process.awaitExit();
+    }
+
+    /** Returns what the application knows about the service that it calls. */
+    JsonNode discoveredService() {
+        return JSON.readTree(get("/actuator/rollcall").body()).at("/services/0");
+    }
+
+    /** Returns whether the last request for the application's registration succeeded. */
+    boolean reachesRegistry() {
+        JsonNode registration = JSON.readTree(get("/actuator/rollcall").body()).at("/registrations/0");
+        return registration.path("up").asBoolean() && !registration.has("lastError");
+    }
+
+    void publishMarker(String value) {
+        assertThat(send(request("/marker/" + value).post(RequestBody.EMPTY)).status())
+                .isEqualTo(200);
+    }
+
+    Reply get(String path) {
+        return send(request(path));
+    }
+
+    Request.Builder request(String path) {
+        return new Request.Builder().url("http://127.0.0.1:" + port + path).header("Connection", "close");
+    }
+
+    Reply send(Request.Builder request) {
+        try (Response response = HTTP.newCall(request.build()).execute()) {
+            return new Reply(response.code(), response.body().string());
+        } catch (IOException e) {
+            return new Reply(0, e.toString());
+        }
+    }
+
+    List<String> output() {
+        return process.lines();
+    }
+
+    @Override
+    public void close() {
+        process.close();
+        TextFiles.write(logFile, String.join("\n", output()));
+    }
+}

@@ -1,0 +1,50 @@
+package io.rollcall.production;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the settings from the page, so that the test has no copy of them. */
+final class ProductionPage {
+    static final String TEXT = TextFiles.read(Path.of("../../docs/guides/production.md"));
+    static final String LIVENESS_PATH = find("livenessProbe:.*?path: ([^,]+)");
+    static final String READINESS_PATH = find("readinessProbe:.*?path: ([^,]+)");
+    static final Duration GRACE_PERIOD =
+            Duration.ofSeconds(Long.parseLong(find("terminationGracePeriodSeconds: (\\d+)")));
+
+    private ProductionPage() {}
+
+    /**
+     * Returns the common YAML, followed by the block of a registry. If the system property {@code production.omit}
+     * names a key, that key's line is left out, to show that the test fails without it.
+     */
+    static String applicationYaml(String registry, Map<String, String> replacements) {
+        String yaml = yamlBelow("application.yaml") + yamlBelow(registry);
+        for (Map.Entry<String, String> replacement : replacements.entrySet()) {
+            assertThat(yaml).contains(replacement.getKey());
+            yaml = yaml.replace(replacement.getKey(), replacement.getValue());
+        }
+        String omittedKey = System.getProperty("production.omit");
+        if (omittedKey == null) {
+            return yaml;
+        }
+        String line = "(?m)^ *" + Pattern.quote(omittedKey) + ":.*\n";
+        assertThat(yaml).containsPattern(line);
+        return yaml.replaceAll(line, "");
+    }
+
+    private static String yamlBelow(String heading) {
+        return find("# " + heading + "\n.*?```yaml\n(.*?)```");
+    }
+
+    /** Returns the first group of the first match. A dot also matches a line break. */
+    static String find(String regex) {
+        Matcher matcher = Pattern.compile(regex, Pattern.DOTALL).matcher(TEXT);
+        assertThat(matcher.find()).as("the page contains %s", regex).isTrue();
+        return matcher.group(1);
+    }
+}

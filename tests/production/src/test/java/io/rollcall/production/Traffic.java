@@ -1,0 +1,134 @@
+package io.rollcall.production;
+
+import static io.rollcall.production.Waits.waitFor;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+import static org.assertj.core.api.Assertions.fail;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Predicate;
+import okhttp3.RequestBody;
+import org.jspecify.annotations.Nullable;
+
+/** Sends GETs and POSTs to the caller, as an ingress would. The id of a call is also its trace id. Thread-safe. */
+final class Traffic implements AutoCloseable {
+    private static final long CALL_DELAY_MILLIS = 150;
+
+    private record Call(String method, String id, Instant endTime, boolean callerWasReady, Application.Reply reply) {
+        boolean hasFailed() {
+            return reply.status() != 200 || !reply.body().equals(id);
+        }
+    }
+
+    private final ScheduledExecutorService senders = Executors.newScheduledThreadPool(2);
+    private final AtomicLong lastId = new AtomicLong();
+    private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
+    private final ReadWriteLock callerLock = new ReentrantReadWriteLock();
+    private @Nullable Application caller;
+
+    Traffic() {
+        for (String method : List.of("GET", "POST")) {
+            senders.scheduleWithFixedDelay(() -> sendIfRouted(method), 0, CALL_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Waits for the running calls, and sends later calls to {@code newCaller}. Null pauses the traffic. */
+    void routeTo(@Nullable Application newCaller) {
+        callerLock.writeLock().lock();
+        try {
+            caller = newCaller;
+        } finally {
+            callerLock.writeLock().unlock();
+        }
+    }
+
+    private void sendIfRouted(String method) {
+        callerLock.readLock().lock();
+        try {
+            if (caller != null) {
+                calls.add(send(method, caller));
+            }
+        } finally {
+            callerLock.readLock().unlock();
+        }
+    }
+
+    private Call send(String method, Application target) {
+        String id = "a%031d".formatted(lastId.incrementAndGet());
+        boolean ready = target.isReady();
+        Application.Reply reply = target.send(target.request("/orders/" + id)
+                .method(method, method.equals("POST") ? RequestBody.EMPTY : null)
+                .header("traceparent", "00-" + id + "-00000000000000a1-01"));
+        return new Call(method, id, Instant.now(), ready, reply);
+    }
+
+    int callCount() {
+        return calls.size();
+    }
+
+    /** Waits until {@code count} more GETs and as many POSTs have ended. */
+    void awaitCalls(int count) {
+        long minGets = countCalls("GET") + count;
+        long minPosts = countCalls("POST") + count;
+        waitFor("more calls").until(() -> countCalls("GET") >= minGets && countCalls("POST") >= minPosts);
+    }
+
+    private long countCalls(String method) {
+        return calls.stream().filter(call -> call.method().equals(method)).count();
+    }
+
+    /** Checks all calls so far, against the arrivals that the applications have printed. */
+    void verify(List<Application> applications) {
+        List<Call> endedCalls = List.copyOf(calls);
+        assertNone(endedCalls, "failed", Call::hasFailed);
+        assertNone(endedCalls, "found the caller not ready", call -> !call.callerWasReady());
+
+        List<String> ids = endedCalls.stream().map(Call::id).toList();
+        Map<String, List<String>> headersById = waitFor("the output of the instances")
+                .until(
+                        () -> readTraceHeaders(applications),
+                        headers -> headers.keySet().containsAll(ids));
+        assertNone(
+                endedCalls,
+                "repeated a POST",
+                call -> call.method().equals("POST")
+                        && headersById.get(call.id()).size() > 1);
+        assertNone(
+                endedCalls,
+                "lost their trace",
+                call -> !headersById.get(call.id()).stream().allMatch(header -> header.contains(call.id())));
+    }
+
+    /** Returns the trace header of each arrival, by the id of the call. */
+    private static Map<String, List<String>> readTraceHeaders(List<Application> applications) {
+        return applications.stream()
+                .flatMap(application -> application.output().stream())
+                .filter(line -> line.startsWith("received "))
+                .map(line -> line.split(" "))
+                .collect(groupingBy(words -> words[1], mapping(words -> words[2], toList())));
+    }
+
+    private static void assertNone(List<Call> calls, String problem, Predicate<Call> hasProblem) {
+        List<Call> badCalls = calls.stream().filter(hasProblem).toList();
+        if (!badCalls.isEmpty()) {
+            fail("%d of %d calls %s. The first was %s", badCalls.size(), calls.size(), problem, badCalls.get(0));
+        }
+    }
+
+    @Override
+    public void close() {
+        routeTo(null);
+        senders.shutdown();
+    }
+}
