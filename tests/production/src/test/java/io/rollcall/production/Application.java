@@ -83,6 +83,7 @@ final class Application implements AutoCloseable {
 
     /** Sends SIGTERM, and checks that the liveness probe does not report the drain as a failure. */
     void terminate() {
+        assertThat(get(ProductionPage.LIVENESS_PATH).status()).as("liveness").isEqualTo(200);
         killTime = Instant.now().plus(ProductionPage.GRACE_PERIOD);
         process.terminate();
         waitFor("the drain").until(() -> get("/actuator/health").status() != 200);
