@@ -11,6 +11,8 @@ import io.rollcall.registry.RegistryScope;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TimedViewsTest {
     private TimedViews views = new TimedViews(TimeSource.system(), false);
@@ -100,20 +104,35 @@ class TimedViewsTest {
         assertThat(buildView("one").incarnation()).isNotEqualTo(initialView.incarnation());
     }
 
-    @Test
-    void completeListOfPeerDoesNotHideRestartOfFailedNode() {
+    /** In a script, {@code A:xy} means that node A lists x and y, and {@code A!} that a request to node A fails. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "node returns without its data,      A:xy A! B:xy A:x,              true",
+        "node still lacks its data,          A:xy A! A:x A:x B:xy A:x,      true",
+        "node agreed with a lagging peer,    A:xy A! A:x B:x A:x B:xy A:x,  true",
+        "both nodes have restarted,          A:xy A! B! A:x B:x A:xy B:x,   true",
+        "first lookup follows the restart,   A! A:x B:xy A:x,               true",
+        "recovered node reports a removal,   A:xy A! A:x A:xy B:xy A:x,     false",
+        "lagging node reports a removal,     A:xyz A! A:xy A:x,             false",
+        "no node has failed,                 A:x B:xy A:x,                  false"
+    })
+    void distinguishesDataLossFromRemovalInCluster(String scenario, String script, boolean endsWithDataLoss) {
         BackendContext context =
                 BackendContext.of(TimeSource.system(), Duration.ofSeconds(1)).withScope(new RegistryScope());
-        TimedViews failedNode = TimedViews.of(context);
-        views = failedNode;
-        ServiceView initialView = buildView("one", "other");
-        failRequest(RegistryException.Kind.UNAVAILABLE);
-        views = TimedViews.of(context);
-        assertThat(buildView("one", "other").incarnation()).isEqualTo(initialView.incarnation());
+        Map<Character, TimedViews> nodes = Map.of('A', TimedViews.of(context), 'B', TimedViews.of(context));
+        Deque<String> incarnations = new ArrayDeque<>();
 
-        views = failedNode;
+        for (String step : script.split(" ")) {
+            views = nodes.get(step.charAt(0));
+            if (step.endsWith("!")) {
+                failRequest(RegistryException.Kind.UNAVAILABLE);
+            } else {
+                incarnations.push(buildView(step.substring(2).split("")).incarnation());
+            }
+        }
 
-        assertThat(buildView("one").incarnation()).isNotEqualTo(initialView.incarnation());
+        String lastIncarnation = incarnations.pop();
+        assertThat(!lastIncarnation.equals(incarnations.peek())).isEqualTo(endsWithDataLoss);
     }
 
     @Test
