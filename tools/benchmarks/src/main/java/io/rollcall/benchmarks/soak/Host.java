@@ -107,6 +107,11 @@ final class Host implements AutoCloseable {
         frontProxy.stallOpenConnections();
     }
 
+    /** Resumes the half-open connections, which then close if their callers have closed them. */
+    void resumeCallerConnections() {
+        frontProxy.heal();
+    }
+
     /** Returns the proxy between this host and the registry. */
     TcpProxy link() {
         return registryLink;

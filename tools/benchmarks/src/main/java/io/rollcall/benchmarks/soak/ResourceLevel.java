@@ -1,6 +1,7 @@
 package io.rollcall.benchmarks.soak;
 
-import io.rollcall.benchmarks.machine.Heap;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.util.List;
 
 /**
@@ -13,8 +14,12 @@ record ResourceLevel(int threads, int heapMegabytes) {
     private static final int MAX_THREAD_GROWTH = 60;
     private static final int MAX_HEAP_GROWTH_MEGABYTES = 12;
 
+    /** Collects the garbage only once, because several collections would pause the fleet beyond its timeouts. */
     static ResourceLevel now() {
-        return new ResourceLevel(Thread.activeCount(), (int) (Heap.usedBytes() >> 20));
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        memory.gc();
+        long heapBytes = memory.getHeapMemoryUsage().getUsed();
+        return new ResourceLevel(Thread.activeCount(), (int) (heapBytes >> 20));
     }
 
     /**

@@ -140,6 +140,7 @@ final class Soak {
         int round = 0;
         do {
             round++;
+            fleet.releaseHalfOpenConnections();
             faults.startRound(hostNames());
             Timetable timetable = new Timetable();
             List<String> faultNames = new ArrayList<>();

@@ -101,9 +101,13 @@ final class SoakCaller implements RollcallListener, AutoCloseable {
                 service -> rollcall.service(service).awaitInstances(SoakConfig.HOSTS, Duration.ofSeconds(20)));
     }
 
+    /**
+     * Starts to make calls. At a fixed rate, the callers would catch up after each fault, and take the CPU time that
+     * the registry needs to recover.
+     */
     ScheduledFuture<?> start(ScheduledExecutorService scheduler) {
-        long period = SoakConfig.CALL_PERIOD.toNanos();
-        return scheduler.scheduleAtFixedRate(this::call, random.nextInt((int) period), period, TimeUnit.NANOSECONDS);
+        long delay = SoakConfig.CALL_DELAY.toNanos();
+        return scheduler.scheduleWithFixedDelay(this::call, random.nextInt((int) delay), delay, TimeUnit.NANOSECONDS);
     }
 
     private void call() {

@@ -22,7 +22,7 @@ final class SoakConfig {
     static final Duration DISCOVERY_TTL = seconds(3);
     static final Duration REQUEST_TIMEOUT = millis(500);
     static final Duration DRAIN_DELAY = millis(300);
-    static final Duration CALL_PERIOD = millis(50);
+    static final Duration CALL_DELAY = millis(50);
 
     /** The times after which hosts close idle connections. */
     static final List<Duration> KEEP_ALIVE_TIMES =

@@ -85,6 +85,19 @@ final class SoakFleet implements AutoCloseable {
     }
 
     /**
+     * Releases the half-open connections that the callers must have given up long ago. A proxy does not notice that a
+     * stalled connection was closed, so its buffers would look like a leak.
+     */
+    void releaseHalfOpenConnections() {
+        Duration maxAge = SoakConfig.HALF_OPEN_LIFETIME.multipliedBy(2);
+        for (Host host : liveHosts()) {
+            if (!isRecent(cutNanos, host.authority(), maxAge) && cutNanos.remove(host.authority()) != null) {
+                host.resumeCallerConnections();
+            }
+        }
+    }
+
+    /**
      * Returns whether the connection to {@code authority} may have broken while {@code order} was in flight. There are
      * two possible causes. An injected fault may have broken the connection, or the host may have closed the idle
      * connection just before the order arrived.

@@ -11,7 +11,6 @@ import io.rollcall.mock.instance.RegistrationRequest;
 import io.rollcall.model.Outcome;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.model.ServiceSnapshot;
-import io.rollcall.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -117,23 +116,5 @@ class SoakCallerTest {
 
     private static CallAttemptEvent attempt(Duration duration) {
         return new CallAttemptEvent(REMOVED, CallAttemptEvent.Kind.FIRST, Outcome.SUCCESS, duration);
-    }
-
-    private static final class ManualClock implements TimeSource {
-        private long nanos;
-
-        void advance(Duration duration) {
-            nanos += duration.toNanos();
-        }
-
-        @Override
-        public long nanoTime() {
-            return nanos;
-        }
-
-        @Override
-        public long currentTimeMillis() {
-            return nanos / 1_000_000;
-        }
     }
 }
