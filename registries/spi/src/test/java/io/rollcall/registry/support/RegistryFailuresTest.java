@@ -20,6 +20,13 @@ class RegistryFailuresTest {
     }
 
     @Test
+    void doesNotBlameRegistryForOutOfMemoryError() {
+        assertThat(failures.transportFailure("watching", new OutOfMemoryError("Java heap space")))
+                .hasMessageContaining("limits for memory")
+                .hasMessageNotContaining("Start it.");
+    }
+
+    @Test
     void namesTlsSettingOnlyAfterCertificateError() {
         assertThat(failures.transportFailure("watching", new SSLException(new CertificateException())))
                 .hasMessageContaining("registryTls");
