@@ -107,6 +107,7 @@ class TimedViewsTest {
     /** In a script, {@code A:xy} means that node A lists x and y, and {@code A!} that a request to node A fails. */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
+        "peer has a complete list,           A:xy A! B:xy,                  false",
         "node returns without its data,      A:xy A! B:xy A:x,              true",
         "node still lacks its data,          A:xy A! A:x A:x B:xy A:x,      true",
         "node agreed with a lagging peer,    A:xy A! A:x B:x A:x B:xy A:x,  true",
