@@ -1,13 +1,19 @@
 package io.rollcall.nacos;
 
 import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
+import static com.github.tomakehurst.wiremock.client.WireMock.anyRequestedFor;
+import static com.github.tomakehurst.wiremock.client.WireMock.anyUrl;
+import static com.github.tomakehurst.wiremock.client.WireMock.equalTo;
+import static com.github.tomakehurst.wiremock.client.WireMock.ok;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.internal.json.Json;
 import io.rollcall.registry.security.Credentials;
+import io.rollcall.testing.VirtualScheduler;
 import io.rollcall.testing.process.StandardError;
 import io.rollcall.time.TimeSource;
 import java.time.Duration;
@@ -20,6 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 @Isolated("reads standard error")
 class NacosWarningsTest {
+    private static final String LOGIN = "/nacos/v3/auth/user/login";
     private static final BackendContext CONTEXT = BackendContext.of(TimeSource.system(), Duration.ofMinutes(1));
 
     @AutoClose
@@ -38,6 +45,51 @@ class NacosWarningsTest {
         }
 
         assertThat(log.text()).containsOnlyOnce("continues without a token").doesNotContain("s3cret");
+    }
+
+    /** Nacos responds with 403 after a changed password, and with 500 after a deleted account. */
+    @ParameterizedTest
+    @CsvSource({"401, 1", "403, 1", "500, 1", "404, 0", "429, 0", "502, 0", "503, 0"})
+    void warnsOncePerEpisodeIfRenewalIsRejected(int status, int warningsPerEpisode) {
+        VirtualScheduler clock = new VirtualScheduler();
+        BackendContext context =
+                BackendContext.of(clock, Duration.ofMinutes(1)).withCredentials(Credentials.basic("ann", "s3cret"));
+        server.stubList("");
+        try (NacosRegistry backend = server.connect(context)) {
+            for (int episode = 1; episode <= 2; episode++) {
+                server.stub(LOGIN, ok("{\"accessToken\":\"issued-" + episode + "\",\"tokenTtl\":18000}"));
+                fetchUntilToken(backend, "issued-" + episode);
+                clock.leap(Duration.ofHours(4));
+
+                for (int loginStatus : new int[] {status, 503, status}) {
+                    server.stub(LOGIN, aResponse().withStatus(loginStatus).withBody("ann s3cret"));
+                    fetchUntilLoginHasEnded(backend);
+                }
+
+                assertThat(log.text().lines().filter(line -> line.contains("WARN")))
+                        .hasSize(episode * warningsPerEpisode)
+                        .allMatch(line -> line.contains("Failed to renew") && line.contains("status " + status));
+            }
+        }
+        assertThat(log.text()).doesNotContain("s3cret", "issued-");
+    }
+
+    private void fetchUntilToken(NacosRegistry backend, String token) {
+        await().until(() -> {
+            backend.fetch("orders", null);
+            return !server.server()
+                    .findAll(anyRequestedFor(anyUrl()).withHeader("Authorization", equalTo("Bearer " + token)))
+                    .isEmpty();
+        });
+    }
+
+    /** Only one login runs at a time, so the third request shows that an earlier login has got the current stub. */
+    private void fetchUntilLoginHasEnded(NacosRegistry backend) {
+        long minLogins = server.requests(LOGIN) + 3;
+        await().until(() -> {
+            backend.fetch("orders", null);
+            return server.requests(LOGIN) >= minLogins;
+        });
     }
 
     /** Each state takes about 55 characters. The local instance has port 80. */

@@ -277,7 +277,8 @@ public final class NacosProcess implements RegistryServer {
         return send("GET", "/v1/ns/instance/list?" + query);
     }
 
-    private String send(String method, String path) {
+    /** Sends a request as an administrator, and returns the body. {@code path} includes the parameters. */
+    public String send(String method, String path) {
         RequestBody body = method.equals("GET") ? null : RequestBody.EMPTY;
         try (Response response =
                 HTTP.newCall(request(path).method(method, body).build()).execute()) {
