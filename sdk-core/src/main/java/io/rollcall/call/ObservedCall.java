@@ -35,8 +35,8 @@ public interface ObservedCall {
     default void responded(int status) {}
 
     /**
-     * Called when the call fails without a response, for example because no instance was reachable or the caller
-     * cancelled the call.
+     * Called when the call fails without a response, for example because no instance was reachable. If the caller
+     * cancelled the call, the cause is a {@link java.util.concurrent.CancellationException}.
      */
     default void failed(Throwable cause) {}
 }

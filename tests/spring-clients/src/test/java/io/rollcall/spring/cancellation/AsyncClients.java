@@ -4,6 +4,7 @@ import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.G
 
 import io.rollcall.Rollcall;
 import io.rollcall.call.CallAttempt;
+import io.rollcall.call.CallObserver;
 import io.rollcall.call.CallRequest;
 import io.rollcall.event.RollcallListener;
 import io.rollcall.spring.RollcallBuilderCustomizer;
@@ -100,11 +101,12 @@ final class AsyncClients implements AutoCloseable {
         }
     }
 
-    AsyncClients(URI registry, RollcallListener listener) {
+    AsyncClients(URI registry, RollcallListener listener, CallObserver observer) {
         jetty.setMaxConnectionsPerDestination(1);
         jetty.setIdleTimeout(0);
         LifeCycle.start(jetty);
         RollcallBuilderCustomizer settings = rollcall -> rollcall.listener(listener)
+                .callObserver(observer)
                 .registryTimeout(Duration.ofMinutes(5))
                 .lookupTimeout(Duration.ofMinutes(5));
         String gateway = "spring.cloud.gateway.server.webflux.";

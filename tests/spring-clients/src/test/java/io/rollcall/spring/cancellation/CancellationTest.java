@@ -4,6 +4,8 @@ import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.call.CallObserver;
+import io.rollcall.call.ObservedCall;
 import io.rollcall.event.BulkheadCreatedEvent;
 import io.rollcall.event.InstrumentationListener;
 import io.rollcall.loadbalancer.policy.ServicePolicy;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -39,7 +42,14 @@ class CancellationTest {
     private final Map<String, BulkheadCreatedEvent> bulkheads = new ConcurrentHashMap<>();
     private final Map<String, Integer> inFlight = new ConcurrentHashMap<>();
     private final Map<String, Integer> selections = new ConcurrentHashMap<>();
-    private final AsyncClients clients = new AsyncClients(registryProxy.uri(), new InstrumentationListener() {
+    private final Map<String, Throwable> observedFailures = new ConcurrentHashMap<>();
+    private final CallObserver observer = () -> (service, request, headers) -> new ObservedCall() {
+        @Override
+        public void failed(Throwable cause) {
+            observedFailures.put(service, cause);
+        }
+    };
+    private final InstrumentationListener listener = new InstrumentationListener() {
         @Override
         public void onBulkheadCreated(BulkheadCreatedEvent event) {
             bulkheads.put(event.service(), event);
@@ -55,7 +65,8 @@ class CancellationTest {
         public void onFinished(ServiceInstance instance, Outcome outcome) {
             inFlight.merge(instance.service(), -1, Integer::sum);
         }
-    });
+    };
+    private final AsyncClients clients = new AsyncClients(registryProxy.uri(), listener, observer);
 
     @AfterAll
     void stop() {
@@ -105,6 +116,11 @@ class CancellationTest {
             clients.start(kind, nextExchange);
             assertThat(nextExchange.status).succeedsWithin(AWAIT_TIMEOUT).isEqualTo(200);
             assertThat(instance.stalledRequests).hasValueLessThanOrEqualTo(stage.isBeforeSending() ? 0 : 1);
+            Throwable failure = observedFailures.get(service);
+            if (failure != null && stage != Stage.ATTEMPT_TIMEOUT) {
+                // The alert RollcallCallsFailing recognizes the caller's cancellation by the name of this class.
+                assertThat(failure).isExactlyInstanceOf(CancellationException.class);
+            }
         } finally {
             registryProxy.heal();
         }
