@@ -28,6 +28,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -93,6 +94,7 @@ class CallContractTest {
 
         if (stops) {
             assertFails(client, "Timeout", Reason.TIMEOUT, true);
+            assertAlertCountsFailure(client, "none");
         } else {
             // On a busy machine, a call can time out before it is sent. Only such a call is repeated.
             Reply reply = await().pollInSameThread()
@@ -279,6 +281,7 @@ class CallContractTest {
         assertThat(bodies)
                 .containsOnly("note")
                 .hasSize(isYes(client.readDocumentedCell("retries", "Retries a PUT with a small body")) ? 2 : 1);
+        assertAlertCountsFailure(client, "503");
     }
 
     @ParameterizedTest
@@ -294,6 +297,7 @@ class CallContractTest {
         configure(client, 1, policy -> policy);
 
         assertFails(client, "Connection refused", Reason.CONNECT_FAILED, false);
+        assertAlertCountsFailure(client, "none");
     }
 
     @ParameterizedTest
@@ -308,6 +312,7 @@ class CallContractTest {
         configure(client, 2, policy -> policy);
 
         assertFails(client, "Connection lost", Reason.CONNECTION_LOST, true);
+        assertAlertCountsFailure(client, "none");
         assertThat(users.requests()).isOne();
     }
 
@@ -334,6 +339,17 @@ class CallContractTest {
         assertThat(List.of(post(client), post(client)))
                 .extracting(Reply::status)
                 .containsOnly(200);
+    }
+
+    /** Checks the tags by which the alert RollcallCallsFailing selects failed calls. */
+    private void assertAlertCountsFailure(ContractClient client, String status) {
+        await().untilAsserted(() -> assertThat(apps.observations(client.app(), service))
+                .isNotEmpty()
+                .allSatisfy(context -> {
+                    assertThat(BalancedApps.value(context, "status")).isEqualTo(status);
+                    assertThat(context.getError() instanceof CancellationException)
+                            .isFalse();
+                }));
     }
 
     /** Sends a POST, and compares the result with a column of docs/guides/errors.md. */
