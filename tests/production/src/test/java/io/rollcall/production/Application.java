@@ -110,8 +110,24 @@ final class Application implements AutoCloseable {
     }
 
     void publishMarker(String value) {
-        assertThat(send(request("/marker/" + value).post(RequestBody.EMPTY)).status())
-                .isEqualTo(200);
+        post("/marker/" + value);
+    }
+
+    /** Sets how the application responds as the called service. */
+    void setResponses(int status, Duration delay) {
+        post("/responses/" + status + "/" + delay.toMillis());
+    }
+
+    private void post(String path) {
+        assertThat(send(request(path).post(RequestBody.EMPTY)).status()).isEqualTo(200);
+    }
+
+    void freeze() {
+        process.suspend();
+    }
+
+    void kill() {
+        process.kill();
     }
 
     Reply get(String path) {

@@ -4,6 +4,7 @@ import static io.rollcall.production.Waits.waitFor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.rollcall.testing.process.RealTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -23,11 +26,14 @@ final class Fleet implements AutoCloseable {
     private static final String CALLER = "order-service";
     private static final String SERVICE = "user-service";
     private static final int CALLS_AFTER_STEP = 10;
+    private static final Duration NORMAL_DELAY = Duration.ofMillis(100);
 
     /** Only one fleet starts JVMs at a time, so that the running processes get enough CPU time for their timeouts. */
     private static final Lock STARTUP_LOCK = new ReentrantLock(true);
 
+    private final String name;
     private final Registry registry;
+    private final BiConsumer<String, Application> startupListener;
     private final Path snapshotFolder;
     private final Path logFolder;
     private final Instant startTime = Instant.now();
@@ -38,25 +44,34 @@ final class Fleet implements AutoCloseable {
     private int markerCount;
 
     Fleet(Registry registry, Path snapshotFolder) {
+        this(registry.name(), registry, snapshotFolder, (service, application) -> {});
+    }
+
+    /**
+     * Creates a fleet without starting it.
+     *
+     * @param name the name in messages and of the log folder
+     * @param startupListener gets each new process and its service
+     */
+    Fleet(String name, Registry registry, Path snapshotFolder, BiConsumer<String, Application> startupListener) {
+        this.name = name;
         this.registry = registry;
+        this.startupListener = startupListener;
         this.snapshotFolder = snapshotFolder;
-        this.logFolder = Path.of("target/surefire-reports", registry.name()).toAbsolutePath();
+        this.logFolder = Path.of("target/surefire-reports", name).toAbsolutePath();
     }
 
     /** Runs the actions in order, lets the traffic continue for a moment, and checks all calls. */
-    void runStep(String name, Runnable... actions) {
+    void runStep(String step, Runnable... actions) {
         try {
             List.of(actions).forEach(Runnable::run);
             traffic.awaitCalls(CALLS_AFTER_STEP);
             traffic.verify(startedApplications);
         } catch (AssertionError | RuntimeException e) {
-            fail(
-                    "%s, %s: %s%nNext: read the logs in %s".formatted(registry.name(), name, e.getMessage(), logFolder),
-                    e);
+            fail("%s, %s: %s%nNext: read the logs in %s".formatted(name, step, e.getMessage(), logFolder), e);
         }
         long elapsedSeconds = Duration.between(startTime, Instant.now()).toSeconds();
-        System.out.printf(
-                "%s, %s: passed at %d s and %d calls%n", registry.name(), name, elapsedSeconds, traffic.callCount());
+        System.out.printf("%s, %s: passed at %d s and %d calls%n", name, step, elapsedSeconds, traffic.callCount());
     }
 
     void start() {
@@ -91,6 +106,42 @@ final class Fleet implements AutoCloseable {
         }
         oldInstances.forEach(Application::awaitExit);
         awaitListed(instances, "/status", "UP");
+    }
+
+    /** Applies {@code fault} to one instance, and then replaces it. Returns the percentage of failed calls. */
+    double loseInstance(Consumer<Application> fault, Duration duration) {
+        Application lostInstance = instances.get(0);
+        double failedPercent = traffic.measureFailures(() -> {
+            fault.accept(lostInstance);
+            RealTime.sleep(duration);
+            lostInstance.kill();
+        });
+        Application successor = launch(SERVICE).get(0);
+        successor.finishStartup();
+        instances = List.of(instances.get(1), successor);
+        awaitListed(instances, "/status", "UP");
+        return failedPercent;
+    }
+
+    /** Changes the responses of all instances while {@code action} runs. Returns the percentage of failed calls. */
+    double impairInstances(int status, Duration delay, Runnable action) {
+        return traffic.measureFailures(() -> {
+            instances.forEach(instance -> instance.setResponses(status, delay));
+            action.run();
+            instances.forEach(instance -> instance.setResponses(200, NORMAL_DELAY));
+        });
+    }
+
+    /** Starts another caller, which has no stored lists and gets no traffic. */
+    Application startCallerWithToken(Path tokenFile) {
+        String overrides = """
+                ---
+                rollcall.token-file: %s
+                rollcall.discovery.snapshot-directory: %s
+                """.formatted(tokenFile, snapshotFolder.resolve("new-caller"));
+        Application application = launchWith(overrides, CALLER).get(0);
+        application.finishStartup();
+        return application;
     }
 
     /** Replaces all processes, which gives them the registry's current credentials. */
@@ -148,10 +199,15 @@ final class Fleet implements AutoCloseable {
     }
 
     private List<Application> launch(String... services) {
+        return launchWith("", services);
+    }
+
+    private List<Application> launchWith(String additionalYaml, String... services) {
         STARTUP_LOCK.lock();
         try {
-            List<Application> applications =
-                    Stream.of(services).map(this::startProcess).toList();
+            List<Application> applications = Stream.of(services)
+                    .map(service -> startProcess(service, additionalYaml))
+                    .toList();
             applications.forEach(Application::awaitWarmUp);
             return applications;
         } finally {
@@ -159,15 +215,16 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    private Application startProcess(String service) {
+    private Application startProcess(String service, String additionalYaml) {
         Map<String, String> replacements = new HashMap<>(registry.replacements(service.equals(CALLER)));
         replacements.put("10.0.0.0/8", "127.0.0.1/32");
         replacements.put(
                 "/var/lib/order-service", snapshotFolder.resolve(service).toString());
-        String yaml = ProductionPage.applicationYaml(registry.name(), replacements);
+        String yaml = ProductionPage.applicationYaml(registry.name(), replacements) + additionalYaml;
         Path folder = logFolder.resolve(startedApplications.size() + "-" + service);
         Application application = new Application(service, yaml, folder);
         startedApplications.add(application);
+        startupListener.accept(service, application);
         return application;
     }
 

@@ -20,13 +20,18 @@ final class ProductionPage {
 
     /**
      * Returns the common YAML, followed by the block of a registry. If the system property {@code production.omit}
-     * names a key, that key's line is left out, to show that the test fails without it.
+     * names a key, that key's line is left out, to show that the test fails without it. {@code production.add} adds a
+     * line in the same way.
      */
     static String applicationYaml(String registry, Map<String, String> replacements) {
         String yaml = yamlBelow("application.yaml") + yamlBelow(registry);
         for (Map.Entry<String, String> replacement : replacements.entrySet()) {
             assertThat(yaml).contains(replacement.getKey());
             yaml = yaml.replace(replacement.getKey(), replacement.getValue());
+        }
+        String addedLine = System.getProperty("production.add");
+        if (addedLine != null) {
+            yaml += "---\n" + addedLine + "\n";
         }
         String omittedKey = System.getProperty("production.omit");
         if (omittedKey == null) {

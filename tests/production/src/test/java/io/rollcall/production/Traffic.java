@@ -10,7 +10,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -21,9 +24,12 @@ import java.util.function.Predicate;
 import okhttp3.RequestBody;
 import org.jspecify.annotations.Nullable;
 
-/** Sends GETs and POSTs to the caller, as an ingress would. The id of a call is also its trace id. Thread-safe. */
+/**
+ * Sends GETs and POSTs to the caller, as an ingress would. A slow call does not delay the next call. The id of a call
+ * is also its trace id. Thread-safe.
+ */
 final class Traffic implements AutoCloseable {
-    private static final long CALL_DELAY_MILLIS = 150;
+    private static final long CALL_DELAY_MILLIS = 250;
 
     private record Call(String method, String id, Instant endTime, boolean callerWasReady, Application.Reply reply) {
         boolean hasFailed() {
@@ -31,15 +37,18 @@ final class Traffic implements AutoCloseable {
         }
     }
 
-    private final ScheduledExecutorService senders = Executors.newScheduledThreadPool(2);
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final ExecutorService senders = Executors.newCachedThreadPool();
     private final AtomicLong lastId = new AtomicLong();
     private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
+    private final Set<Call> expectedFailures = ConcurrentHashMap.newKeySet();
     private final ReadWriteLock callerLock = new ReentrantReadWriteLock();
     private @Nullable Application caller;
 
     Traffic() {
         for (String method : List.of("GET", "POST")) {
-            senders.scheduleWithFixedDelay(() -> sendIfRouted(method), 0, CALL_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+            timer.scheduleWithFixedDelay(
+                    () -> senders.execute(() -> sendIfRouted(method)), 0, CALL_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -88,13 +97,35 @@ final class Traffic implements AutoCloseable {
         return calls.stream().filter(call -> call.method().equals(method)).count();
     }
 
+    /**
+     * Runs an incident, and returns the percentage of its calls that failed. {@link #verify} accepts these failures.
+     */
+    double measureFailures(Runnable incident) {
+        int earlierCount = calls.size();
+        incident.run();
+        callerLock.writeLock().lock(); // Waits for the running calls.
+        try {
+            List<Call> failedCalls =
+                    calls.stream().skip(earlierCount).filter(Call::hasFailed).toList();
+            expectedFailures.addAll(failedCalls);
+            int count = calls.size() - earlierCount;
+            System.out.printf("%d of the incident's %d calls failed%n", failedCalls.size(), count);
+            return 100.0 * failedCalls.size() / count;
+        } finally {
+            callerLock.writeLock().unlock();
+        }
+    }
+
     /** Checks all calls so far, against the arrivals that the applications have printed. */
     void verify(List<Application> applications) {
         List<Call> endedCalls = List.copyOf(calls);
-        assertNone(endedCalls, "failed", Call::hasFailed);
+        assertNone(endedCalls, "failed", call -> call.hasFailed() && !expectedFailures.contains(call));
         assertNone(endedCalls, "found the caller not ready", call -> !call.callerWasReady());
 
-        List<String> ids = endedCalls.stream().map(Call::id).toList();
+        List<String> ids = endedCalls.stream()
+                .filter(call -> !call.hasFailed())
+                .map(Call::id)
+                .toList();
         Map<String, List<String>> headersById = waitFor("the output of the instances")
                 .until(
                         () -> readTraceHeaders(applications),
@@ -103,11 +134,12 @@ final class Traffic implements AutoCloseable {
                 endedCalls,
                 "repeated a POST",
                 call -> call.method().equals("POST")
-                        && headersById.get(call.id()).size() > 1);
+                        && headersById.getOrDefault(call.id(), List.of()).size() > 1);
         assertNone(
                 endedCalls,
                 "lost their trace",
-                call -> !headersById.get(call.id()).stream().allMatch(header -> header.contains(call.id())));
+                call -> !headersById.getOrDefault(call.id(), List.of()).stream()
+                        .allMatch(header -> header.contains(call.id())));
     }
 
     /** Returns the trace header of each arrival, by the id of the call. */
@@ -129,6 +161,7 @@ final class Traffic implements AutoCloseable {
     @Override
     public void close() {
         routeTo(null);
+        timer.shutdown();
         senders.shutdown();
     }
 }

@@ -15,6 +15,8 @@ import org.springframework.web.client.RestClient;
 class ShopController {
     private final RestClient users;
     private final RollcallRegistration registration;
+    private volatile long delayMillis = 100;
+    private volatile int status = 200;
 
     ShopController(RestClient users, RollcallRegistration registration) {
         this.users = users;
@@ -33,11 +35,18 @@ class ShopController {
 
     /** Prints each arrival, and takes some time, so that a shutdown meets requests in progress. */
     @RequestMapping("/users/{id}")
-    String serveUser(@PathVariable String id, @RequestHeader(defaultValue = "none") String traceparent)
+    ResponseEntity<String> serveUser(@PathVariable String id, @RequestHeader(defaultValue = "none") String traceparent)
             throws InterruptedException {
         System.out.println("received " + id + " " + traceparent);
-        Thread.sleep(100);
-        return id;
+        Thread.sleep(delayMillis);
+        return ResponseEntity.status(status).body(id);
+    }
+
+    /** Makes the service slow or broken, as its database would. */
+    @PostMapping("/responses/{newStatus}/{newDelayMillis}")
+    void setResponses(@PathVariable int newStatus, @PathVariable long newDelayMillis) {
+        status = newStatus;
+        delayMillis = newDelayMillis;
     }
 
     /** Changes the instance's metadata, so that the test can follow a change through the registry. */
