@@ -103,7 +103,8 @@ class RollcallRegistrationTest {
                     .hasSize(2);
         }
         assertThat(output.getOut())
-                .containsOnlyOnce("This application is not registered, because its registry only lists");
+                .containsOnlyOnce("This application is not registered, because its registry only lists")
+                .containsOnlyOnce("Callers will not see its rollcall.instance properties");
     }
 
     @Test
