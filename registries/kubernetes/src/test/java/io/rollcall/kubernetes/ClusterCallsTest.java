@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.Rollcall;
 import io.rollcall.kubernetes.ConstantCaller.Tally;
+import io.rollcall.testing.process.RealCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +53,8 @@ class ClusterCallsTest {
     }
 
     private static String start(String app, String container) {
-        RealCluster.deploy(app, 3, "app: " + app, container);
-        return RealCluster.expose(app);
+        Pods.deploy(app, 3, "app: " + app, container);
+        return Pods.expose(app);
     }
 
     /** Calls the pods with both clients before and while {@code script} runs, and 600 times afterwards. */

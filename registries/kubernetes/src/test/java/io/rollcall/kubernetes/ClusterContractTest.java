@@ -2,6 +2,7 @@ package io.rollcall.kubernetes;
 
 import io.rollcall.registry.BackendContext;
 import io.rollcall.registry.RegistryBackend;
+import io.rollcall.testing.process.RealCluster;
 import java.net.URI;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;

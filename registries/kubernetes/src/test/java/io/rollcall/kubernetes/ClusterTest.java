@@ -8,6 +8,7 @@ import io.rollcall.Rollcall;
 import io.rollcall.RollcallBuilder;
 import io.rollcall.loadbalancer.policy.Locality;
 import io.rollcall.model.ServiceInstance;
+import io.rollcall.testing.process.RealCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,9 +67,9 @@ class ClusterTest {
     @Test
     void documentedRoleAllowsThrottledPodToCall() throws IOException {
         RealCluster.apply(documentedManifest("kind: Role"));
-        RealCluster.deploy("orders", 1, "app: orders", "");
-        RealCluster.expose("orders");
-        RealCluster.deploy("caller", 1, "app: caller", "resources: {limits: {cpu: 150m}}");
+        Pods.deploy("orders", 1, "app: orders", "");
+        Pods.expose("orders");
+        Pods.deploy("caller", 1, "app: caller", "resources: {limits: {cpu: 150m}}");
         String caller = RealCluster.run("kubectl get pods -l app=caller -o jsonpath={.items[0].status.podIP}");
 
         OkHttpClient client =
@@ -83,8 +84,8 @@ class ClusterTest {
 
     @Test
     void podsAreInTheZonesOfTheirNodesAndCallsStayThere() throws IOException {
-        RealCluster.deploy("catalog", 2, "app: catalog", "");
-        RealCluster.expose("catalog");
+        Pods.deploy("catalog", 2, "app: catalog", "");
+        Pods.expose("catalog");
         try (Rollcall caller = connect()
                 .defaultPolicy(policy -> policy.locality(Locality.auto("eu-1b")))
                 .build()) {
@@ -99,9 +100,9 @@ class ClusterTest {
 
     @Test
     void listsDualStackPodOnce() throws IOException {
-        RealCluster.deploy("both", 1, "app: both", "");
-        RealCluster.expose("both", "--overrides='{\"spec\": {\"ipFamilyPolicy\": \"RequireDualStack\"}}'");
-        RealCluster.expose("both", "--name=six", "--overrides='{\"spec\": {\"ipFamilies\": [\"IPv6\"]}}'");
+        Pods.deploy("both", 1, "app: both", "");
+        Pods.expose("both", "--overrides='{\"spec\": {\"ipFamilyPolicy\": \"RequireDualStack\"}}'");
+        Pods.expose("both", "--name=six", "--overrides='{\"spec\": {\"ipFamilies\": [\"IPv6\"]}}'");
         try (Rollcall caller = connect().build()) {
             assertThat(caller.service("both").awaitInstances(1, AWAIT_TIMEOUT).instances())
                     .singleElement()
@@ -117,9 +118,9 @@ class ClusterTest {
 
     @Test
     void routesLaneToLabeledService() throws IOException {
-        RealCluster.deploy("user-service", 2, "app: user-service", "");
-        RealCluster.expose("user-service");
-        RealCluster.deploy("user-service-pr-417", 1, "app: user-service, lane: pr-417", "");
+        Pods.deploy("user-service", 2, "app: user-service", "");
+        Pods.expose("user-service");
+        Pods.deploy("user-service-pr-417", 1, "app: user-service, lane: pr-417", "");
         RealCluster.apply(documentedManifest("rollcall.io/lane"));
         try (Rollcall caller =
                 connect().defaultPolicy(policy -> policy.laneHeader("x-lane")).build()) {

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import okhttp3.Request;
 import okhttp3.Response;
 
-/** The server that runs in the pods of a {@link RealCluster}. It responds with the name of its pod. */
+/** The server that runs in the {@link Pods} of a real cluster. It responds with the name of its pod. */
 final class PodProcess {
     private PodProcess() {}
 
