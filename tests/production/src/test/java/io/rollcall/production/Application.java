@@ -5,36 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.testing.process.ChildProcess;
 import io.rollcall.testing.process.ServerProcess;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
-import okhttp3.Response;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A process of the test application. Thread-safe. */
-final class Application implements AutoCloseable {
+final class Application extends Workload implements AutoCloseable {
     static final Path MODULE = Path.of("../spring-apps/boot-4.1-production");
 
     /** These options save CPU time at startup, by avoiding full collections and the verification of classes. */
-    private static final List<String> JVM_OPTIONS = List.of(
+    static final List<String> JVM_OPTIONS = List.of(
             "-Xms128m", "-XX:MetaspaceSize=128m", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
 
-    /** This client never retries, so it neither hides a failure nor repeats a POST. */
-    private static final OkHttpClient HTTP = new OkHttpClient.Builder()
-            .retryOnConnectionFailure(false)
-            .readTimeout(Duration.ofMinutes(1))
-            .build();
-
     private static final JsonMapper JSON = new JsonMapper();
-
-    /** An HTTP response. If the request failed, the status is 0 and the body describes the exception. */
-    record Reply(int status, String body) {}
 
     private final int port = ServerProcess.freePort();
     private final Path logFile;
@@ -68,10 +55,6 @@ final class Application implements AutoCloseable {
     void finishStartup() {
         process.writeLine("");
         waitFor("the readiness probe").until(this::isReady);
-    }
-
-    boolean isReady() {
-        return get(ProductionPage.READINESS_PATH).status() == 200;
     }
 
     /** Applies the check that the page recommends for deployments. */
@@ -130,22 +113,12 @@ final class Application implements AutoCloseable {
         process.kill();
     }
 
-    Reply get(String path) {
-        return send(request(path));
-    }
-
+    @Override
     Request.Builder request(String path) {
         return new Request.Builder().url("http://127.0.0.1:" + port + path).header("Connection", "close");
     }
 
-    Reply send(Request.Builder request) {
-        try (Response response = HTTP.newCall(request.build()).execute()) {
-            return new Reply(response.code(), response.body().string());
-        } catch (IOException e) {
-            return new Reply(0, e.toString());
-        }
-    }
-
+    @Override
     List<String> output() {
         return process.lines();
     }

@@ -8,13 +8,15 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the settings from the page, so that the test has no copy of them. */
+/** Reads the settings from the page and its manifests, so that the test has no copy of them. */
 final class ProductionPage {
     static final String TEXT = TextFiles.read(Path.of("../../docs/guides/production.md"));
-    static final String LIVENESS_PATH = find("livenessProbe:.*?path: ([^,]+)");
-    static final String READINESS_PATH = find("readinessProbe:.*?path: ([^,]+)");
+    static final Path MANIFESTS = Path.of("../../examples/kubernetes");
+    private static final String MANIFEST = TextFiles.read(MANIFESTS.resolve("order-service.yaml"));
+    static final String LIVENESS_PATH = find(MANIFEST, "livenessProbe:.*?path: ([^,]+)");
+    static final String READINESS_PATH = find(MANIFEST, "readinessProbe:.*?path: ([^,]+)");
     static final Duration GRACE_PERIOD =
-            Duration.ofSeconds(Long.parseLong(find("terminationGracePeriodSeconds: (\\d+)")));
+            Duration.ofSeconds(Long.parseLong(find(MANIFEST, "terminationGracePeriodSeconds: (\\d+)")));
 
     private ProductionPage() {}
 
@@ -46,10 +48,14 @@ final class ProductionPage {
         return find("# " + heading + "\n.*?```yaml\n(.*?)```");
     }
 
-    /** Returns the first group of the first match. A dot also matches a line break. */
     static String find(String regex) {
-        Matcher matcher = Pattern.compile(regex, Pattern.DOTALL).matcher(TEXT);
-        assertThat(matcher.find()).as("the page contains %s", regex).isTrue();
+        return find(TEXT, regex);
+    }
+
+    /** Returns the first group of the first match. A dot also matches a line break. */
+    static String find(String text, String regex) {
+        Matcher matcher = Pattern.compile(regex, Pattern.DOTALL).matcher(text);
+        assertThat(matcher.find()).as("a match for %s", regex).isTrue();
         return matcher.group(1);
     }
 }

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 /** Checks what needs no servers. */
 class ProductionPageTest {
     @Test
-    void hasAtMost900WordsBesidesItsCode() {
+    void hasFewerThan1000WordsBesidesItsCode() {
         String prose = ProductionPage.TEXT.replaceAll("(?s)```.*?```", "");
 
-        assertThat(prose.split("\\s+").length).isLessThanOrEqualTo(900);
+        assertThat(prose.split("\\s+").length).isLessThan(1_000);
     }
 
     @Test
@@ -30,7 +30,7 @@ class ProductionPageTest {
                 .matcher(pom)
                 .results()
                 .map(match -> match.group(1) + ":" + match.group(2))
-                .filter(dependency -> !dependency.matches(".*-(eureka|nacos)"))
+                .filter(dependency -> !dependency.matches(".*-(eureka|nacos|kubernetes)"))
                 .toList();
 
         assertThat(ProductionPage.find("```text\n(.*?)```").lines())

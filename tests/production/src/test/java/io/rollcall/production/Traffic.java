@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Traffic implements AutoCloseable {
     private static final long CALL_DELAY_MILLIS = 250;
 
-    private record Call(String method, String id, Instant endTime, boolean callerWasReady, Application.Reply reply) {
+    private record Call(String method, String id, Instant endTime, boolean callerWasReady, Workload.Reply reply) {
         boolean hasFailed() {
             return reply.status() != 200 || !reply.body().equals(id);
         }
@@ -43,7 +43,7 @@ final class Traffic implements AutoCloseable {
     private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
     private final Set<Call> expectedFailures = ConcurrentHashMap.newKeySet();
     private final ReadWriteLock callerLock = new ReentrantReadWriteLock();
-    private @Nullable Application caller;
+    private @Nullable Workload caller;
 
     Traffic() {
         for (String method : List.of("GET", "POST")) {
@@ -53,7 +53,7 @@ final class Traffic implements AutoCloseable {
     }
 
     /** Waits for the running calls, and sends later calls to {@code newCaller}. Null pauses the traffic. */
-    void routeTo(@Nullable Application newCaller) {
+    void routeTo(@Nullable Workload newCaller) {
         callerLock.writeLock().lock();
         try {
             caller = newCaller;
@@ -73,10 +73,10 @@ final class Traffic implements AutoCloseable {
         }
     }
 
-    private Call send(String method, Application target) {
+    private Call send(String method, Workload target) {
         String id = "a%031d".formatted(lastId.incrementAndGet());
         boolean ready = target.isReady();
-        Application.Reply reply = target.send(target.request("/orders/" + id)
+        Workload.Reply reply = target.send(target.request("/orders/" + id)
                 .method(method, method.equals("POST") ? RequestBody.EMPTY : null)
                 .header("traceparent", "00-" + id + "-00000000000000a1-01"));
         return new Call(method, id, Instant.now(), ready, reply);
@@ -117,7 +117,7 @@ final class Traffic implements AutoCloseable {
     }
 
     /** Checks all calls so far, against the arrivals that the applications have printed. */
-    void verify(List<Application> applications) {
+    void verify(List<? extends Workload> applications) {
         List<Call> endedCalls = List.copyOf(calls);
         assertNone(endedCalls, "failed", call -> call.hasFailed() && !expectedFailures.contains(call));
         assertNone(endedCalls, "found the caller not ready", call -> !call.callerWasReady());
@@ -143,7 +143,7 @@ final class Traffic implements AutoCloseable {
     }
 
     /** Returns the trace header of each arrival, by the id of the call. */
-    private static Map<String, List<String>> readTraceHeaders(List<Application> applications) {
+    private static Map<String, List<String>> readTraceHeaders(List<? extends Workload> applications) {
         return applications.stream()
                 .flatMap(application -> application.output().stream())
                 .filter(line -> line.startsWith("received "))

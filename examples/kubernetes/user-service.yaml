@@ -1,0 +1,71 @@
+# A service that makes no calls, so it needs no Role and no snapshot volume.
+apiVersion: v1
+kind: Service
+metadata:
+  name: user-service
+  labels: # Callers see these labels, but not the labels or properties of the pods.
+    rollcall.io/env: prod
+    rollcall.io/version: 1.4.0
+spec:
+  selector: {app: user-service, track: stable} # must not select the canary
+  ports:
+    - {name: http, port: 80, targetPort: http}
+---
+# Without this budget, a node drain can stop all pods together.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: user-service}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: user-service, track: stable}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: user-service}
+spec:
+  replicas: 2 # enough to carry the load if one pod is lost
+  strategy:
+    rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
+  selector:
+    matchLabels: {app: user-service, track: stable}
+  template:
+    metadata:
+      labels: {app: user-service, track: stable}
+    spec:
+      terminationGracePeriodSeconds: 70
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: user-service
+          image: registry.example.com/user-service:1.4.0
+          ports:
+            - {name: http, containerPort: 8080}
+          resources:
+            requests: {cpu: 250m, memory: 512Mi}
+            limits: {memory: 512Mi}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          startupProbe: # allows 5 minutes
+            httpGet: {path: /actuator/health/liveness, port: http}
+            periodSeconds: 2
+            failureThreshold: 150
+          livenessProbe:
+            httpGet: {path: /actuator/health/liveness, port: http}
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: {path: /actuator/health/readiness, port: http}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          lifecycle:
+            preStop: # keeps the pod working until its callers know about the shutdown
+              sleep: {seconds: 5}
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp} # Tomcat writes here
+      volumes:
+        - {name: tmp, emptyDir: {}}
