@@ -259,6 +259,11 @@ public final class NacosProcess implements RegistryServer {
         send("POST", path);
     }
 
+    /** Sends a DELETE request as a third-party tool would. {@code path} includes the parameters. */
+    public void delete(String path) {
+        send("DELETE", path);
+    }
+
     /** Edits an instance as the console does. */
     public void edit(String query) {
         send("PUT", version.editPath + "?" + query);
@@ -277,8 +282,7 @@ public final class NacosProcess implements RegistryServer {
         return send("GET", "/v1/ns/instance/list?" + query);
     }
 
-    /** Sends a request as an administrator, and returns the body. {@code path} includes the parameters. */
-    public String send(String method, String path) {
+    private String send(String method, String path) {
         RequestBody body = method.equals("GET") ? null : RequestBody.EMPTY;
         try (Response response =
                 HTTP.newCall(request(path).method(method, body).build()).execute()) {
