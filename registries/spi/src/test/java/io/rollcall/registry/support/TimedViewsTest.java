@@ -136,6 +136,29 @@ class TimedViewsTest {
         assertThat(!lastIncarnation.equals(incarnations.peek())).isEqualTo(endsWithDataLoss);
     }
 
+    /** A second restart would make callers take the next removal in any other service for a data loss. */
+    @Test
+    void laggingNodeAddsNoRestartIfAnotherServiceHasRevealedIt() {
+        BackendContext context =
+                BackendContext.of(TimeSource.system(), Duration.ofSeconds(1)).withScope(new RegistryScope());
+        TimedViews laggingNode = TimedViews.of(context);
+        views = laggingNode;
+        failRequest(RegistryException.Kind.UNAVAILABLE);
+        buildView("one");
+        views = TimedViews.of(context);
+        ServiceView completeView = buildView("one", "other");
+        views = laggingNode;
+        views.recordRestart();
+        ServiceView users = views.view(
+                "users", views.revision(), new InvalidEntries.Entries<>(List.of(), List.of()), Set.of(), null);
+
+        ServiceView shortView = buildView("one");
+
+        assertThat(shortView.incarnation())
+                .isNotEqualTo(completeView.incarnation())
+                .isEqualTo(users.incarnation());
+    }
+
     @Test
     void lateResponseRemovesNoInstanceThatWasListedSince() {
         ServiceView cachedView = buildView("one");
