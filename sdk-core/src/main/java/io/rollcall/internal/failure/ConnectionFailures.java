@@ -5,7 +5,6 @@ import static java.util.Map.entry;
 import io.rollcall.call.AttemptFailure;
 import io.rollcall.http.ServiceCallException.Reason;
 import io.rollcall.model.Outcome;
-import io.rollcall.registry.RegistryException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -15,7 +14,6 @@ import java.net.SocketTimeoutException;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.FileSystemException;
-import java.security.cert.CertificateException;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -87,14 +85,6 @@ public final class ConnectionFailures {
         return ConnectErrors.causes(thrown).anyMatch(ConnectionFailures::isFromNettyResponseParser)
                 ? AttemptFailure.PROTOCOL_ERROR
                 : AttemptFailure.CANCELLED;
-    }
-
-    /** Returns whether the client rejected an instance's certificate, because of its authority, dates or names. */
-    public static boolean isCertificateError(Throwable thrown) {
-        return ConnectErrors.causes(thrown)
-                .takeWhile(cause -> !(cause instanceof RegistryException))
-                .anyMatch(
-                        cause -> cause instanceof CertificateException || cause instanceof SSLPeerUnverifiedException);
     }
 
     /** Returns the outcome to record for the instance after {@code failure}. */
