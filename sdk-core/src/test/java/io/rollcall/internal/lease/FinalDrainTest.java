@@ -9,6 +9,8 @@ import io.rollcall.model.ServiceInstance;
 import io.rollcall.registration.Registration.State;
 import io.rollcall.registry.RegistryException.Kind;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +79,49 @@ class FinalDrainTest extends RegistrarFixture {
             fixture.time.advance(ofMillis(100));
         }
         return fixture.time.elapsed();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STARTING, 0", "STARTING DOWN, 0", "STARTING DRAINING, 0", "STARTING UP, 1000", "UP STARTING, 1000"})
+    void waitsOnlyIfInstanceHasBeenUp(String history, long expectedMillis) {
+        List<InstanceStatus> statuses =
+                Stream.of(history.split(" ")).map(InstanceStatus::valueOf).toList();
+        LeaseLoop loop = register(orders().toBuilder().status(statuses.get(0)).build());
+        statuses.forEach(loop::setStatus);
+
+        assertThat(Duration.ofNanos(loop.startFinalDrain())).hasMillis(expectedMillis);
+        assertThat(closeAndGetTime(loop, this)).hasMillis(expectedMillis);
+        assertThat(registry.registered()).isEmpty();
+    }
+
+    @Test
+    void waitsIfRegistryMayHaveStoredStatusUp() {
+        LeaseLoop loop = register(startingOrders());
+        registry.failWith(Kind.TIMEOUT);
+        loop.setStatus(InstanceStatus.UP);
+
+        assertThat(Duration.ofNanos(loop.startFinalDrain())).hasSeconds(1);
+    }
+
+    @Test
+    void plainCloseWaitsForStartingInstance() {
+        assertThat(closeAndGetTime(register(startingOrders()), this)).hasSeconds(1);
+    }
+
+    @Test
+    void removesEntryThatWasTakenOverFromCrashedProcess() {
+        registry.putEntry(orders().toBuilder().generation(1).build());
+        LeaseLoop loop = register(startingOrders());
+        assertThat(registry.registered()).extracting(ServiceInstance::status).containsExactly(InstanceStatus.STARTING);
+
+        assertThat(loop.startFinalDrain()).isZero();
+
+        assertThat(closeAndGetTime(loop, this)).isZero();
+        assertThat(registry.registered()).isEmpty();
+    }
+
+    private static ServiceInstance startingOrders() {
+        return orders().toBuilder().status(InstanceStatus.STARTING).build();
     }
 
     @Test

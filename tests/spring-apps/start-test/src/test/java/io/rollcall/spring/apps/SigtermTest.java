@@ -10,6 +10,7 @@ import io.rollcall.model.InstanceStatus;
 import io.rollcall.testing.LongTimeouts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import okhttp3.Request;
@@ -36,13 +37,23 @@ class SigtermTest {
     @ValueSource(strings = {"boot-3.5-cloud", "boot-4.1"})
     @Tag("F07")
     void failsNoCallToEitherName(String module) throws IOException {
-        try (AppProcess app = AppProcess.start(
-                module,
-                "orders",
-                registry,
-                "-Dspring.profiles.active=reminders",
-                "-Drollcall.instance.host=127.0.0.1",
-                "-Drollcall.drain-delay=10s")) {
+        terminateUnderTraffic(module);
+    }
+
+    @ParameterizedTest(name = "lazy initialization: {0}")
+    @ValueSource(booleans = {false, true})
+    @Tag("slow")
+    void failsNoCallWithAotGeneratedCode(boolean lazy) throws IOException {
+        terminateUnderTraffic(
+                "boot-4.1-cloud", "-Dspring.aot.enabled=true", "-Dspring.main.lazy-initialization=" + lazy);
+    }
+
+    private void terminateUnderTraffic(String module, String... extraOptions) throws IOException {
+        List<String> options = new ArrayList<>(List.of(extraOptions));
+        options.add("-Dspring.profiles.active=reminders");
+        options.add("-Drollcall.instance.host=127.0.0.1");
+        options.add("-Drollcall.drain-delay=10s");
+        try (AppProcess app = AppProcess.start(module, "orders", registry, options.toArray(String[]::new))) {
             app.awaitRegistered();
             NAMES.forEach(name -> caller.service(name).awaitInstances(1, AWAIT_TIMEOUT));
             callUntil(() -> areBothNames(InstanceStatus.UP));
