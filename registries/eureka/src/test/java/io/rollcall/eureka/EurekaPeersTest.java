@@ -4,6 +4,7 @@ import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.mock.net.TcpProxy;
 import io.rollcall.model.ServiceInstance;
@@ -105,6 +106,43 @@ class EurekaPeersTest {
             await().until(() -> registration.state() == Registration.State.SUPERSEDED);
             awaitAtBoth("DRAINING/100");
         }
+    }
+
+    /**
+     * The caller returns to each peer with a copy and a last delta that the changes at the other peer have outdated.
+     */
+    @Test
+    void callerSeesEachChangeAcrossFailovers() {
+        try (TcpProxy first = TcpProxy.to(peers.get(0).uri());
+                TcpProxy second = TcpProxy.to(peers.get(1).uri());
+                Rollcall caller = Rollcall.builder()
+                        .registry(urlOf(first) + "&poll=1s", urlOf(second) + "&poll=1s")
+                        .build()) {
+            second.refuse();
+            peers.get(0).registerForeign("stock", "s-1", "127.0.0.1");
+            DiscoveredService stock = caller.service("stock");
+            stock.awaitInstances(1, AWAIT_TIMEOUT);
+            int expectedWeight = 100;
+            for (int round = 0; round < 2; round++) {
+                failOver(first, second);
+                awaitWeight(stock, expectedWeight);
+                peers.get(0).setWeight("stock", "s-1", ++expectedWeight);
+                awaitWeight(stock, expectedWeight);
+
+                failOver(second, first);
+                awaitWeight(stock, expectedWeight);
+                peers.get(0).setWeight("stock", "s-1", ++expectedWeight);
+                awaitWeight(stock, expectedWeight);
+            }
+        }
+    }
+
+    /** Waits until the weight has lasted for several polls. */
+    private static void awaitWeight(DiscoveredService service, int weight) {
+        await().during(Duration.ofSeconds(3))
+                .untilAsserted(() -> assertThat(service.instances())
+                        .map(ServiceInstance::weight)
+                        .containsExactly(weight));
     }
 
     @Test

@@ -1,8 +1,12 @@
 package io.rollcall.eureka;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -17,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPOutputStream;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -35,7 +40,7 @@ final class EurekaProxy implements AutoCloseable {
 
     private volatile CountDownLatch downloadRelease = new CountDownLatch(0);
 
-    private record Reply(int status, byte[] body) {}
+    private record Reply(int status, byte[] body, boolean compressed) {}
 
     EurekaProxy(URI target) {
         this.target = target;
@@ -58,12 +63,26 @@ final class EurekaProxy implements AutoCloseable {
     }
 
     void reject(String path, int status) {
-        replies.put(path, new Reply(status, new byte[0]));
+        replies.put(path, new Reply(status, new byte[0], false));
     }
 
     /** Keeps sending the current response for {@code path}. */
     void cache(String path) {
         replies.put(path, forward(path));
+    }
+
+    /** Returns the registry's current response for {@code path}. */
+    String read(String path) {
+        return new String(forward(path).body(), UTF_8);
+    }
+
+    /** Keeps sending {@code body} for {@code path}. */
+    void respond(String path, String body, boolean compressed) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = compressed ? new GZIPOutputStream(bytes) : bytes) {
+            out.write(body.getBytes(UTF_8));
+        }
+        replies.put(path, new Reply(200, bytes.toByteArray(), compressed));
     }
 
     /** Sends only whitespace in response to a download of the registry, until {@link #heal} is called. */
@@ -86,7 +105,11 @@ final class EurekaProxy implements AutoCloseable {
             requests.add(path);
             Reply reply = Optional.ofNullable(replies.get(path)).orElseGet(() -> forward(path));
             Optional.ofNullable(actions.remove(path)).ifPresent(Runnable::run);
-            exchange.sendResponseHeaders(reply.status(), 0);
+            if (reply.compressed()) {
+                exchange.getResponseHeaders().set("Content-Encoding", "gzip");
+            }
+            // Only downloads are chunked, because OkHttp allocates buffers for each chunk.
+            exchange.sendResponseHeaders(reply.status(), path.equals("/apps") ? 0 : reply.body().length);
             while (path.equals("/apps") && !downloadRelease.await(50, TimeUnit.MILLISECONDS)) {
                 exchange.getResponseBody().write(' ');
                 exchange.getResponseBody().flush();
@@ -103,7 +126,7 @@ final class EurekaProxy implements AutoCloseable {
                 .header("Accept", "application/json")
                 .build();
         try (Response response = HTTP.newCall(request).execute()) {
-            return new Reply(response.code(), response.body().bytes());
+            return new Reply(response.code(), response.body().bytes(), false);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
