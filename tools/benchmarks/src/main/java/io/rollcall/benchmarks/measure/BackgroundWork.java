@@ -5,9 +5,7 @@ import io.rollcall.benchmarks.experiment.MeasuredValue;
 import io.rollcall.benchmarks.machine.ServerProcess;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.mock.clock.VirtualClock;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,8 +25,7 @@ record BackgroundWork(@Nullable Path otherCheckout) implements Experiment {
     private static final int INSTANCES = 10 * MAX_SERVICES;
     private static final Duration REPLACEMENT_INTERVAL = Duration.ofSeconds(5);
 
-    private record Run(
-            int services, Process caller, @Nullable Process otherCaller) {}
+    private record Run(int services, CallerProcesses callers) {}
 
     @Override
     public List<MeasuredValue> run(Consumer<String> progress) throws IOException, InterruptedException {
@@ -47,7 +44,7 @@ record BackgroundWork(@Nullable Path otherCheckout) implements Experiment {
             progress.accept("background: measuring for " + QuietCaller.PHASE_DURATION.toMinutes()
                     + " min, after an equally long warm-up");
             for (int step = 0;
-                    !runs.get(1).caller.waitFor(REPLACEMENT_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+                    !runs.get(1).callers.caller().waitFor(REPLACEMENT_INTERVAL.toSeconds(), TimeUnit.SECONDS);
                     step++) {
                 int number = step * 37 % INSTANCES; // The stride spreads the replacements over the services.
                 addInstance(registry, number + INSTANCES);
@@ -56,8 +53,8 @@ record BackgroundWork(@Nullable Path otherCheckout) implements Experiment {
             }
             List<MeasuredValue> figures = new ArrayList<>();
             for (Run run : runs) {
-                figures.add(readFigure(run, "CPU time per minute", "ms"));
-                figures.add(readFigure(run, "allocation per minute", "MB"));
+                figures.add(run.callers.readFigure(run.services + " services: CPU time per minute", "ms"));
+                figures.add(run.callers.readFigure(run.services + " services: allocation per minute", "MB"));
             }
             return figures;
         }
@@ -75,38 +72,6 @@ record BackgroundWork(@Nullable Path otherCheckout) implements Experiment {
 
     private Run startRun(MockRegistry registry, int services) throws IOException {
         List<String> command = ServerProcess.javaCommand(QuietCaller.class, registry.port(), services);
-        Process otherCaller = otherCheckout == null ? null : startProcess(withSdkOf(otherCheckout, command));
-        return new Run(services, startProcess(command), otherCaller);
-    }
-
-    /** Puts the libraries of the other build's CLI first, because they include the Eureka backend. */
-    private static List<String> withSdkOf(Path checkout, List<String> localCommand) throws IOException {
-        Path libraries = checkout.resolve("tools/cli/target/lib");
-        if (!Files.isDirectory(libraries)) {
-            throw new IOException(libraries + ": not found. Next: run ./rollcall --help in that checkout.");
-        }
-        List<String> command = new ArrayList<>(localCommand);
-        int classPathIndex = command.indexOf("-cp") + 1;
-        command.set(classPathIndex, libraries + "/*" + File.pathSeparator + command.get(classPathIndex));
-        return command;
-    }
-
-    private static Process startProcess(List<String> command) throws IOException {
-        return new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-    }
-
-    private static MeasuredValue readFigure(Run run, String name, String unit) throws IOException {
-        MeasuredValue value = MeasuredValue.reported(run.services + " services: " + name, readNumber(run.caller), unit);
-        return run.otherCaller == null ? value : value.withBaseline(readNumber(run.otherCaller));
-    }
-
-    private static double readNumber(Process caller) throws IOException {
-        String line = caller.inputReader().readLine();
-        if (line == null) {
-            throw new IOException("A caller failed. It has printed the cause.");
-        }
-        return Double.parseDouble(line);
+        return new Run(services, CallerProcesses.start(command, otherCheckout));
     }
 }

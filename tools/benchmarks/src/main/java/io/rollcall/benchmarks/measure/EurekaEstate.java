@@ -49,6 +49,11 @@ final class EurekaEstate implements AutoCloseable {
                 .awaitPort();
     }
 
+    /** Returns the port of the Eureka server. */
+    int eurekaPort() {
+        return eurekaPort;
+    }
+
     /**
      * Starts an instance of user-service. The instance registers through the Eureka client, and responds to requests
      * with its name.

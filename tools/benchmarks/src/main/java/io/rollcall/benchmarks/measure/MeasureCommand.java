@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
         name = "measure",
         description = {
             "Measures the cost of the SDK and of the registry; exits with 1 if a result misses its limit.",
-            "Experiments: clients, calls, latency, propagation, heap, heartbeats, background, start, start-cloud,"
-                    + " restart, failover, grpc."
+            "Experiments: clients, calls, latency, propagation, heap, heartbeats, background, eureka-deltas, start,"
+                    + " start-cloud, restart, failover, grpc."
         },
         subcommands = OverloadCommand.class,
         mixinStandardHelpOptions = true)
@@ -32,6 +32,7 @@ public final class MeasureCommand extends ExperimentsCommand {
         EXPERIMENTS.put("heap", new HeapPerInstance());
         EXPERIMENTS.put("heartbeats", new HeartbeatingFleet());
         EXPERIMENTS.put("background", new BackgroundWork(null));
+        EXPERIMENTS.put("eureka-deltas", new EurekaDeltas(null));
         EXPERIMENTS.put("start", new Start(false, null));
         EXPERIMENTS.put("start-cloud", new Start(true, null));
         EXPERIMENTS.put("restart", new Restart());
@@ -58,11 +59,12 @@ public final class MeasureCommand extends ExperimentsCommand {
             names = "--beside",
             paramLabel = "FOLDER",
             description = {
-                "Another checkout to compare with in the background, start and failover experiments.",
+                "Another checkout to compare with in the background, eureka-deltas, start and failover experiments.",
                 "To build that checkout, run this command in it: ./rollcall measure --help"
             })
     void setOtherCheckout(Path folder) {
         EXPERIMENTS.put("background", new BackgroundWork(folder.toAbsolutePath()));
+        EXPERIMENTS.put("eureka-deltas", new EurekaDeltas(folder.toAbsolutePath()));
         EXPERIMENTS.put("failover", new Failover(folder.toAbsolutePath()));
         EXPERIMENTS.put("start", new Start(false, folder.toAbsolutePath()));
     }
