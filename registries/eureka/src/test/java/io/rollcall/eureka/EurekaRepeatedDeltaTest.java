@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,6 +80,7 @@ class EurekaRepeatedDeltaTest extends EurekaListsFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("extended")
     void limitsSizeOfDeltaThatStartsLikeLastDelta(boolean compressed) throws IOException {
         String delta = proxy.read(DELTA);
         proxy.respond(DELTA, delta, compressed);
