@@ -103,6 +103,21 @@ class UnknownServicesTest {
         assertThat(registry.watchRequests).hasSizeLessThan(40);
     }
 
+    /** Otherwise, one request for a denied name would page with RollcallLookupFailing until the process restarts. */
+    @Test
+    void evictsServiceWhoseLookupFailsOnlyIfNobodyUsesIt() {
+        registry.startOutage();
+        fixture.discovery.getOrCreate("stray").ready();
+        fixture.discovery.pin("prefetched");
+
+        for (int minute = 0; minute < 12; minute++) {
+            fixture.discovery.getOrCreate("called").ready();
+            fixture.advance(Duration.ofMinutes(1));
+        }
+
+        assertThat(fixture.evictedServices).containsExactly("stray");
+    }
+
     @Test
     void waitingForEvictedServiceFails() {
         registry.startOutage();
