@@ -18,7 +18,7 @@ import java.util.function.Function;
  * resource. Some requests then queue for one of a few workers, which stand for CPUs or pooled connections.
  */
 final class SimulatedServer implements TimeSource {
-    private final Random random = new Random(7);
+    private final Random random;
     private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparingDouble(Event::time));
     private final Queue<Double> workerFreeTimes;
     private final double capacity;
@@ -42,6 +42,11 @@ final class SimulatedServer implements TimeSource {
 
     /** Creates a server whose {@code capacity} is given in requests per second. */
     SimulatedServer(int workers, double capacity, Function<Random, RequestCost> requests) {
+        this(workers, capacity, requests, 7);
+    }
+
+    SimulatedServer(int workers, double capacity, Function<Random, RequestCost> requests, long seed) {
+        this.random = new Random(seed);
         this.workerFreeTimes = new PriorityQueue<>(Collections.nCopies(workers, 0.0));
         this.capacity = capacity;
         this.requests = requests;
@@ -72,6 +77,14 @@ final class SimulatedServer implements TimeSource {
             return 1 - admittedShare(Priority.NORMAL);
         }
 
+        /** Returns the fraction of the completed requests that took longer than {@code seconds}. */
+        double slowShare(double seconds) {
+            return (double) latencies.stream()
+                            .filter(latency -> latency > seconds)
+                            .count()
+                    / latencies.size();
+        }
+
         /** Returns the 99th percentile of the total latency of all requests. */
         double p99() {
             return p99(latencies);
@@ -86,6 +99,11 @@ final class SimulatedServer implements TimeSource {
             Collections.sort(times);
             return times.get(times.size() * 99 / 100);
         }
+    }
+
+    /** Returns the virtual time since the server was created. */
+    double elapsedSeconds() {
+        return now;
     }
 
     /** Changes the workload of future requests. */
