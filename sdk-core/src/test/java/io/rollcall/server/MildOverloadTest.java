@@ -79,7 +79,9 @@ class MildOverloadTest {
                 slowdown("to 500 ms in a minute", time -> 0.45 * Math.min(1, time / 60)),
                 slowdown("to 3 s in a minute", time -> 2.95 * Math.min(1, time / 60)),
                 slowdown("to 3 s in four minutes", time -> 2.95 * time / 240),
-                slowdown("in waves up to 450 ms", time -> 0.2 - 0.2 * Math.cos(time / 10)));
+                slowdown("in waves up to 450 ms", time -> 0.2 - 0.2 * Math.cos(time / 10)),
+                slowdown("in waves of 10 s", time -> 0.2 - 0.2 * Math.cos(2 * Math.PI * time / 10)),
+                slowdown("in waves of 20 s", time -> 0.2 - 0.2 * Math.cos(2 * Math.PI * time / 20)));
     }
 
     private static Arguments slowdown(String name, DoubleUnaryOperator extraSeconds) {
