@@ -103,6 +103,8 @@ class LostInstanceTest {
             }
             warmUp(caller, callsPerSecond);
             sendCalls(caller, "before", callsPerSecond, 20);
+            // The calls that are running at the kill belong to the incident.
+            sendCalls(caller, "after", callsPerSecond, (int) Math.ceil(server.queryMillis() / 1000.0));
             kill(victim);
             sendCalls(caller, "after", callsPerSecond, 120);
             double failedPercent = awaitFailedPercent(caller, "after");
@@ -130,8 +132,9 @@ class LostInstanceTest {
     }
 
     private static void sendCalls(Application caller, String period, int callsPerSecond, int seconds) {
-        String path = "/traffic/%s?callsPerSecond=%d&seconds=%d".formatted(period, callsPerSecond, STEP_SECONDS);
-        for (int i = 0; i < seconds / STEP_SECONDS; i++) {
+        for (int secondsLeft = seconds; secondsLeft > 0; secondsLeft -= STEP_SECONDS) {
+            String path = "/traffic/%s?callsPerSecond=%d&seconds=%d"
+                    .formatted(period, callsPerSecond, Math.min(secondsLeft, STEP_SECONDS));
             assertThat(caller.send(caller.request(path).post(RequestBody.EMPTY)))
                     .returns(200, Application.Reply::status);
         }
