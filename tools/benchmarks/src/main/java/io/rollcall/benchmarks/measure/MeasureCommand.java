@@ -60,7 +60,7 @@ public final class MeasureCommand extends ExperimentsCommand {
             paramLabel = "FOLDER",
             description = {
                 "Another checkout to compare with in the background, eureka-deltas, start and failover experiments.",
-                "To build that checkout, run this command in it: ./rollcall measure --help"
+                "To build that checkout, run these commands in it: ./rollcall --help; ./rollcall measure --help"
             })
     void setOtherCheckout(Path folder) {
         EXPERIMENTS.put("background", new BackgroundWork(folder.toAbsolutePath()));
