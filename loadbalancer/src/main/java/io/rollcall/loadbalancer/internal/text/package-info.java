@@ -1,4 +1,4 @@
-/** Parses and formats durations for several of Rollcall's modules. Start with {@code DurationParser}. */
+/** Parses and formats durations and messages for several of Rollcall's modules. Start with {@code DurationParser}. */
 @NullMarked
 package io.rollcall.loadbalancer.internal.text;
 
