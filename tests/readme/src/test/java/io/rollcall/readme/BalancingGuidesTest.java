@@ -2,7 +2,11 @@ package io.rollcall.readme;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.rollcall.DiscoveredService;
 import io.rollcall.Rollcall;
 import io.rollcall.loadbalancer.LoadBalancer;
@@ -11,12 +15,14 @@ import io.rollcall.model.RequestContext;
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -64,6 +70,40 @@ class BalancingGuidesTest {
             assertThat(IntStream.range(0, 200).mapToObj(i -> RequestContext.of("user-id", "user-" + i)))
                     .allMatch(request -> oldCaller.choose(request).equals(newCaller.choose(request)));
         });
+    }
+
+    @Test
+    void plainJavaGaugeShowsRejectedRuleFile(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("rules.yaml"), "services: {users: {strategy: random}}");
+        MeterRegistry meters = new SimpleMeterRegistry();
+        try (Recipes page = new Recipes("reference/rule-files.md", folder);
+                Rollcall rollcall = Rollcall.builder().registry(REGISTRY).build()) {
+            String source = """
+                    import io.micrometer.core.instrument.*;
+                    import io.rollcall.*;
+                    import io.rollcall.rules.RuleWatcher;
+                    import java.util.concurrent.atomic.AtomicInteger;
+                    public class Reloads {
+                        public static RuleWatcher start(Rollcall rollcall, MeterRegistry meterRegistry, java.nio.file.Path file) {
+                            var base = Rollcall.builder().policies();
+                            var log = org.slf4j.LoggerFactory.getLogger("rules");
+                            %s
+                            return watcher;
+                        }
+                    }
+                    """.formatted(page.findBlock("rollcall.reload.rejected"));
+            Method start =
+                    page.compile(source, "Reloads").getMethod("start", Rollcall.class, MeterRegistry.class, Path.class);
+            try (AutoCloseable watcher = (AutoCloseable) start.invoke(null, rollcall, meters, file)) {
+                Gauge gauge = meters.get("rollcall.reload.rejected").gauge();
+                assertThat(gauge.value()).isZero();
+
+                Files.writeString(file, "services: {users: {strategy: randon}}");
+                await().until(() -> gauge.value() == 1);
+                Files.writeString(file, "services: {users: {strategy: round-robin}}");
+                await().until(() -> gauge.value() == 0);
+            }
+        }
     }
 
     private static ApplicationContextRunner createRunner(String guide, String marker) throws IOException {
