@@ -2,6 +2,7 @@ package io.rollcall.spring.cloud.loadbalancer.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** A stable, a canary, a staging and a draining instance, which respond with their ids over HTTP or gRPC. */
 final class MixedFleet implements AutoCloseable {
@@ -132,7 +134,8 @@ final class MixedFleet implements AutoCloseable {
         return server.instance().build().port();
     }
 
-    private int startGrpcServer(String id) throws IOException {
+    /** Starts a gRPC server that also has {@code otherServices}, and returns its port. */
+    int startGrpcServer(String id, BindableService... otherServices) throws IOException {
         ServerCalls.UnaryMethod<String, String> handler = (path, response) -> {
             io.grpc.Deadline deadline = Context.current().getDeadline();
             onRequest(path, deadline == null ? -1 : deadline.timeRemaining(TimeUnit.MILLISECONDS));
@@ -147,6 +150,9 @@ final class MixedFleet implements AutoCloseable {
                 .addService(ServerServiceDefinition.builder("Users")
                         .addMethod(GET, ServerCalls.asyncUnaryCall(handler))
                         .build())
+                .addServices(Stream.of(otherServices)
+                        .map(BindableService::bindService)
+                        .toList())
                 .build()
                 .start();
         stopActions.add(server::shutdownNow);
