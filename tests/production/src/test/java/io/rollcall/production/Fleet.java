@@ -23,8 +23,8 @@ import tools.jackson.databind.JsonNode;
 
 /** A caller and two instances under traffic, all configured from the page. Not thread-safe. */
 final class Fleet implements AutoCloseable {
-    private static final String CALLER = "order-service";
-    private static final String SERVICE = "user-service";
+    static final String CALLER = "order-service";
+    static final String SERVICE = "user-service";
     private static final int CALLS_AFTER_STEP = 10;
     private static final Duration NORMAL_DELAY = Duration.ofMillis(100);
 
@@ -39,6 +39,7 @@ final class Fleet implements AutoCloseable {
     private final Instant startTime = Instant.now();
     private final Traffic traffic = new Traffic();
     private final List<Application> startedApplications = new ArrayList<>();
+    private final Map<String, String> yamlByService = new HashMap<>();
     private List<Application> instances = List.of();
     private @Nullable Application caller;
     private int markerCount;
@@ -74,6 +75,11 @@ final class Fleet implements AutoCloseable {
         System.out.printf("%s, %s: passed at %d s and %d calls%n", name, step, elapsedSeconds, traffic.callCount());
     }
 
+    /** Appends a YAML document to the configuration of the processes of {@code service} that start later. */
+    void configure(String service, String yaml) {
+        yamlByService.put(service, "---\n" + yaml + "\n");
+    }
+
     void start() {
         startAll();
         assertThat(caller().get("/actuator/prometheus").body())
@@ -106,6 +112,24 @@ final class Fleet implements AutoCloseable {
         }
         oldInstances.forEach(Application::awaitExit);
         awaitListed(instances, "/status", "UP");
+    }
+
+    /** Adds an instance that responds with {@code status}. */
+    Application addInstance(int status) {
+        Application instance = launch(SERVICE).get(0);
+        instance.setResponses(status, NORMAL_DELAY);
+        instance.finishStartup();
+        instances = Stream.concat(instances.stream(), Stream.of(instance)).toList();
+        awaitListed(instances, "/status", "UP");
+        return instance;
+    }
+
+    void stopInstances(List<Application> oldInstances) {
+        instances = instances.stream()
+                .filter(instance -> !oldInstances.contains(instance))
+                .toList();
+        oldInstances.forEach(Application::terminate);
+        oldInstances.forEach(Application::awaitExit);
     }
 
     /** Applies {@code fault} to one instance, and then replaces it. Returns the percentage of failed calls. */
@@ -220,7 +244,9 @@ final class Fleet implements AutoCloseable {
         replacements.put("10.0.0.0/8", "127.0.0.1/32");
         replacements.put(
                 "/var/lib/order-service", snapshotFolder.resolve(service).toString());
-        String yaml = ProductionPage.applicationYaml(registry.name(), replacements) + additionalYaml;
+        String yaml = ProductionPage.applicationYaml(registry.name(), replacements)
+                + yamlByService.getOrDefault(service, "")
+                + additionalYaml;
         Path folder = logFolder.resolve(startedApplications.size() + "-" + service);
         Application application = new Application(service, yaml, folder);
         startedApplications.add(application);
@@ -232,7 +258,15 @@ final class Fleet implements AutoCloseable {
         return List.of(instances.get(0), instances.get(1), caller());
     }
 
-    private Application caller() {
+    List<Application> instances() {
+        return instances;
+    }
+
+    Traffic traffic() {
+        return traffic;
+    }
+
+    Application caller() {
         return Objects.requireNonNull(caller, "The fleet has not started");
     }
 

@@ -60,6 +60,11 @@ final class Pager implements AutoCloseable {
                 .untilAsserted(() -> assertThat(currentPages()).isEmpty());
     }
 
+    /** Returns the value of a query with one result, or NaN if the query has no result. */
+    double evaluate(String query) {
+        return Double.parseDouble(prometheus.query(query).at("/0/value/1").asString("NaN"));
+    }
+
     private List<String> currentPages() {
         return findPages("ALERTS{alertstate='firing', %s}");
     }

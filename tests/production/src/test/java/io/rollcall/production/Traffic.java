@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.fail;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -26,12 +27,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends GETs and POSTs to the caller, as an ingress would. A slow call does not delay the next call. The id of a call
- * is also its trace id. Thread-safe.
+ * is also its trace id. The calls belong to 200 users in turn. Thread-safe.
  */
 final class Traffic implements AutoCloseable {
+    static final int USER_COUNT = 200;
     private static final long CALL_DELAY_MILLIS = 250;
 
-    private record Call(String method, String id, Instant endTime, boolean callerWasReady, Workload.Reply reply) {
+    private record Call(
+            String method, String id, String user, Instant endTime, boolean callerWasReady, Workload.Reply reply) {
         boolean hasFailed() {
             return reply.status() != 200 || !reply.body().equals(id);
         }
@@ -46,6 +49,11 @@ final class Traffic implements AutoCloseable {
     private @Nullable Workload caller;
 
     Traffic() {
+        addSenders();
+    }
+
+    /** Adds four GETs and four POSTs a second. */
+    void addSenders() {
         for (String method : List.of("GET", "POST")) {
             timer.scheduleWithFixedDelay(
                     () -> senders.execute(() -> sendIfRouted(method)), 0, CALL_DELAY_MILLIS, TimeUnit.MILLISECONDS);
@@ -74,12 +82,15 @@ final class Traffic implements AutoCloseable {
     }
 
     private Call send(String method, Workload target) {
-        String id = "a%031d".formatted(lastId.incrementAndGet());
+        long number = lastId.incrementAndGet();
+        String id = "a%031d".formatted(number);
+        String user = "user-" + number % USER_COUNT;
         boolean ready = target.isReady();
         Workload.Reply reply = target.send(target.request("/orders/" + id)
                 .method(method, method.equals("POST") ? RequestBody.EMPTY : null)
+                .header("user-id", user)
                 .header("traceparent", "00-" + id + "-00000000000000a1-01"));
-        return new Call(method, id, Instant.now(), ready, reply);
+        return new Call(method, id, user, Instant.now(), ready, reply);
     }
 
     int callCount() {
@@ -140,6 +151,17 @@ final class Traffic implements AutoCloseable {
                 "lost their trace",
                 call -> !headersById.getOrDefault(call.id(), List.of()).stream()
                         .allMatch(header -> header.contains(call.id())));
+    }
+
+    /** Returns each user's calls in order: true for a call to {@code applications}, and false for one to the others. */
+    Map<String, List<Boolean>> findArrivalsByUser(
+            List<? extends Workload> applications, List<? extends Workload> otherApplications) {
+        Set<String> ids = readTraceHeaders(applications).keySet();
+        Set<String> otherIds = readTraceHeaders(otherApplications).keySet();
+        return calls.stream()
+                .filter(call -> ids.contains(call.id()) || otherIds.contains(call.id()))
+                .sorted(Comparator.comparing(Call::id))
+                .collect(groupingBy(Call::user, mapping(call -> ids.contains(call.id()), toList())));
     }
 
     /** Returns the trace header of each arrival, by the id of the call. */
