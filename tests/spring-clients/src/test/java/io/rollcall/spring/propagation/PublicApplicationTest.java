@@ -1,5 +1,6 @@
 package io.rollcall.spring.propagation;
 
+import static io.rollcall.spring.GatewayType.get;
 import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,13 +11,15 @@ import io.rollcall.call.Deadline;
 import io.rollcall.http.RollcallHeaders;
 import io.rollcall.mock.MockRegistry;
 import io.rollcall.server.Priority;
-import io.rollcall.spring.SmallApplication;
+import io.rollcall.spring.GatewayType;
+import io.rollcall.spring.Guides;
 import io.rollcall.spring.TestApplication;
+import io.rollcall.spring.http.RollcallBalanced;
 import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.HttpInstance;
+import jakarta.servlet.Filter;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,11 +32,16 @@ import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.WebApplicationType;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cloud.gateway.filter.GlobalFilter;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.reactive.function.client.WebClient;
 
 /** Tests the section "Public applications" of the security guide. */
 class PublicApplicationTest {
@@ -50,15 +58,20 @@ class PublicApplicationTest {
             "x-lane=pr-1,x-rollcall-priority=critical");
     private static final Map<String, String> STANDARD_HEADERS =
             Map.of(RollcallHeaders.IDEMPOTENCY_KEY, "1", "Accept", "text/event-stream", "Upgrade", "websocket");
+    private static final Pattern REMOVAL_FILTER = Pattern.compile("RemoveRequestHeader=\\S+");
 
     private final MockRegistry registry = Fleet.registry();
     private final Fleet catalog = Fleet.start(registry, "catalog", "1.0.0");
     private final HttpInstance preview = HttpInstance.start("catalog", "preview");
+    private final Fleet auth = Fleet.start(registry, "auth", "1.0.0");
+    private final HttpInstance authPreview = HttpInstance.start("auth", "auth-preview");
 
     @AfterEach
     void stop() {
         catalog.close();
         preview.close();
+        auth.close();
+        authPreview.close();
         registry.close();
     }
 
@@ -66,7 +79,7 @@ class PublicApplicationTest {
     void headersOfVisitorChangeNoCallByDefault() throws IOException {
         Map<String, String> headers = new HashMap<>(INTERNAL_HEADERS);
         headers.putAll(STANDARD_HEADERS);
-        try (ConfigurableApplicationContext shop = SmallApplication.builder("shop", registry.uri())
+        try (ConfigurableApplicationContext shop = TestApplication.builder("shop", registry.uri())
                 .sources(Shop.class)
                 .run()) {
             assertThat(getStatus(shop, Map.of())).isEqualTo(200);
@@ -87,38 +100,65 @@ class PublicApplicationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"webflux, REACTIVE, default-filters", "webmvc, SERVLET, routes[0].filters"})
-    void documentedFiltersRemoveInternalHeaders(String server, WebApplicationType type, String filtersKey)
-            throws IOException {
-        String prefix = "spring.cloud.gateway.server." + server + ".";
-        List<String> filters = Pattern.compile("RemoveRequestHeader=\\S+")
-                .matcher(Files.readString(Path.of("../../docs/guides/security.md")))
-                .results()
-                .map(MatchResult::group)
-                .toList();
-        try (ConfigurableApplicationContext gateway = TestApplication.builder(
-                        "gateway",
-                        registry.uri(),
-                        "test.gateway=" + server,
-                        "rollcall.lanes.header=x-lane",
-                        "rollcall.server.shed-load=true",
-                        prefix + "routes[0].id=catalog",
-                        prefix + "routes[0].uri=lb://catalog",
-                        prefix + "routes[0].predicates[0]=Path=/products",
-                        prefix + filtersKey + "=" + String.join(",", filters))
-                .web(type)
-                .run()) {
-            registry.add(
-                    "catalog",
-                    "http://" + preview.instance().build().authority(),
-                    instance -> instance.metadata("lane", "pr-1"));
-
-            assertThat(getStatus(gateway, INTERNAL_HEADERS)).isEqualTo(200);
+    @EnumSource
+    void documentedBlockIgnoresVisitorsHeadersButKeepsTestersRoute(GatewayType type) throws IOException {
+        String yaml = Guides.snippet("security.md", "Public applications", "yaml");
+        Map<String, String> headers = new HashMap<>(INTERNAL_HEADERS);
+        headers.put("x-canary", "true");
+        try (ConfigurableApplicationContext gateway = startGateway(type, yaml)) {
+            assertThat(get(gateway, "/products", Map.of())).isEqualTo("u-1");
+            assertThat(get(gateway, "/products", headers)).isEqualTo("u-1");
+            assertThat(get(gateway, "/products", Map.of("baggage", "x-lane=pr-1,x-canary=true")))
+                    .isEqualTo("u-1");
+            assertThat(get(gateway, "/testers", Map.of("x-lane", "pr-2"))).isEqualTo("preview");
         }
 
-        assertThat(preview.requests()).isEmpty();
-        assertThat(INTERNAL_HEADERS.keySet())
-                .noneMatch(catalog.instance(1).requests().get(0).getRequestHeaders()::containsKey);
+        assertThat(catalog.instance(1).requests())
+                .allSatisfy(request ->
+                        assertThat(INTERNAL_HEADERS.keySet()).noneMatch(request.getRequestHeaders()::containsKey));
+        List<HttpExchange> tokenChecks = auth.instance(1).requests();
+        assertThat(tokenChecks)
+                .hasSize(4)
+                .extracting(call -> Map.copyOf(call.getRequestHeaders()))
+                .containsOnly(Map.copyOf(tokenChecks.get(0).getRequestHeaders()));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void ownCallsOfStagingGatewayFollowLane(GatewayType type) throws IOException {
+        try (ConfigurableApplicationContext gateway = startGateway(type, "")) {
+            assertThat(get(gateway, "/products", Map.of("x-lane", "pr-1"))).isEqualTo("preview");
+        }
+
+        assertThat(authPreview.requests()).hasSize(1);
+    }
+
+    /** Starts a gateway whose shared settings override {@code yaml}, as those of a config server do. */
+    private ConfigurableApplicationContext startGateway(GatewayType type, String yaml) {
+        addToLane("catalog", preview);
+        addToLane("auth", authPreview);
+        // The MVC gateway has no default filters, so each of its routes lists them.
+        List<String> filters = new ArrayList<>();
+        if (type == GatewayType.WEBMVC) {
+            REMOVAL_FILTER.matcher(yaml).results().map(MatchResult::group).forEach(filters::add);
+        }
+        SpringApplicationBuilder builder = type.builder(registry.uri())
+                .sources(TokenCheck.class)
+                .initializers(Guides.addYaml(yaml))
+                .properties(type.route(0, "/products", "lb://catalog", filters));
+        filters.add("SetRequestHeader=x-lane, pr-1");
+        return builder.properties(type.route(1, "/testers", "lb://catalog", filters))
+                .run(
+                        "--rollcall.lanes.header=x-lane",
+                        "--rollcall.propagation.headers=x-canary",
+                        "--rollcall.server.shed-load=true");
+    }
+
+    private void addToLane(String service, HttpInstance server) {
+        registry.add(
+                service,
+                "http://" + server.instance().build().authority(),
+                instance -> instance.metadata("lane", "pr-1"));
     }
 
     private static int getStatus(ConfigurableApplicationContext app, Map<String, String> headers) throws IOException {
@@ -128,6 +168,27 @@ class PublicApplicationTest {
                 .build();
         try (Response response = HTTP.newCall(request).execute()) {
             return response.code();
+        }
+    }
+
+    /** Makes a gateway call the service {@code auth} before it forwards a request. */
+    static class TokenCheck {
+        @Bean
+        @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+        GlobalFilter reactiveTokenCheck(@RollcallBalanced WebClient.Builder builder) {
+            WebClient client = builder.baseUrl("http://auth/check").build();
+            return (exchange, chain) ->
+                    client.get().retrieve().toBodilessEntity().flatMap(response -> chain.filter(exchange));
+        }
+
+        @Bean
+        @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+        Filter servletTokenCheck(@RollcallBalanced RestClient.Builder builder) {
+            RestClient client = builder.baseUrl("http://auth/check").build();
+            return (request, response, chain) -> {
+                client.get().retrieve().toBodilessEntity();
+                chain.doFilter(request, response);
+            };
         }
     }
 

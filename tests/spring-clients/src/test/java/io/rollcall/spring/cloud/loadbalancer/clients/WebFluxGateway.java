@@ -2,6 +2,7 @@ package io.rollcall.spring.cloud.loadbalancer.clients;
 
 import static org.springframework.cloud.gateway.support.ServerWebExchangeUtils.GATEWAY_REQUEST_URL_ATTR;
 
+import io.rollcall.spring.GatewayType;
 import java.net.URI;
 import org.reactivestreams.Subscription;
 import org.springframework.boot.SpringBootConfiguration;
@@ -18,7 +19,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 import org.springframework.http.HttpStatus;
-import org.springframework.util.ClassUtils;
 import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
@@ -31,10 +31,6 @@ class WebFluxGateway {
 
     static final String NO_TIME_LIMITER = "spring.cloud.circuitbreaker.resilience4j.disable-time-limiter=true";
 
-    /** Spring Boot 3 would prefer the Tomcat of the other tests, but Gateway requires Netty. */
-    private static final String BOOT_3_NETTY =
-            "org.springframework.boot.web.embedded.netty.NettyReactiveWebServerFactory";
-
     static ConfigurableApplicationContext start(URI registry, Class<?>... configurations) {
         return builder(registry).sources(configurations).run();
     }
@@ -44,7 +40,7 @@ class WebFluxGateway {
                 .web(WebApplicationType.REACTIVE)
                 .properties(
                         "test.gateway=webflux",
-                        "spring.main.sources=" + (ClassUtils.isPresent(BOOT_3_NETTY, null) ? BOOT_3_NETTY : ""),
+                        GatewayType.NETTY_SERVER,
                         "test.circuit-breakers=true",
                         NO_TIME_LIMITER,
                         "spring.application.name=gateway",
