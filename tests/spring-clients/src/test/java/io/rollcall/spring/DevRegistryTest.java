@@ -1,5 +1,6 @@
 package io.rollcall.spring;
 
+import static io.rollcall.testing.process.TestTimeouts.AWAIT_TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +15,7 @@ import io.rollcall.spring.autoconfigure.RollcallAutoConfiguration;
 import io.rollcall.spring.autoconfigure.RollcallRegistrationAutoConfiguration;
 import io.rollcall.spring.internal.dev.EmbeddedRegistry;
 import io.rollcall.spring.internal.diagnostics.InvalidSettingFailureAnalyzer;
+import io.rollcall.spring.testing.Fleet;
 import io.rollcall.testing.process.ServerProcess;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,28 @@ class DevRegistryTest {
 
                     assertThat(context.getBean(Rollcall.class).services()).containsExactly("user-service");
                 });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"registry", "also-register-in", "fallback"})
+    void keepsApplicationOutOfSharedRegistryButDiscoversFromIt(String key) {
+        try (MockRegistry sharedRegistry = Fleet.registry()) {
+            sharedRegistry.add("user-service", "http://10.0.0.1:8080");
+            app.withPropertyValues(
+                            "rollcall.dev-registry.enabled=true",
+                            "rollcall." + key + "=" + sharedRegistry.uri(),
+                            "rollcall.also-discover-from=" + sharedRegistry.uri(),
+                            "rollcall.instance.port=7001",
+                            "rollcall.drain-delay=0s")
+                    .run(context -> {
+                        Rollcall rollcall = context.getBean(Rollcall.class);
+                        await().until(() -> services(registry(context)).contains("caller"));
+                        rollcall.service("user-service").awaitInstances(1, AWAIT_TIMEOUT);
+                    });
+
+            assertThat(sharedRegistry.requests(RequestPattern.register("caller")))
+                    .isEmpty();
+        }
     }
 
     @Test
@@ -177,7 +201,7 @@ class DevRegistryTest {
     }
 
     private static ConfigurableApplicationContext start(String name) {
-        return new SpringApplicationBuilder(SmallApplication.class)
+        return new SpringApplicationBuilder(TestApplication.class)
                 .web(WebApplicationType.NONE)
                 .properties(
                         "spring.application.name=" + name,
