@@ -6,6 +6,8 @@
     </encoder>
   </appender>
   <logger name="io.rollcall.spring.RollcallRegistration" level="info"/>
+  <logger name="io.rollcall.spring.cloud.loadbalancer.InstanceListSupplier" level="info"/>
+  <logger name="io.rollcall.spring.internal.call.BalancedServices" level="info"/>
   <root level="warn">
     <appender-ref ref="console"/>
   </root>
