@@ -6,10 +6,10 @@ import io.rollcall.rules.Tree.Place;
 import io.rollcall.rules.internal.Suggestion;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the entries of a mapping by key, and reports duplicate and unknown keys. This class is not thread-safe. */
 final class Fields {
@@ -46,18 +46,29 @@ final class Fields {
         return values.containsKey(key);
     }
 
-    @Nullable
-    Value get(String key) {
+    /** Returns the value of {@code key} if it exists. */
+    Optional<Value> find(String key) {
         knownKeys.add(key);
-        return values.get(key);
+        return Optional.ofNullable(values.get(key));
+    }
+
+    /** Returns the value of {@code key}, and reports a problem if it is missing. */
+    Optional<Value> require(String key) {
+        if (!has(key)) {
+            owner.reportProblem("the key " + key + " is required");
+        }
+        return find(key);
+    }
+
+    /** Accepts {@code key} without reading its value. */
+    Fields skip(String key) {
+        knownKeys.add(key);
+        return this;
     }
 
     /** Reads {@code key} if it exists. */
     Fields read(String key, Consumer<Value> reader) {
-        Value value = get(key);
-        if (value != null) {
-            reader.accept(value);
-        }
+        find(key).ifPresent(reader);
         return this;
     }
 
@@ -68,10 +79,8 @@ final class Fields {
 
     /** Reads {@code key}, and reports a problem if it is missing. */
     Fields require(String key, Consumer<Value> reader) {
-        if (!has(key)) {
-            owner.reportProblem("the key " + key + " is required");
-        }
-        return read(key, reader);
+        require(key).ifPresent(reader);
+        return this;
     }
 
     /** Reports a problem unless exactly one of the two keys exists. */
@@ -92,9 +101,8 @@ final class Fields {
         return this;
     }
 
-    void readAll(Value.FieldReader reader) {
-        knownKeys.addAll(values.keySet());
-        values.forEach(reader::read);
+    Map<String, Value> values() {
+        return values;
     }
 
     void reportProblemAt(String key, String message) {

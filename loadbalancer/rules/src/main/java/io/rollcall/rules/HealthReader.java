@@ -27,7 +27,7 @@ final class HealthReader {
         } else if (value.isText()) {
             value.duration(window -> policy.slowStart(SlowStart.over(window)));
         } else {
-            readRamp(value, policy);
+            value.asValidMapping(HealthReader::readRamp).ifPresent(slowStart -> policy.slowStart(slowStart.build()));
         }
     }
 
@@ -37,12 +37,11 @@ final class HealthReader {
                 metric -> policy.loadWeights(metric.equals("off") ? LoadWeights.disabled() : LoadWeights.by(metric)));
     }
 
-    private static void readRamp(Value value, ServicePolicy.Builder policy) {
+    private static SlowStart.Builder readRamp(Fields fields) {
         SlowStart.Builder slowStart = SlowStart.builder();
-        value.runIfValid(
-                () -> value.fields(fields -> fields.require("window", v -> v.duration(slowStart::window))
-                        .read("aggression", v -> v.number(slowStart::aggression))
-                        .read("minShare", v -> v.share(slowStart::minShare))),
-                () -> policy.slowStart(slowStart.build()));
+        fields.require("window", v -> v.duration(slowStart::window))
+                .read("aggression", v -> v.number(slowStart::aggression))
+                .read("minShare", v -> v.share(slowStart::minShare));
+        return slowStart;
     }
 }

@@ -1,6 +1,8 @@
 package io.rollcall.rules;
 
 import io.rollcall.loadbalancer.route.Subset;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiFunction;
 
 /** Reads an Istio DestinationRule, which defines the subsets and the traffic policy of a host. */
@@ -11,17 +13,14 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
     void read(Fields spec) {
         spec.rejectKey("workloadSelector", "rules apply to every caller that loads them; remove it");
         spec.read("exportTo", IstioDestinationRule::requireAllNamespaces);
-        boolean[] hasValidHost = {false};
-        spec.require(
-                "host",
-                host -> hosts.readServiceName(host, name -> {
-                    hasValidHost[0] = true;
-                    readForService(spec, host, services.apply(name, host));
-                }));
-        if (!hasValidHost[0]) {
-            spec.get("trafficPolicy");
-            spec.get("subsets");
-        }
+        spec.require("host", host -> readHost(spec, host));
+        // These keys are known even if an invalid host has prevented reading them.
+        spec.skip("trafficPolicy").skip("subsets");
+    }
+
+    private void readHost(Fields spec, Value host) {
+        hosts.readServiceName(host)
+                .ifPresent(name -> host.runChecked(() -> readForService(spec, host, services.apply(name, host))));
     }
 
     private void readForService(Fields spec, Value host, IstioService service) {
@@ -31,23 +30,24 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
         spec.readMapping("trafficPolicy", policy -> traffic.read(policy, service.policy()));
         spec.read("subsets", value -> {
             if (!value.isEmptyList()) {
-                value.items(MAX_SUBSETS, subset -> subset.fields(fields -> readSubset(fields, service)));
+                value.mappings(MAX_SUBSETS, fields -> readSubset(fields, service));
             }
         });
     }
 
     private static void readSubset(Fields fields, IstioService service) {
         fields.rejectKey("trafficPolicy", "a service has one policy; move it to spec.trafficPolicy");
-        fields.require(
-                "name",
-                name -> name.text(text -> {
-                    Value labels = fields.get("labels");
-                    Subset subset = labels == null ? Subset.all() : subsetWithLabels(labels);
-                    if (service.subsets().putIfAbsent(text, subset) != null) {
-                        name.reportExpected("a unique name for each subset");
-                    }
-                }));
-        fields.get("labels");
+        fields.require("name", name -> name.text(text -> addSubset(fields, name, text, service)));
+        fields.skip("labels");
+    }
+
+    private static void addSubset(Fields fields, Value name, String text, IstioService service) {
+        Subset subset = fields.find("labels")
+                .map(IstioDestinationRule::subsetWithLabels)
+                .orElse(Subset.all());
+        if (service.subsets().putIfAbsent(text, subset) != null) {
+            name.reportExpected("a unique name for each subset");
+        }
     }
 
     /** Accepts only {@code "*"} for {@code exportTo}, because rules apply to every caller that loads them. */
@@ -61,13 +61,13 @@ record IstioDestinationRule(IstioHosts hosts, BiFunction<String, Value, IstioSer
 
     /** Converts labels to a subset of the instances whose metadata matches all labels. */
     private static Subset subsetWithLabels(Value labels) {
-        Subset[] subset = {Subset.all()};
+        List<Subset> conditions = new ArrayList<>();
         if (!labels.isEmptyMapping()) {
             labels.entries(
                     MAX_LABELS,
-                    (key, value) -> value.text(text ->
-                            subset[0] = subset[0].and(Subset.metadata(key).is(text))));
+                    (key, value) -> value.text(
+                            text -> conditions.add(Subset.metadata(key).is(text))));
         }
-        return subset[0];
+        return conditions.stream().reduce(Subset.all(), Subset::and);
     }
 }

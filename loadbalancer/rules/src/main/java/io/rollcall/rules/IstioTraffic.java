@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Reads the warm-up, locality and outlier detection settings of an Istio {@code trafficPolicy}. */
 record IstioTraffic(CallerIdentity caller) {
@@ -33,45 +34,44 @@ record IstioTraffic(CallerIdentity caller) {
     private void readLoadBalancer(Fields fields, ServicePolicy.Builder builder) {
         IstioStrategy.read(fields, builder);
         fields.read("warmupDurationSecs", v -> v.duration(window -> builder.slowStart(SlowStart.over(window))))
-                .readMapping("warmup", warmup -> readWarmup(warmup, builder))
+                .read("warmup", v -> readWarmup(v, builder))
                 .readMapping("localityLbSetting", locality -> readLocality(locality, builder));
     }
 
-    private static void readWarmup(Fields warmup, ServicePolicy.Builder builder) {
+    private static void readWarmup(Value value, ServicePolicy.Builder builder) {
+        value.asValidMapping(IstioTraffic::readRamp).ifPresent(slowStart -> builder.slowStart(slowStart.build()));
+    }
+
+    private static SlowStart.Builder readRamp(Fields warmup) {
         SlowStart.Builder slowStart = SlowStart.builder();
-        Runnable reader = () -> warmup.require("duration", v -> v.duration(slowStart::window))
+        warmup.require("duration", v -> v.duration(slowStart::window))
                 .read("aggression", v -> v.number(slowStart::aggression))
                 .read("minimumPercent", v -> v.integer(0, 100, p -> slowStart.minShare(p / 100.0)));
-        warmup.owner().runIfValid(reader, () -> builder.slowStart(slowStart.build()));
+        return slowStart;
     }
 
     private void readLocality(Fields setting, ServicePolicy.Builder builder) {
-        boolean[] enabled = {true};
+        setting.rejectKey("distribute", "zone shares are computed from capacity; remove it");
+        boolean enabled = setting.find("enabled").flatMap(Value::asFlag).orElse(true);
         List<String> fallbackZones = new ArrayList<>();
-        setting.rejectKey("distribute", "zone shares are computed from capacity; remove it")
-                .read("enabled", v -> v.flag(flag -> enabled[0] = flag))
-                .read("failover", v -> v.items(100, rule -> rule.fields(fields -> readFailover(fields, fallbackZones))))
+        setting.read("failover", v -> v.mappings(100, rule -> readFailover(rule, fallbackZones)))
                 .read("failoverPriority", v -> v.items(100, IstioTraffic::requireZoneLabel));
         String zone = caller.zone();
-        if (enabled[0] && zone == null) {
+        if (enabled && zone == null) {
             setting.owner()
                     .reportProblem(
                             "needs the caller's zone (expected: a document that is loaded for a CallerIdentity.ofZone(zone))");
-        } else if (enabled[0] && zone != null) {
+        } else if (enabled && zone != null) {
             builder.locality(l -> l.zone(zone).minInstances(0).fallback(fallbackZones));
         }
     }
 
-    private void readFailover(Fields fields, List<String> fallbackZones) {
-        List<String> sourceZones = new ArrayList<>();
-        fields.require("from", v -> v.text(sourceZones::add))
-                .require(
-                        "to",
-                        v -> v.text(targetZone -> {
-                            if (sourceZones.contains(caller.zone())) {
-                                fallbackZones.add(targetZone);
-                            }
-                        }));
+    private void readFailover(Fields rule, List<String> fallbackZones) {
+        Optional<String> sourceZone = rule.require("from").flatMap(Value::asText);
+        Optional<String> targetZone = rule.require("to").flatMap(Value::asText);
+        if (sourceZone.isPresent() && sourceZone.get().equals(caller.zone())) {
+            targetZone.ifPresent(fallbackZones::add);
+        }
     }
 
     /** Accepts only the zone label, because failover by other labels is not supported. */
@@ -96,17 +96,18 @@ record IstioTraffic(CallerIdentity caller) {
                     .read("baseEjectionTime", v -> v.duration(time -> v.warnIgnored(HEALTH_SCORE_HINT)))
                     .read("minHealthPercent", v -> v.integer(0, 100, percent -> v.warnIgnored(HEALTH_SCORE_HINT)));
             for (String key : THRESHOLD_KEYS) {
-                fields.read(
-                        key,
-                        v -> v.integer(0, MAX_THRESHOLD, count -> {
-                            thresholds.put(key, count);
-                            if (count > 0) {
-                                v.warnIgnored(HEALTH_SCORE_HINT);
-                            }
-                        }));
+                fields.find(key).flatMap(IstioTraffic::readThreshold).ifPresent(count -> thresholds.put(key, count));
             }
         });
         builder.outlierDetection(
                 detection.enabled(Collections.max(thresholds.values()) > 0).build());
+    }
+
+    private static Optional<Integer> readThreshold(Value value) {
+        Optional<Integer> threshold = value.asInteger(0, MAX_THRESHOLD);
+        if (threshold.orElse(0) > 0) {
+            value.warnIgnored(HEALTH_SCORE_HINT);
+        }
+        return threshold;
     }
 }

@@ -4,6 +4,7 @@ import io.rollcall.loadbalancer.route.RequestMatch;
 import io.rollcall.loadbalancer.route.RequestMatch.Attribute;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -15,24 +16,21 @@ final class MatchReader {
 
     private MatchReader() {}
 
-    static void read(Value value, Consumer<RequestMatch> consumer) {
+    static Optional<RequestMatch> read(Value value) {
         List<RequestMatch> alternatives = new ArrayList<>();
-        value.oneOrMore(MAX_CONDITIONS, item -> readConditions(item, alternatives::add));
-        alternatives.stream().reduce(RequestMatch::or).ifPresent(consumer);
+        value.oneOrMore(MAX_CONDITIONS, item -> readConditions(item).ifPresent(alternatives::add));
+        return alternatives.stream().reduce(RequestMatch::or);
     }
 
-    private static void readConditions(Value value, Consumer<RequestMatch> consumer) {
+    private static Optional<RequestMatch> readConditions(Value value) {
         List<RequestMatch> conditions = new ArrayList<>();
         value.entries(
-                MAX_CONDITIONS,
-                (name, test) -> test.runChecked(() -> {
-                    Attribute attribute = RequestMatch.attribute(AttributeName.of(name));
-                    readCondition(attribute, test, conditions::add);
-                }));
-        conditions.stream().reduce(RequestMatch::and).ifPresent(consumer);
+                MAX_CONDITIONS, (name, test) -> test.runChecked(() -> readCondition(name, test, conditions::add)));
+        return conditions.stream().reduce(RequestMatch::and);
     }
 
-    private static void readCondition(Attribute attribute, Value test, Consumer<RequestMatch> consumer) {
+    private static void readCondition(String name, Value test, Consumer<RequestMatch> consumer) {
+        Attribute attribute = RequestMatch.attribute(AttributeName.of(name));
         if (test.isList()) {
             consumer.accept(attribute.in(readStrings(test)));
         } else if (test.isMapping()) {
@@ -69,15 +67,15 @@ final class MatchReader {
 
     static String[] readStrings(Value list) {
         List<String> strings = new ArrayList<>();
-        list.items(
-                1_000,
-                item -> item.textOrEmpty(text -> {
-                    if (strings.contains(text)) {
-                        item.reportExpected("no duplicate values");
-                    } else {
-                        strings.add(text);
-                    }
-                }));
+        for (Value item : list.asList(1_000)) {
+            item.textOrEmpty(text -> {
+                if (strings.contains(text)) {
+                    item.reportExpected("no duplicate values");
+                } else {
+                    strings.add(text);
+                }
+            });
+        }
         return strings.toArray(String[]::new);
     }
 

@@ -6,7 +6,6 @@ import io.rollcall.loadbalancer.policy.ServicePolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the settings of retries and hedging. */
 final class RetryReader {
@@ -21,26 +20,32 @@ final class RetryReader {
             policy.retry(RetryPolicy.disabled());
             return;
         }
-        policy.retry(retry ->
-                value.fields(fields -> fields.read("attempts", v -> v.integer(1, MAX_ATTEMPTS, retry::attempts))
-                        .read("budget", v -> v.share(retry::budget))
-                        .read("minPerSecond", v -> v.integer(0, MAX_PER_SECOND, retry::minPerSecond))
-                        .read("onStatus", v -> readStatuses(v, retry))
-                        .read("onTimeout", v -> v.flag(retry::onTimeout))
-                        .read("nonIdempotentOnTooManyRequests", v -> v.flag(retry::nonIdempotentOnTooManyRequests))
-                        .read("backoff", v -> readBackoff(v, retry))
-                        .read("maxRetryAfter", v -> v.duration(retry::maxRetryAfter))));
+        policy.retry(retry -> value.fields(fields -> readRetryOptions(fields, retry)));
     }
 
-    /** Reads the backoff. As in Envoy, the maximum delay defaults to ten times the base delay. */
+    private static void readRetryOptions(Fields fields, RetryPolicy.Builder retry) {
+        fields.read("attempts", v -> v.integer(1, MAX_ATTEMPTS, retry::attempts))
+                .read("budget", v -> v.share(retry::budget))
+                .read("minPerSecond", v -> v.integer(0, MAX_PER_SECOND, retry::minPerSecond))
+                .read("onStatus", v -> readStatuses(v, retry))
+                .read("onTimeout", v -> v.flag(retry::onTimeout))
+                .read("nonIdempotentOnTooManyRequests", v -> v.flag(retry::nonIdempotentOnTooManyRequests))
+                .read("backoff", v -> readBackoff(v, retry))
+                .read("maxRetryAfter", v -> v.duration(retry::maxRetryAfter));
+    }
+
     private static void readBackoff(Value value, RetryPolicy.Builder retry) {
-        Duration[] base = {RetryPolicy.defaults().backoffBase()};
-        @Nullable Duration[] max = {null};
-        value.runIfValid(
-                () -> value.fields(fields -> fields.require("base", v -> v.duration(delay -> base[0] = delay))
-                        .read("max", v -> v.duration(delay -> max[0] = delay))),
-                () -> value.runChecked(
-                        () -> retry.backoff(base[0], max[0] == null ? defaultMaxBackoff(base[0]) : max[0])));
+        value.asValidMapping(RetryReader::readDelays)
+                .ifPresent(delays -> value.runChecked(() -> retry.backoff(delays.base(), delays.max())));
+    }
+
+    private record Delays(Duration base, Duration max) {}
+
+    /** Reads the delays of a backoff. As in Envoy, the maximum delay defaults to ten times the base delay. */
+    private static Delays readDelays(Fields backoff) {
+        Duration base = backoff.require("base").flatMap(Value::asDuration).orElse(Duration.ZERO);
+        Duration max = backoff.find("max").flatMap(Value::asDuration).orElse(defaultMaxBackoff(base));
+        return new Delays(base, max);
     }
 
     /** Returns Envoy's default maximum backoff for the given base. */
