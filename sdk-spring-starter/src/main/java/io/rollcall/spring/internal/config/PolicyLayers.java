@@ -15,8 +15,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the properties, the rule file and the customizers on one builder. The layers and their numbers are those of
- * docs/integrations/spring.md#order-of-precedence. This class is not thread-safe.
+ * Combines the properties, the rule file and the customizers on one builder. A service's policy has five layers, and
+ * each layer changes the result of the layers before it:
+ *
+ * <ol>
+ *   <li>the default properties, {@code rollcall.defaults}
+ *   <li>the customizers' changes of the default policy
+ *   <li>the service's properties, {@code rollcall.services.NAME}
+ *   <li>the rule file
+ *   <li>the customizers' changes of the service's policy
+ * </ol>
+ *
+ * <p>This class is not thread-safe.
  */
 final class PolicyLayers {
     private final ConfiguredPolicies config;
@@ -26,7 +36,7 @@ final class PolicyLayers {
     /** The builder asks for one service at a time, but the properties and the rules are parsed for all services. */
     private final Map<Base, ServicePolicies> policiesByBase = new HashMap<>();
 
-    /** The result of layers 1 and 2, and whether a customizer has replaced the default policy as a whole. */
+    /** The default policy after the customizers' changes, and whether a customizer has replaced it as a whole. */
     private record Base(ServicePolicy policy, boolean isReplacement) {}
 
     PolicyLayers(ConfiguredPolicies config, @Nullable RuleDocument rules, RollcallBuilder builder) {
@@ -35,17 +45,20 @@ final class PolicyLayers {
         this.builder = builder;
     }
 
-    /** Applies layers 1, 3 and 4. The builder repeats layers 3 and 4 if a customizer changes the default policy. */
+    /**
+     * Applies the default properties, the services' properties and the rule file. If a customizer changes the default
+     * policy, the builder applies the services' properties and the rule file again.
+     */
     void applyConfiguration() {
         ServicePolicies policies = config.policies().with(rules == null ? Map.of() : rules.policies());
         policiesByBase.put(new Base(policies.defaultPolicy(), false), policies);
         builder.policies(new ServicePolicies(policies.defaultPolicy(), Map.of()));
         for (String service : policies.services().keySet()) {
-            builder.service(service, policy -> applyServiceLayers(service, policy));
+            builder.service(service, policy -> applyServicePropertiesAndRules(service, policy));
         }
     }
 
-    /** Applies one customizer's part of layers 2 and 5. */
+    /** Applies one customizer's changes of the default policy and of the services' policies. */
     void applyCustomizer(RollcallBuilderCustomizer customizer) {
         customizer.customize(builder);
         if (InternalRollcall.hasReplacedDefaultPolicy(builder)) {
@@ -53,14 +66,16 @@ final class PolicyLayers {
         }
     }
 
-    private void applyServiceLayers(String service, ServicePolicy.Builder policy) {
+    private void applyServicePropertiesAndRules(String service, ServicePolicy.Builder policy) {
         Base base = new Base(policy.build(), InternalRollcall.hasReplacedDefaultPolicy(builder));
         InternalPolicy.copyFrom(
                 policy,
-                policiesByBase.computeIfAbsent(base, this::parseServiceLayers).forService(service));
+                policiesByBase
+                        .computeIfAbsent(base, this::parseServicePropertiesAndRules)
+                        .forService(service));
     }
 
-    private ServicePolicies parseServiceLayers(Base base) {
+    private ServicePolicies parseServicePropertiesAndRules(Base base) {
         ServicePolicy defaults = base.isReplacement() ? config.applyDefaults(base.policy()) : base.policy();
         ServicePolicies policies = config.basedOn(defaults);
         return rules == null
