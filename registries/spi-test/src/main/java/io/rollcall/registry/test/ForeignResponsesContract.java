@@ -173,17 +173,21 @@ public abstract class ForeignResponsesContract {
 
         assertNoView(null);
         assertNoView(KNOWN_VIEW);
-        assertThatThrownBy(backend::services).as("the list of services").isInstanceOf(RegistryException.class);
+        assertThatThrownBy(
+                        backend::services,
+                        "services must throw a RegistryException if the response is not the registry's")
+                .isInstanceOf(RegistryException.class);
     }
 
     @Test
     final void rejectionByAProxyIsNotReportedAsWrongCredentials() {
         handler = CannedResponse.of(403, HTML, PAGE);
 
-        assertThatThrownBy(() -> backend.fetch("orders", null))
+        String rule = "after a proxy's 403, fetch must throw a RegistryException whose kind is not UNAUTHORIZED";
+        assertThatThrownBy(() -> backend.fetch("orders", null), rule)
                 .isInstanceOfSatisfying(
                         RegistryException.class,
-                        e -> assertThat(e.kind()).isNotEqualTo(RegistryException.Kind.UNAUTHORIZED));
+                        e -> assertThat(e.kind()).as(rule).isNotEqualTo(RegistryException.Kind.UNAUTHORIZED));
     }
 
     /** Asserts that the fetch either fails or reports "not modified", and never returns an instance list. */
