@@ -24,8 +24,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
@@ -139,6 +141,28 @@ class RejectedChangesTest {
             assertThat(readGauge(app)).isZero();
             assertThat(output).contains("Failed to check for unknown");
         }
+    }
+
+    @Test
+    void keepsGaugeIfChildContextCloses() throws IOException {
+        try (ConfigurableApplicationContext app = start(false)) {
+            new ApplicationContextRunner()
+                    .withParent(app)
+                    .withConfiguration(AutoConfigurations.of(RollcallAutoConfiguration.class, RollcallMetricsAutoConfiguration.Meters.class))
+                    .run(child -> assertThat(child).hasNotFailed());
+
+            refresh(app, "rollcall.services.users.strategy: randon");
+
+            assertThat(readGauge(app)).isOne();
+        }
+    }
+
+    @Test
+    void leavesGaugeToApplicationThatDefinesRollcall() {
+        new ApplicationContextRunner()
+                .withUserConfiguration(Application.class)
+                .withBean(Rollcall.class, () -> Rollcall.builder().registry("static:users=127.0.0.1:1").build())
+                .run(app -> assertThat(app.getBean(MeterRegistry.class).find("rollcall.reload.rejected").gauge()).isNull());
     }
 
     private ConfigurableApplicationContext start(boolean lazy) {
