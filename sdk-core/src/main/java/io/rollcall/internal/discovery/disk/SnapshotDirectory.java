@@ -115,7 +115,7 @@ public final class SnapshotDirectory {
                 Files.deleteIfExists(file);
             } else {
                 prepareDirectory();
-                writeAtomically(file, format.write(view, time.currentTimeMillis()));
+                writeAtomically(file, format.createBody(view, time.currentTimeMillis()));
             }
             if (unwrittenServices.remove(view.service()) && unwrittenServices.isEmpty()) {
                 LOG.info("The snapshots in {} are up to date again.", directory);
@@ -133,17 +133,18 @@ public final class SnapshotDirectory {
         }
     }
 
-    private void writeAtomically(Path file, byte[] content) throws IOException {
-        if (content.length > MAX_BYTES) {
-            throw new IOException(
-                    "The snapshot has " + content.length + " bytes (expected: at most " + MAX_BYTES + ")");
+    private void writeAtomically(Path file, byte[] body) throws IOException {
+        byte[] header = SnapshotFormat.createHeader(body);
+        int length = header.length + body.length;
+        if (length > MAX_BYTES) {
+            throw new IOException("The snapshot has " + length + " bytes (expected: at most " + MAX_BYTES + ")");
         }
         Path tempFile = Files.createTempFile(directory, TEMPORARY_PREFIX, ".tmp");
         try {
             try (FileChannel channel = FileChannel.open(tempFile, StandardOpenOption.WRITE)) {
-                ByteBuffer buffer = ByteBuffer.wrap(content);
-                while (buffer.hasRemaining()) {
-                    channel.write(buffer);
+                ByteBuffer[] buffers = {ByteBuffer.wrap(header), ByteBuffer.wrap(body)};
+                while (channel.position() < length) {
+                    channel.write(buffers);
                 }
                 channel.force(true);
             }

@@ -1,18 +1,23 @@
 package io.rollcall.internal.discovery.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.model.ServiceInstance;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.StoredView;
+import io.rollcall.registry.internal.json.UnreadableException;
 import io.rollcall.testing.VirtualScheduler;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -20,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -126,16 +132,67 @@ class SnapshotDirectoryTest {
                 "{",
                 "[]",
                 "{}",
-                "{\"format\":2}",
-                "{\"format\":1,\"service\":\"orders\"}",
-                "{\"format\":1,\"service\":\"users\",\"registry\":\"http://one:8848\"}",
-                "{\"format\":1,\"service\":\"users\",\"registry\":[\"http://one:8848\"],\"writtenAt\":0}"
+                "{\"format\":2,\"service\":\"orders\"}",
+                "{\"format\":2,\"service\":\"users\",\"registry\":\"http://one:8848\"}",
+                "{\"format\":2,\"service\":\"users\",\"registry\":[\"http://one:8848\"],\"writtenAt\":0}"
             })
     void unusableFilesAreIgnored(String content) throws IOException {
         directory(REGISTRY).write(view(1));
-        Files.writeString(file(), content);
+        writeWithChecksum(content);
 
         assertThat(directory(REGISTRY).read("users")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void readsOnlyCurrentFormat(int format) throws IOException {
+        directory(REGISTRY).write(view(1));
+        writeWithChecksum(readBody().replace("\"format\":2", "\"format\":" + format));
+
+        assertThat(directory(REGISTRY).read("users").isPresent()).isEqualTo(format == 2);
+    }
+
+    private String readBody() throws IOException {
+        return Files.readAllLines(file()).get(1);
+    }
+
+    private void writeWithChecksum(String body) throws IOException {
+        CRC32 crc = new CRC32();
+        crc.update(body.getBytes(StandardCharsets.UTF_8));
+        Files.writeString(file(), "{\"crc32\":\"%08x\"}".formatted(crc.getValue()) + "\n" + body);
+    }
+
+    @Test
+    @Tag("F71")
+    void rejectsEveryTruncationAndEveryFlippedBit() throws IOException {
+        SnapshotFormat format = new SnapshotFormat(List.of(REGISTRY), Duration.ofHours(24));
+        directory(REGISTRY).write(view(1));
+        byte[] content = Files.readAllBytes(file());
+        List<byte[]> damagedFiles = new ArrayList<>();
+        for (int index = 0; index < content.length; index++) {
+            damagedFiles.add(Arrays.copyOf(content, index));
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                byte[] damagedFile = content.clone();
+                damagedFile[index] ^= (byte) (1 << bit);
+                damagedFiles.add(damagedFile);
+            }
+        }
+
+        for (byte[] damagedFile : damagedFiles) {
+            assertThatThrownBy(() -> format.read("users", damagedFile, time.currentTimeMillis()))
+                    .isInstanceOf(UnreadableException.class);
+        }
+    }
+
+    @Test
+    void rejectsFileWithoutHeader() throws IOException {
+        directory(REGISTRY).write(view(1));
+        byte[] content = readBody().getBytes(StandardCharsets.UTF_8);
+        SnapshotFormat format = new SnapshotFormat(List.of(REGISTRY), Duration.ofHours(24));
+
+        assertThatThrownBy(() -> format.read("users", content, time.currentTimeMillis()))
+                .isInstanceOf(UnreadableException.class)
+                .hasMessageContaining("has another format");
     }
 
     @Test
@@ -151,7 +208,7 @@ class SnapshotDirectoryTest {
     @ValueSource(strings = {"evil/@host", "10.0.0.1 ", "10.0.0.1\\u0000"})
     void ignoresFileWithInvalidInstance(String host) throws IOException {
         directory(REGISTRY).write(view(2));
-        Files.writeString(file(), Files.readString(file()).replace("10.0.0.1", host));
+        writeWithChecksum(readBody().replace("10.0.0.1", host));
 
         assertThat(directory(REGISTRY).read("users")).isEmpty();
     }
@@ -159,7 +216,7 @@ class SnapshotDirectoryTest {
     @Test
     void filesBeyondTheSizeLimitAreIgnored() throws IOException {
         directory(REGISTRY).write(view(1));
-        Files.writeString(file(), Files.readString(file()) + " ".repeat(16 << 20));
+        writeWithChecksum(readBody() + " ".repeat(16 << 20));
 
         assertThat(directory(REGISTRY).read("users")).isEmpty();
     }

@@ -8,6 +8,7 @@ import io.rollcall.registry.security.Credentials;
 import io.rollcall.registry.support.RegistryFailures;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class JsonTest {
     private final RegistryFailures failures =
@@ -28,6 +29,15 @@ class JsonTest {
         assertThat(describeFailure("[".repeat(20) + "]".repeat(20)))
                 .contains("URL")
                 .doesNotContain("heap");
+    }
+
+    @Test
+    void writesNumbersOfEverySizeUnchanged() throws UnreadableException {
+        String json = "{\"numbers\":[-1,2147483648,-9223372036854775808,9223372036854775808,0.5]}";
+
+        assertThat(Json.write((ObjectNode) Json.object(json.getBytes(UTF_8))))
+                .asString(UTF_8)
+                .isEqualTo(json);
     }
 
     private String describeFailure(String json) {
