@@ -82,6 +82,22 @@ class AllowedNetworksTest {
         assertThat(isListed(DEFAULT.and(range), "169.254.169.254")).isFalse();
     }
 
+    @ParameterizedTest(name = "{0}: {1}")
+    @Tag("F43")
+    @CsvSource({
+        "169.253.255.255, true",
+        "169.254.0.0, false",
+        "169.254.255.255, false",
+        "169.255.0.0, true",
+        "fe7f:ffff::1, true",
+        "fe80::, false",
+        "febf:ffff::1, false",
+        "fec0::, true"
+    })
+    void blocksExactlyTheLinkLocalRangesByDefault(String host, boolean allowed) throws UnknownHostException {
+        assertThat(isAllowed(DEFAULT, InetAddress.getByName(host))).isEqualTo(allowed);
+    }
+
     @Test
     @Tag("F43")
     void treatsIpv4MappedAddressAsIpv4() throws UnknownHostException {
