@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>converges:</b> one TTL after the last fault, a list is right, apart from retained instances.
  *   <li><b>follows:</b> later changes arrive within seconds, and removed instances are not retained.
  *   <li><b>stays gone:</b> an instance that stopped long ago does not return.
- *   <li><b>keeps:</b> the caller never drops a running instance that it has known for a minute.
+ *   <li><b>keeps:</b> the caller never drops a running instance that it has known for a minute. {@link Caller} names
+ *       the documented exceptions.
  *   <li><b>rests:</b> five quiet minutes cost no new watch, and few fetches.
  * </ul>
  */

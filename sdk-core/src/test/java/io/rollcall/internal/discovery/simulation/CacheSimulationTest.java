@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@link CacheSimulation}. {@code -Drollcall.fuzz.only=SEED} repeats one run. */
 class CacheSimulationTest {
@@ -24,6 +26,15 @@ class CacheSimulationTest {
     void keepsPromises() {
         Long singleSeed = Long.getLong("rollcall.fuzz.only");
         runSeeds(singleSeed == null ? LongStream.range(0, DEFAULT_SEEDS) : LongStream.of(singleSeed));
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({
+        "405402044867, a restarted node still lacks an instance that a peer has listed",
+        "405402072464, the registry lists other instances than the stored list"
+    })
+    void keepsPromisesWithSeedThatOnceFailed(long seed, String scenario) {
+        runSeeds(LongStream.of(seed));
     }
 
     @Test
