@@ -4,9 +4,12 @@ import io.rollcall.mock.MockRegistry;
 import io.rollcall.registry.RegistryBackendProvider;
 import io.rollcall.testing.RegistryCostContract;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the cost contract against Rollcall's own protocol. */
 @Tag("extended")
@@ -28,5 +31,11 @@ class MockRegistryCostTest extends RegistryCostContract {
     @Override
     protected int maxIdleKilobytes() {
         return 6;
+    }
+
+    @Test
+    @Tag("slow")
+    void changeStaysWithinAllocationLimit(@TempDir Path folder) {
+        checkCostOfChange(folder, 1_000);
     }
 }
