@@ -11,26 +11,35 @@ import io.rollcall.registry.RegistryException;
 import io.rollcall.registry.ServiceView;
 import io.rollcall.registry.Watch;
 import io.rollcall.registry.WatchListener;
+import io.rollcall.testing.LossyProxy.Action;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real backend whose endpoint can fail. For HTTP, a {@link LossyProxy} drops single requests and responses. For other
- * protocols, each call of the backend counts as one request. One thread at a time may call this class.
+ * A real backend whose endpoint can fail. For HTTP, a {@link LossyProxy} drops or delays single requests, and drops
+ * responses. For other protocols, each call of the backend counts as one request. One thread at a time may call this
+ * class.
  */
 final class FaultyEndpoint implements RegistryBackend {
+    private static final int NO_DELAY = Integer.MAX_VALUE;
+
     private final RegistryBackend backend;
     private final @Nullable LossyProxy proxy;
     private final BiConsumer<FaultyEndpoint, ServiceInstance> onWrite;
     private final AtomicInteger responsesUntilLoss = new AtomicInteger();
+    private final AtomicInteger requestsOfCall = new AtomicInteger();
+    private final Queue<Runnable> delayedRequests = new ConcurrentLinkedQueue<>();
+    private volatile int firstDelayedRequest = NO_DELAY;
     private volatile boolean down;
 
     final AtomicInteger requests = new AtomicInteger();
@@ -42,7 +51,7 @@ final class FaultyEndpoint implements RegistryBackend {
     FaultyEndpoint(
             URI url, boolean usesHttp, BackendContext context, BiConsumer<FaultyEndpoint, ServiceInstance> onWrite)
             throws IOException {
-        this.proxy = usesHttp ? new LossyProxy(url, this::passRequest, this::passResponse) : null;
+        this.proxy = usesHttp ? new LossyProxy(url, this::onRequest, this::passResponse, delayedRequests::add) : null;
         this.backend = connect(proxy == null ? url : proxy.uri(), context);
         this.onWrite = onWrite;
     }
@@ -60,6 +69,7 @@ final class FaultyEndpoint implements RegistryBackend {
     void setDown(boolean down) {
         this.down = down;
         responsesUntilLoss.set(0);
+        firstDelayedRequest = NO_DELAY;
     }
 
     boolean isDown() {
@@ -71,6 +81,18 @@ final class FaultyEndpoint implements RegistryBackend {
         responsesUntilLoss.set(proxy == null ? 1 : number);
     }
 
+    /** Delays a request of each call from now on, so that the call fails. A call's first request has the number 1. */
+    void delayRequests(int number) {
+        firstDelayedRequest = proxy == null ? 1 : number;
+    }
+
+    /** Removes the delayed requests, and returns the tasks that deliver them. */
+    List<Runnable> takeDelayedRequests() {
+        List<Runnable> deliveries = List.copyOf(delayedRequests);
+        delayedRequests.clear();
+        return deliveries;
+    }
+
     void resetCounts() {
         requests.set(0);
         registrations = 0;
@@ -78,9 +100,12 @@ final class FaultyEndpoint implements RegistryBackend {
         checks = 0;
     }
 
-    private boolean passRequest() {
+    private Action onRequest() {
         requests.incrementAndGet();
-        return !down;
+        if (down) {
+            return Action.DROP;
+        }
+        return requestsOfCall.incrementAndGet() >= firstDelayedRequest ? Action.DELAY : Action.PASS;
     }
 
     private boolean passResponse() {
@@ -91,8 +116,14 @@ final class FaultyEndpoint implements RegistryBackend {
     }
 
     private <T> T write(ServiceInstance instance, Supplier<T> call) {
-        if (proxy == null && !passRequest()) {
+        requestsOfCall.set(0);
+        Action action = proxy == null ? onRequest() : Action.PASS;
+        if (action == Action.DROP) {
             throw new RegistryException(RegistryException.Kind.UNAVAILABLE, "the endpoint is down");
+        }
+        if (action == Action.DELAY) {
+            delayedRequests.add(() -> callLate(call));
+            throw new RegistryException(RegistryException.Kind.TIMEOUT, "the request is delayed");
         }
         T result = call.get();
         if (proxy == null && !passResponse()) {
@@ -100,6 +131,14 @@ final class FaultyEndpoint implements RegistryBackend {
         }
         onWrite.accept(this, instance);
         return result;
+    }
+
+    private static void callLate(Supplier<?> call) {
+        try {
+            call.get();
+        } catch (RegistryException e) {
+            // Nobody waits for the response to a delayed request.
+        }
     }
 
     @Override
@@ -125,6 +164,7 @@ final class FaultyEndpoint implements RegistryBackend {
     @Override
     public boolean isRegistered(ServiceInstance instance) {
         checks++;
+        requestsOfCall.set(0);
         return backend.isRegistered(instance);
     }
 

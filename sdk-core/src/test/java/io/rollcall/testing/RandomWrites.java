@@ -33,6 +33,7 @@ import java.util.function.Consumer;
 /** One run of the {@link RandomWritesContract}: a process with two endpoints and up to three registrations. */
 final class RandomWrites implements AutoCloseable {
     private static final int ROUNDS = 10;
+    private static final int ROUNDS_WITH_DELAYS = 4;
     /** A real time that is shorter than the TTL, so that an expiry cannot hide a missing removal. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -79,10 +80,12 @@ final class RandomWrites implements AutoCloseable {
         try {
             int size = 1 + random.nextInt(3);
             for (int round = 0; round < ROUNDS; round++) {
-                while (registrations.size() < size) {
-                    register();
-                }
+                registerUpTo(size);
                 runRound();
+            }
+            registerUpTo(size);
+            for (int round = 0; round < ROUNDS_WITH_DELAYS; round++) {
+                runRoundWithDelays();
             }
             checkQuietRequests();
         } catch (AssertionError | RuntimeException e) {
@@ -118,6 +121,50 @@ final class RandomWrites implements AutoCloseable {
             checkClosedInstances();
         } else if (random.nextInt(10) == 0) {
             override(registration.instance());
+        }
+    }
+
+    /**
+     * Delays heartbeats, their rewrites, new registrations or a change until the application has made a later change.
+     */
+    private void runRoundWithDelays() {
+        Registration registration = registrations.get(random.nextInt(registrations.size()));
+        boolean changesWeight = random.nextInt(3) > 0;
+        int index = random.nextInt(2);
+        int number = 1 + random.nextInt(2 * server.requestsPerHeartbeat() - 1);
+        setDown(1 - index, index == 1 || random.nextInt(3) > 0);
+        setDown(index, false);
+        trace.add("endpoint " + index + " delays request " + number + " of each call");
+        endpoints.get(index).delayRequests(number);
+        if (random.nextInt(4) == 0) {
+            toggle(registration, changesWeight);
+        }
+        advance(random.nextInt(2) == 0 ? heartbeatInterval : server.ttl().plus(heartbeatInterval));
+        endFaults();
+        if (random.nextInt(3) == 0) {
+            advance(heartbeatInterval);
+        }
+        toggle(registration, changesWeight);
+        advance(Duration.ofMillis(100));
+        deliverDelayedRequests(index);
+        // With Nacos, an instance that is not UP sends only one heartbeat per TTL.
+        advance(server.ttl().plus(heartbeatInterval));
+        checkRunningInstances();
+    }
+
+    private void deliverDelayedRequests(int index) {
+        List<Runnable> deliveries = endpoints.get(index).takeDelayedRequests();
+        trace.add("endpoint " + index + " receives " + deliveries.size() + " delayed requests");
+        deliveries.forEach(Runnable::run);
+        registrations.stream()
+                .map(Registration::instance)
+                .filter(instance -> lastEndpoints.getOrDefault(instance.id(), index) != index)
+                .forEach(instance -> server.expireFormerEntry(index, instance));
+    }
+
+    private void registerUpTo(int size) {
+        while (registrations.size() < size) {
+            register();
         }
     }
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that a real registry shows what the application last said, after random changes, failovers and lost responses.
- * Every backend that supports registration extends this class.
+ * Checks that a real registry shows what the application last said, after random changes, failovers, lost responses and
+ * delayed requests. Every backend that supports registration extends this class.
  *
  * <p>The SDK runs on virtual time, so a lease passes in a moment and a busy machine cannot delay a heartbeat. The
  * server runs on real time and expires nothing during a run. If an instance is missing, the SDK has therefore deleted
