@@ -155,7 +155,7 @@ class OutcomesTest {
             CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(300, TimeUnit.MILLISECONDS);
             ChatStream conversation = ChatStream.open(channel, options);
             conversation.requests().onNext("hello");
-            // Wait for the failure, because a call that expires before it is sent has no outcome.
+            // Wait for the failure, because a call that expires before it is sent may have no outcome.
             await().until(() -> conversation.responses().toString().contains("StatusRuntimeException"));
             assertThat(fleet.outcomes).containsExactly("a SUCCESS");
         });
