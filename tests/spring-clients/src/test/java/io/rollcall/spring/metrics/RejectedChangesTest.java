@@ -148,7 +148,8 @@ class RejectedChangesTest {
         try (ConfigurableApplicationContext app = start(false)) {
             new ApplicationContextRunner()
                     .withParent(app)
-                    .withConfiguration(AutoConfigurations.of(RollcallAutoConfiguration.class, RollcallMetricsAutoConfiguration.Meters.class))
+                    .withConfiguration(AutoConfigurations.of(
+                            RollcallAutoConfiguration.class, RollcallMetricsAutoConfiguration.Meters.class))
                     .run(child -> assertThat(child).hasNotFailed());
 
             refresh(app, "rollcall.services.users.strategy: randon");
@@ -161,8 +162,15 @@ class RejectedChangesTest {
     void leavesGaugeToApplicationThatDefinesRollcall() {
         new ApplicationContextRunner()
                 .withUserConfiguration(Application.class)
-                .withBean(Rollcall.class, () -> Rollcall.builder().registry("static:users=127.0.0.1:1").build())
-                .run(app -> assertThat(app.getBean(MeterRegistry.class).find("rollcall.reload.rejected").gauge()).isNull());
+                .withBean(
+                        Rollcall.class,
+                        () -> Rollcall.builder()
+                                .registry("static:users=127.0.0.1:1")
+                                .build())
+                .run(app -> assertThat(app.getBean(MeterRegistry.class)
+                                .find("rollcall.reload.rejected")
+                                .gauge())
+                        .isNull());
     }
 
     private ConfigurableApplicationContext start(boolean lazy) {
