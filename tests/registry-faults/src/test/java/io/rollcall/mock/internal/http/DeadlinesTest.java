@@ -84,6 +84,8 @@ class DeadlinesTest {
     void closesConnectionIfResponseIsNotRead() throws IOException {
         fillLargeService();
         RawConnection connection = open().send(LIST);
+        // Until the registry has accepted this connection, the connection for the metrics is also the only one.
+        assertThat(connection.in().read()).isEqualTo('H');
         await().until(() -> metric("connections") == 1);
 
         assertThat(connection.readRemaining().length()).isLessThan(8_000_000);
