@@ -27,7 +27,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class KubernetesManifestsTest {
     private static final Path LOG_FOLDER =
             Path.of("target/surefire-reports/Kubernetes").toAbsolutePath();
-    private static final String ROUTING_PAGE = TextFiles.read(Path.of("../../docs/guides/routing.md"));
 
     private final Deployment caller = new Deployment("order-service");
     private final Deployment service = new Deployment("user-service");
@@ -133,7 +132,7 @@ class KubernetesManifestsTest {
     }
 
     private static String routesBelow(String text) {
-        return "---\n" + ProductionPage.find(ROUTING_PAGE, text + ".*?```yaml\n(.*?)```");
+        return "---\n" + RoutingPage.findYamlBelow(text);
     }
 
     private void runStep(String name, Runnable action) {
