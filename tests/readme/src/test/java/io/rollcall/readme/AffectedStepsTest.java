@@ -58,6 +58,23 @@ class AffectedStepsTest {
     }
 
     @Test
+    void eachSlowTestSelectsStep() throws Exception {
+        List<String> slowTests = new ArrayList<>();
+        for (Path source : SourceFiles.findIn(ROOT, ".*(Test|Contract)\\.java")) {
+            if (Files.readString(source).contains("@Tag(\"slow\")")) {
+                slowTests.add(ROOT.relativize(source).toString());
+            }
+        }
+
+        assertThat(slowTests).isNotEmpty();
+        for (String test : slowTests) {
+            assertThat(stepsAfterAdding(test))
+                    .as("%s needs a line in %s, with the step that runs it", test, MAPPING)
+                    .isNotEmpty();
+        }
+    }
+
+    @Test
     void mappingNamesExactlyTheExistingSteps() throws Exception {
         List<String> steps = run("bash", ".ci/nightly", "--list").stream()
                 .skip(1)
