@@ -34,7 +34,7 @@ public final class SimulateCommand extends MeasuringCommand {
 
     @Option(
             names = "--random",
-            description = "Compare the default policy with round robin in 2,800 random scenarios. Takes minutes.")
+            description = "Compare the default policy with round robin in 4,000 random scenarios. Takes minutes.")
     private boolean random;
 
     @Option(names = "--replay", paramLabel = "NUMBER", description = "Print and run one of the random scenarios.")

@@ -79,7 +79,7 @@ class SimulateCommandTest {
         assertThat(Commands.run(command).out())
                 .contains("Size[instances=", "trial 3", "default", "plain-round-robin", "oracle")
                 .isEqualTo(Commands.run(command).out());
-        assertThat(Commands.run("simulate", "--replay", "6000").err()).contains("replay: 6000 (expected: 0 to 5999)");
+        assertThat(Commands.run("simulate", "--replay", "6800").err()).contains("replay: 6800 (expected: 0 to 6799)");
     }
 
     @Test

@@ -16,11 +16,11 @@ enum Family {
     SHORT_TIMEOUTS(360, 0.3),
     /** The application cancels late calls, abandons long polls, or hedges. */
     CANCELLATIONS(200, 1),
-    /** A small service in one {@link Situation}. */
-    EVERYDAY(600, 0.5);
+    /** A small service in one {@link Situation}. Only the last family can have more than 1,000 scenarios. */
+    EVERYDAY(1800, 0.5);
 
     private static final int NUMBERS_PER_FAMILY = 1000;
-    static final int MAX_NUMBER = values().length * NUMBERS_PER_FAMILY - 1;
+    static final int MAX_NUMBER = EVERYDAY.numbers().max().orElseThrow();
 
     final double maxMeanSeconds;
     private final int count;
@@ -31,7 +31,7 @@ enum Family {
     }
 
     static Family of(int number) {
-        return values()[number / NUMBERS_PER_FAMILY];
+        return values()[Math.min(number / NUMBERS_PER_FAMILY, EVERYDAY.ordinal())];
     }
 
     /** Returns the numbers of the scenarios that a full run simulates. */

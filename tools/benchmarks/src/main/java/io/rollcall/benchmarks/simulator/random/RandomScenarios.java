@@ -20,6 +20,10 @@ public final class RandomScenarios {
     /** The highest number of a scenario. */
     public static final int MAX_NUMBER = Family.MAX_NUMBER;
 
+    private static final int FAULT_STANDARD_DEVIATIONS = 2;
+    /** The defaults only just meet the everyday goal, so two standard deviations would fail 3% of all seeds. */
+    private static final int EVERYDAY_STANDARD_DEVIATIONS = 3;
+
     private RandomScenarios() {}
 
     /** Returns the two runs as scenarios of the simulator. A run reports each loss to {@code progress}. */
@@ -79,7 +83,7 @@ public final class RandomScenarios {
         List<Figure> figures = new ArrayList<>();
         verdictsBySituation.forEach((situation, verdicts) -> figures.addAll(counts(situation.label(), verdicts)));
         figures.addAll(counts("all", allVerdicts));
-        figures.add(target("losses, %", count(allVerdicts, Verdict::isLoss), allVerdicts.size(), 0.01));
+        figures.add(everydayTarget("losses, %", count(allVerdicts, Verdict::isLoss), allVerdicts.size()));
         figures.addAll(summarizeIncidents(incidents));
         return Report.of(figures);
     }
@@ -97,7 +101,7 @@ public final class RandomScenarios {
         return List.of(
                 Figure.of("incidents with a timeout", incidents.size()),
                 Figure.of("incidents: failed calls, vs. round robin", failures / baselineFailures),
-                target("incidents: collapses, %", collapses, incidents.size(), 0.01));
+                everydayTarget("incidents: collapses, %", collapses, incidents.size()));
     }
 
     private static Comparison evaluateScenario(long seed, int number, PrintWriter progress) {
@@ -122,16 +126,19 @@ public final class RandomScenarios {
 
     static List<Figure> targets(List<Verdict> verdicts) {
         int total = verdicts.size();
+        double lossesByFailures = count(verdicts, Verdict.MORE_FAILURES::equals);
         return List.of(
-                target("losses, %", count(verdicts, Verdict::isLoss), total, 0.02),
-                target(
-                        "losses with more failed calls, %",
-                        count(verdicts, Verdict.MORE_FAILURES::equals), total, 0.01));
+                target("losses, %", count(verdicts, Verdict::isLoss), total, 0.02, FAULT_STANDARD_DEVIATIONS),
+                target("losses with more failed calls, %", lossesByFailures, total, 0.01, FAULT_STANDARD_DEVIATIONS));
     }
 
-    /** Allows two standard deviations above the goal, so that an unlucky seed does not fail the nightly build. */
-    private static Figure target(String name, double count, int total, double goal) {
-        double maxShare = goal + 2 * Math.sqrt(goal / total);
+    static Figure everydayTarget(String name, double count, int total) {
+        return target(name, count, total, 0.01, EVERYDAY_STANDARD_DEVIATIONS);
+    }
+
+    /** Allows a margin above the goal, so that an unlucky seed rarely fails the nightly build. */
+    private static Figure target(String name, double count, int total, double goal, int standardDeviations) {
+        double maxShare = goal + standardDeviations * Math.sqrt(goal / total);
         return Figure.of(name, 100 * count / total).withGate(Gate.atMost(100 * maxShare));
     }
 

@@ -6,6 +6,7 @@ import io.rollcall.benchmarks.simulator.scenario.Figure;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,33 @@ class EverydayScenariosTest {
 
         assertThat(losses.toString()).isEmpty();
         assertThat(figures).allMatch(Figure::passes);
+    }
+
+    @Test
+    void nightlyCheckRarelyFailsByChance() {
+        assertThat(estimateShareOfFailedRuns(0.01)).isLessThan(0.01);
+    }
+
+    @Test
+    void nightlyCheckUsuallyFailsIfLossesDouble() {
+        assertThat(estimateShareOfFailedRuns(0.02)).isGreaterThan(0.75);
+    }
+
+    private static double estimateShareOfFailedRuns(double lossProbability) {
+        SplittableRandom random = new SplittableRandom(SEED);
+        int scenarios = (int) Family.EVERYDAY.numbers().count();
+        int runs = 2000;
+        int failedRuns = 0;
+        for (int run = 0; run < runs; run++) {
+            long losses = random.doubles(scenarios)
+                    .filter(value -> value < lossProbability)
+                    .count();
+            if (!RandomScenarios.everydayTarget("losses", (double) losses, scenarios)
+                    .passes()) {
+                failedRuns++;
+            }
+        }
+        return (double) failedRuns / runs;
     }
 
     private static int findCheapScenario(Situation situation) {

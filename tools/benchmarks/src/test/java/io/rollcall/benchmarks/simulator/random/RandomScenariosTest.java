@@ -33,6 +33,13 @@ class RandomScenariosTest {
     }
 
     @Test
+    void eachNumberOfFullRunBelongsToItsFamily() {
+        for (Family family : Family.values()) {
+            assertThat(family.numbers().mapToObj(Family::of).distinct()).containsExactly(family);
+        }
+    }
+
+    @Test
     void givesAllContendersTheSameCalls() {
         RandomScenario scenario = oneOfThree(Kind.STATUS_500, false);
         int calls = Trial.simulate(scenario, Contender.DEFAULT, 1).calls();
